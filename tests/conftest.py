@@ -37,6 +37,7 @@ from tests.support import (
     costs,
     database,
     full_run,
+    locked_readers,
     oidc_provider,
     people,
     postgres,
@@ -222,6 +223,7 @@ def prepare_app(app: Flask) -> None:
     app.config["PROPAGATE_EXCEPTIONS"] = False
     app.test_client_class = HtmlClient
     watch_for_uncommitted(app)
+    locked_readers.watch(app)
 
 
 @pytest.fixture
@@ -234,6 +236,7 @@ def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     snapshots.begin(shared_app, shared_database.empty)
     yield shared_app
     snapshots.forget()
+    shared_app.extensions.pop("read_under_lock", None)
     shared_app.extensions.pop("left_uncommitted", None)
     shared_app.extensions.pop("recent_uses", None)
     shared_app.extensions.pop("worked_at", None)

@@ -147,6 +147,8 @@ class HtmlClient(FlaskClient):
                 session.expire_all()
         uncommitted: list[str] = self.application.extensions.pop("left_uncommitted", [])
         assert not uncommitted, f"{response.request.path} left uncommitted: {uncommitted}"
+        readers: list[str] = self.application.extensions.pop("read_under_lock", [])
+        assert not readers, f"{response.request.path} parses under the write lock; use db.reading_ahead: {readers}"
         if response.status_code < _SERVER_ERROR and response.mimetype == "text/html":
             self._lint_page(cast("Page", response))
         return cast("Page", response)

@@ -13,6 +13,7 @@ from app.association.accounts.routes import demonstration
 from app.association.inbox import documents, domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
 from app.association.inbox.services.refetching import request_refetch
+from app.association.personal_links.services.checking import read_uploads_ahead
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.saved_mail.queries import screen_message
@@ -95,6 +96,10 @@ def _load_list(*, is_dismissed: bool) -> dict[str, Any]:
 def message(message_id: int) -> ViewResponse:
     """Show Inkommet with this message open. Register it, and go on to the next."""
     session = db.session()
+    if request.method == "POST":
+        with db.reading_ahead() as reading:
+            if row := queries.find_message(reading, message_id):
+                read_uploads_ahead(file.content for file in services.read_message(row).files)
     row = queries.find_message(session, message_id)
     if row is None:
         if not queries.was_taken(session, message_id):

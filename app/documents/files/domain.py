@@ -15,6 +15,7 @@ from urllib.parse import unquote
 from lxml import etree
 
 from app.kernel.core.errors import DomainError
+from app.kernel.core.read_ahead import reusable
 from app.kernel.text import table_reader
 from app.kernel.text.old_office import DOC, PPT, XLS, sniff_compound_file
 from app.kernel.text.safe_xml import parse_untrusted_xml
@@ -325,6 +326,7 @@ def _get_file_kind(name: str) -> FileKind:
     return KINDS_BY_EXTENSION[extension]
 
 
+@reusable
 def _sniff(content: bytes) -> str:
     """Detect the media type from the content. May also return "macros", "locked", "ole" or "" (unknown)."""
     for magic, media_type in _MAGIC:

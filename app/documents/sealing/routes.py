@@ -111,7 +111,8 @@ def _check_upload(content: bytes) -> SealCheck:
     """Count against the rate limit and verify the seal; a key error becomes a fault."""
     rate_limits.count_request(rate_limits.SEAL_CHECKS)
     try:
-        return services.check_seal(content)
+        with db.without_lock():
+            return services.check_seal(content)
     except DomainError:  # the office is told through its task list
         fault = "Dokument kan inte kontrolleras just nu. Hör av dig till förbundet."
         return SealCheck(valid=False, fault=fault)

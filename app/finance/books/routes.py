@@ -60,7 +60,7 @@ def bring() -> ViewResponse:
     if form.validate_on_submit():
         with form.catch_domain_errors():
             file = form.file.data
-            uploaded = services.parse_upload(file.filename, file.read(), keep=form.keep.data)
+            uploaded = form.run_unlocked(services.parse_upload, file.filename, file.read(), keep=form.keep.data)
             with db.transaction() as session:
                 book = services.add_book(session, actor=require_actor(), upload=uploaded)
             if duplicate := queries.find_duplicate_in_use(db.session(), book):

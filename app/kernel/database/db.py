@@ -11,7 +11,7 @@ import time
 import zlib
 from collections import namedtuple
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from dataclasses import MISSING
 from datetime import UTC, date, datetime
 from enum import Enum, StrEnum
@@ -29,9 +29,9 @@ from sqlalchemy.orm import DeclarativeBase, InstrumentedAttribute, Session
 from sqlalchemy.orm.exc import StaleDataError
 from sqlalchemy.types import TypeDecorator
 
-from app.kernel.core import clock
+from app.kernel.core import clock, read_ahead
 from app.kernel.core.days import MeetingDate, date_slug
-from app.kernel.core.errors import NotFound
+from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import secrecy_cache, storage, time_limits, write_lock
 from app.kernel.database.constants import inline_constants
 
@@ -264,6 +264,7 @@ def init_app(app: Flask, url: str, pool_size: int = 5) -> None:
     app.extensions["engine"] = make_engine(url, pool_size)
     app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
     app.before_request(lambda: time_limits.use(time_limits.REQUEST))
+    app.teardown_request(lambda _error: read_ahead.forget())
     app.teardown_appcontext(lambda _error: close_session())
 
 
@@ -410,6 +411,21 @@ def without_lock() -> Iterator[Session]:
             yield reading
         finally:
             g.db_session = writing
+
+
+@contextmanager
+def reading_ahead() -> Iterator[Session]:
+    """Parse files or pasted text while others can write, and keep the results of ``reusable`` readers.
+
+    A ``DomainError`` only ends the block, since the service meets it again. Loaded rows are read anew afterwards.
+    """
+    if _is_safe_request():
+        yield session()
+        return
+    with without_lock() as reading, read_ahead.recording(), suppress(DomainError):
+        yield reading
+    session().expire_all()
+    _lock_for_versioned_form()  # the commit has released it
 
 
 def give_way(waited_seconds: float) -> None:

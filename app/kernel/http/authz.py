@@ -15,6 +15,7 @@ from app.environment import get_origin
 from app.kernel.core.actor import Actor, Permission, allow_anyone, is_signed_in, permission
 from app.kernel.core.settings import settings
 from app.kernel.database.db import SAFE_METHODS
+from app.kernel.http.oversized import receive_form
 
 
 class RequestOrigin(Enum):
@@ -165,6 +166,8 @@ def _check_access() -> Response | tuple[str, int] | None:
         abort(403)
     if getattr(view, "nameless", False):
         g._login_user = AnonymousUserMixin()  # noqa: SLF001 -- where Flask-Login looks first
+    if request.method not in SAFE_METHODS:
+        receive_form()
     actor = current_actor()
     if not required.allows(actor, None):
         return _deny(actor)

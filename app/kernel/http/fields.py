@@ -30,6 +30,7 @@ from app.kernel.text import cleaning, literal_signs, parsing
 _CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
 _CONTROL_PICTURES = re.compile("[\u2400-\u2421]")
 MAX_TEXT_LENGTH = 100_000
+PASTE_TOO_LONG = f"Tabellen är för stor. Klistra in högst {MAX_TEXT_LENGTH} tecken åt gången."
 MAX_PASSWORD_LENGTH = 200  # characters; hashing more would only cost time
 _INVALID_EMAIL = "E-post kan inte skickas till den adressen. Kontrollera den."
 
@@ -159,6 +160,13 @@ class MultiCheckboxField(SelectMultipleField):
 
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
+
+
+def peek(upload: FileStorage) -> bytes:
+    """Return an upload's bytes, and leave it unread."""
+    content = upload.stream.read()
+    upload.stream.seek(0)
+    return content
 
 
 class UploadsField(MultipleFileField):

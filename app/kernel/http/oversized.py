@@ -1,4 +1,4 @@
-"""Reads the text fields of a form that is refused for the size of its files."""
+"""Limits the size of a form, and reads the text fields of one that is refused for the size of its files."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -10,6 +10,15 @@ from werkzeug.sansio.multipart import Data, Epilogue, Field, File, MultipartDeco
 _MAX_DRAIN = 200 * 1024 * 1024  # bytes
 _MAX_TEXT = 2 * 1024 * 1024  # bytes in all fields together
 _MAX_PARTS = 5000
+
+
+def receive_form() -> None:
+    """Receive a body of allowed size. Call it before the first query, or a slow sender holds SQLite's write lock."""
+    limit = request.max_content_length or 0
+    if request.mimetype == "application/x-www-form-urlencoded":  # Werkzeug limits only the text of multipart forms
+        limit = request.max_content_length = min(limit, request.max_form_memory_size or limit)
+    if (request.content_length or 0) <= limit:
+        _ = request.form
 
 
 def drain_body() -> list[tuple[str, str]]:

@@ -362,10 +362,13 @@ def _handle_too_large(_error: RequestEntityTooLarge) -> ViewResponse:
 
     The form keeps its own CSRF token and version.
     """
+    db.close_session()  # others can write while the rest arrives
     fields = drain_body()
     view = current_app.view_functions.get(request.endpoint or "")
     hidden, action = fields if _join_typed(fields) else [], request.full_path.rstrip("?")
-    return _render_error(413, explanation=getattr(view, "too_large", ""), hidden=hidden, action=action)
+    megabytes = {name: current_app.config[name] // 1024**2 for name in ("MAX_CONTENT_LENGTH", "MAX_FORM_MEMORY_SIZE")}
+    limits = "Gränsen är {MAX_CONTENT_LENGTH} MB för filer och {MAX_FORM_MEMORY_SIZE} MB för text.".format(**megabytes)
+    return _render_error(413, explanation=getattr(view, "too_large", ""), limits=limits, hidden=hidden, action=action)
 
 
 def _handle_conflict(error: EditConflict) -> ViewResponse:

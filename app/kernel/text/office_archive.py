@@ -10,6 +10,7 @@ from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
 
 MAX_UNPACKED_MB = 50  # of everything but pictures
+MAX_AWAITED_XML_MB = 4  # when a page waits for the text
 _LOGO_WIDTH, _LOGO_HEIGHT = 8 * 360_000, 3 * 360_000  # 360 000 units to the centimetre
 
 
@@ -28,6 +29,13 @@ def open_archive(content: bytes) -> zipfile.ZipFile:
     if size > MAX_UNPACKED_MB * 1024**2:
         raise LimitError(MAX_UNPACKED_MB, "MB text")
     return archive
+
+
+def is_long_document(content: bytes) -> bool:
+    """Say whether the XML is more than a page can wait for. Nothing is unpacked."""
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        size = sum(part.file_size for part in archive.infolist() if part.filename.endswith(".xml"))
+    return size > MAX_AWAITED_XML_MB * 1024**2
 
 
 def parse_part(archive: zipfile.ZipFile, path: str) -> etree._Element:

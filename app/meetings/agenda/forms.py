@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Self
 
 from flask import request
@@ -23,7 +23,7 @@ from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.widgets import LongSelect
 from app.meetings.agenda.domain import ANSWER_WORDS, UNSENT, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, PastedItem, read_agenda
+from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, MAX_LINES, PastedItem, read_agenda
 from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
 from app.meetings.agenda.domain.references import Numbering
 from app.meetings.agenda.models import AgendaItem, Meeting
@@ -257,12 +257,16 @@ class NewHeadingsForm(forms.Form):
 
     headings = forms.LongTextField("Nytt ärende", "Fyll i ärendets rubrik.", plain="list", id="nytt-arende")
 
-    @property
+    @cached_property
     def lines(self) -> list[PastedItem]:
         """The items that were read from the lines."""
-        return read_agenda(self.headings.data or "")
+        return self.run_unlocked(read_agenda, self.headings.data or "")
 
-    def validate_headings(self, _field: Field) -> None:
+    def validate_headings(self, field: Field) -> None:
+        if field.errors:  # too long to be parsed
+            return
+        if field.data.count("\n") >= MAX_LINES:
+            raise forms.ValidationError(f"Texten är för lång. Klistra in högst {MAX_LINES} rader åt gången.")
         lines = self.lines
         if not lines:
             raise forms.ValidationError("Fyll i ärendets rubrik.")

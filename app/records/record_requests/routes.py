@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.register import queries as register
 from app.association.register.domain import DIRECTION_WORDS, CaseDeadline, CasePanel
 from app.decisions.delegated.queries import map_deciders
+from app.documents.screening.queries import screen_uploads_ahead
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.database import audit_log, db, secrecy
@@ -132,6 +133,11 @@ def answer(record_request_id: int) -> ViewResponse:
     form = forms.AnswerForm(data=_suggest_delivery(request))
     form.record_ids.choices = {str(record.id): _format_record_label(record) for record in records}
     uploads = forms.read_uploads(form.file)
+    with db.reading_ahead() as reading:
+        listed = queries.list_records(reading, record_request_id)
+        findings = [finding for record in listed for finding in answering.list_findings(reading, record)]
+        covered = answering.list_covered_text(uploads)
+        screen_uploads_ahead(reading, uploads)
     if form.validate_on_submit() and form.run_service(
         answering.answer_request,
         actor=require_actor(),
@@ -145,9 +151,9 @@ def answer(record_request_id: int) -> ViewResponse:
     return form.render(
         "records/record_requests/answer.html",
         record_request=request,
-        findings=[finding for record in records for finding in answering.list_findings(db.session(), record)],
+        findings=findings,
         notes={str(record.id): _describe_record(record) for record in records},
-        covered=answering.list_covered_text(uploads),
+        covered=covered,
         files_lost=bool(uploads),
     )
 

@@ -33,7 +33,7 @@ class PasteForm(Form):
         [
             forms.no_control_characters,
             DataRequired("Klistra in tabellen."),
-            Length(max=forms.MAX_TEXT_LENGTH, message="Tabellen är för stor. Klistra in en del i taget."),
+            Length(max=forms.MAX_TEXT_LENGTH, message=forms.PASTE_TOO_LONG),
         ],
         plain="rows",
     )

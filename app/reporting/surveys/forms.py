@@ -10,6 +10,7 @@ from wtforms.validators import InputRequired, NumberRange, Optional, ValidationE
 
 from app.funding.figures.domain import GENDERS, Gender
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.http.fields import MAX_TEXT_LENGTH, PASTE_TOO_LONG
 from app.kernel.http.forms import (
     DateField,
     EditForm,
@@ -252,8 +253,11 @@ class BundleForm(InlineConflictForm):
         pasted = {each_gender: self[f"pasted-{each_gender}"] for each_gender in self.genders}
         pasted = {each_gender: field for each_gender, field in pasted.items() if (field.data or "").strip()}
         for gender, field in pasted.items():
+            if len(field.data) > MAX_TEXT_LENGTH:
+                field.errors = [PASTE_TOO_LONG]
+                continue
             try:
-                rows, unread = pasting.parse_pasted_counts(field.data, self.questions)
+                rows, unread = self.run_unlocked(pasting.parse_pasted_counts, field.data, self.questions)
             except DomainError as error:
                 field.errors = [format_error(error)]
                 continue

@@ -18,7 +18,7 @@ from app.kernel.text.swedish import pluralize
 from app.site.messages import queries, services
 from app.site.messages.domain import SEND_MESSAGES, Audience
 from app.site.messages.forms import MessageForm
-from app.site.messages.services import answers, audiences
+from app.site.messages.services import answers, audiences, enclosing
 
 pages = Blueprint("messages", __name__, url_prefix="/meddelande")
 
@@ -74,9 +74,10 @@ def _write(load_audience: Callable[..., Audience], origin: str, back: str) -> Vi
     if form.validate_on_submit():
         if audience.answered:
             load_audience = partial(load_audience, typed_address=form.other_address.data or "")
-        sent = form.run_for_result(
-            services.send_message, actor=require_actor(), load_audience=load_audience, **form.service_kwargs
-        )
+        values = form.service_kwargs
+        with db.reading_ahead() as reading:
+            enclosing.screen_ahead(reading, audience.case_id, values["enclosures"])
+        sent = form.run_for_result(services.send_message, actor=require_actor(), load_audience=load_audience, **values)
         if not form.summary_errors:
             flash(*_describe_outcome(sent))
             return cast("Response", redirect(back))

@@ -11,6 +11,7 @@ from app.association.organisation.routes import pages
 from app.documents.files import queries as files
 from app.documents.files import services as file_services
 from app.documents.files.domain import DOCX, LETTERHEAD, LOGOTYPE
+from app.documents.files.services import branding
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import libreoffice, page_images
 from app.kernel.core.errors import format_error
@@ -36,6 +37,9 @@ def papers() -> ViewResponse:
         ):
             return flash_and_redirect(f"{_WORDS[slot_to_remove]} är borttagen. {_FROM_NOW}", "association.papers")
         uploads = form.read_uploads(LOGOTYPE, LETTERHEAD)
+        with db.reading_ahead():
+            for asset, upload in uploads.items():
+                branding.clean_branding(asset, *upload)
         if uploads and form.run_service(file_services.upload_branding, actor=require_actor(), files=uploads):
             message = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
             return flash_and_redirect(message, "association.papers")
@@ -70,11 +74,12 @@ def paper(document: str) -> ViewResponse:
             if form.run_service(file_services.reset_template, actor=require_actor(), kind=kind):
                 message = f"Klubbas mall används igen. {_FROM_NOW}"
                 return flash_and_redirect(message, "association.paper", document=document)
-        elif (uploads := form.read_uploads("template")) and form.run_service(
-            file_services.upload_template, actor=require_actor(), kind=kind, file=uploads["template"]
-        ):
-            message = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
-            return flash_and_redirect(message, "association.paper", document=document)
+        elif upload := form.read_uploads("template").get("template"):
+            with db.reading_ahead() as reading:
+                branding.clean_template(reading, kind, upload)
+            if form.run_service(file_services.upload_template, actor=require_actor(), kind=kind, file=upload):
+                message = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
+                return flash_and_redirect(message, "association.paper", document=document)
     return form.render(
         "association/organisation/paper.html",
         kind=kind,

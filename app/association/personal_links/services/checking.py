@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import logging
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from datetime import timedelta
 from typing import TYPE_CHECKING
@@ -19,10 +19,13 @@ from app.association.personal_links.models import ReturnedLink, UncheckedPost
 from app.association.personal_links.queries import unpacking
 from app.association.personal_links.services.kinds import list_kinds
 from app.documents.files import queries as files
+from app.documents.files.domain import has_macros
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.read_ahead import reusable
 from app.kernel.database import audit_log, db
 from app.kernel.database.storage import StorageUnavailableError, get_storage
+from app.kernel.text import emails
 from app.kernel.text.swedish import pluralize
 
 if TYPE_CHECKING:
@@ -56,6 +59,7 @@ def _check(session: Session, content: bytes, actor: Actor | None, *, seconds: fl
         _leave_to_worker(session, hashlib.sha256(content).hexdigest())
 
 
+@reusable
 def _search(content: bytes, seconds: float) -> unpacking.Search:
     return unpacking.search(content, [kind.shape for kind in list_kinds()], seconds=seconds)
 
@@ -79,6 +83,21 @@ def _stop_links(session: Session, keys: Collection[str], actor: Actor | None) ->
 
 def _leave_to_worker(session: Session, sha256: str) -> None:
     session.execute(_build_insert(session, UncheckedPost).values(sha256=sha256, stops_links=False, attempts=0))
+
+
+def read_uploads_ahead(contents: Iterable[bytes]) -> None:
+    """Do the parsing that storing any file needs: detect its type, and search it for links."""
+    for content in contents:
+        has_macros(content)
+        if len(content) <= _LARGEST_UPLOAD_AT_ONCE:
+            _search(content, _SECONDS_FOR_AN_UPLOAD)
+
+
+def read_message_ahead(content: bytes) -> None:
+    """Do the parsing that storing a saved e-mail and its attachments needs."""
+    _search(content, _SECONDS_FOR_A_MESSAGE)
+    with suppress(emails.UnreadableMessage):
+        read_uploads_ahead(file.content for file in emails.read_message(content).files)
 
 
 def on_file_uploaded(session: Session, version: FileVersion) -> None:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 
+from app.association.personal_links.services.checking import read_message_ahead, read_uploads_ahead
 from app.association.register import queries as register
 from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
 from app.association.saved_mail import queries, services
@@ -53,7 +54,9 @@ def drop() -> ViewResponse:
             if len(uploads) != 1:
                 raise DomainError("saved_mail.one_file")
             content = uploads[0].read()
-            services.check_readable(content)  # before the transaction, since reading takes time
+            with db.reading_ahead():
+                read_message_ahead(content)  # whatever the file is named
+            services.check_readable(content)
             with db.transaction() as session:
                 filename = uploads[0].filename or ""
                 original = services.store_original(session, actor=require_actor(), content=content, filename=filename)
@@ -74,7 +77,10 @@ def propose(file_version_id: int) -> ViewResponse:
     if original.is_erased:
         flash("Meddelandet är borttaget. Släpp det på sidan igen.", "warning")
         return _redirect_to_origin()
-    context = _describe(original)
+    with db.reading_ahead():
+        context = _describe(original)
+        if request.method == "POST":
+            read_uploads_ahead(file.content for file in context["message"].files)
     filing = Filing(context["message"], original.sha256, dropped_on=origin)
     if record := filing.register(services.register_message, file_version_id=file_version_id):
         return redirect_to_answer(record) or redirect_to("registry.case", case_id=record.case_id)

@@ -11,11 +11,10 @@ from app.documents.files import domain as files
 from app.documents.pdf.overlays import may_cover_text
 from app.kernel.text import emails, word_reader
 from app.kernel.text.number_formats import display_rounded
-from app.kernel.text.office_archive import open_archive
+from app.kernel.text.office_archive import is_long_document, open_archive
 from app.kernel.text.table_reader import read_sheets
 from app.kernel.text.workbook_reader import FileSheet, SheetCell
 
-_MAX_XML_SIZE = 4 * 1024**2  # bytes, unpacked: somebody waits for the page
 _DURATION = re.compile(r"\[[hms]+\]|^m+:s", re.IGNORECASE)
 _UNREADABLE = "Filen är skadad eller låst med lösenord."
 
@@ -44,7 +43,9 @@ def _read(content: bytes, media_type: str) -> FileText | None:
     if media_type == files.PDF:
         return read_pdf(content)
     if media_type in {files.DOCX, files.XLSX}:
-        text = None if _is_large(content) else (_read_word if media_type == files.DOCX else _read_workbook)(content)
+        text = (
+            None if is_long_document(content) else (_read_word if media_type == files.DOCX else _read_workbook)(content)
+        )
         return text and replace(text, may_be_covered=may_cover_text(content))
     if media_type == files.CSV and len(content) <= MAX_CHARACTERS:
         return _read_workbook(content)
@@ -53,11 +54,6 @@ def _read(content: bytes, media_type: str) -> FileText | None:
     if media_type in emails.MEDIA_TYPES:
         return _read_plain_text(emails.read_message(content).full_text)
     return None
-
-
-def _is_large(content: bytes) -> bool:
-    with open_archive(content) as archive:
-        return sum(part.file_size for part in archive.infolist() if part.filename.endswith(".xml")) > _MAX_XML_SIZE
 
 
 def _read_word(content: bytes) -> FileText | None:

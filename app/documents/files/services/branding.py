@@ -18,11 +18,12 @@ from app.documents.files.services.templates import (
     read_disk_template,
 )
 from app.documents.files.services.versions import read_content, store
-from app.documents.kinds import ANSOKAN, PROTOKOLL, DocumentKind
+from app.documents.kinds import ANSOKAN, KINDS, PROTOKOLL, DocumentKind
 from app.documents.letterhead import cleaning, images, uploads
 from app.documents.word import Value
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.read_ahead import reusable
 from app.kernel.database import audit_log
 
 AssetRows = Mapping[str, Stationery]
@@ -77,18 +78,21 @@ def upload_branding(session: Session, *, actor: Actor, files: Mapping[str, Uploa
         DomainError: on ``logotype`` or ``letterhead``, with why the file cannot be used.
     """
     for asset, (filename, uploaded) in files.items():
-        with _upload_errors(asset, filename, uploaded):
-            if asset == domain.LOGOTYPE:
-                cleaned, media_type, metadata = images.clean_logotype(uploaded), domain.PNG, None
-            else:
-                cleaned, layout = cleaning.clean_letterhead(uploaded)
-                media_type, metadata = domain.DOCX, asdict(layout)
-                # These two share only the header's fields, the ones that every document has.
-                for kind in (PROTOKOLL, ANSOKAN):
-                    _validate_with_branding(
-                        kind, read_delivered_template(kind), letterhead.Branding("", letterhead=cleaned)
-                    )
+        cleaned, media_type, metadata = clean_branding(asset, filename, uploaded)
         _store_upload(session, actor, asset, _ASSET_LABELS[asset], (filename, cleaned), media_type, metadata)
+
+
+@reusable
+def clean_branding(asset: str, filename: str, uploaded: bytes) -> tuple[bytes, str, dict[str, Any] | None]:
+    """Return the cleaned file, its media type, and a letterhead's layout."""
+    with _upload_errors(asset, filename, uploaded):
+        if asset == domain.LOGOTYPE:
+            return images.clean_logotype(uploaded), domain.PNG, None
+        cleaned, layout = cleaning.clean_letterhead(uploaded)
+        # These two share only the header's fields, the ones that every document has.
+        for kind in (PROTOKOLL, ANSOKAN):
+            _validate_with_branding(kind, read_delivered_template(kind), letterhead.Branding("", letterhead=cleaned))
+        return cleaned, domain.DOCX, asdict(layout)
 
 
 def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
@@ -97,14 +101,21 @@ def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file:
     Raises:
         DomainError: on ``template``, with every error.
     """
-    filename, uploaded = file
+    _store_upload(session, actor, kind.name, _template_label(kind), clean_template(session, kind, file), domain.DOCX)
+
+
+def clean_template(session: Session, kind: DocumentKind, file: Upload) -> Upload:
+    return _clean_template(kind.name, *file, _load_branding(queries.get_current_stationery(session), ""))
+
+
+@reusable
+def _clean_template(kind_name: str, filename: str, uploaded: bytes, branding: letterhead.Branding) -> Upload:
+    kind = KINDS[kind_name]
     with _upload_errors("template", filename, uploaded):
         cleaned = uploads.clean_template(uploaded)
         _validate_with_branding(kind, cleaned, letterhead.Branding(""))
-        letterhead.apply_branding(
-            cleaned, read_delivered_template(kind), _load_branding(queries.get_current_stationery(session), "")
-        )
-    _store_upload(session, actor, kind.name, _template_label(kind), (filename, cleaned), domain.DOCX)
+        letterhead.apply_branding(cleaned, read_delivered_template(kind), branding)
+    return filename, cleaned
 
 
 def remove_branding(session: Session, *, actor: Actor, asset: str) -> None:
@@ -120,6 +131,7 @@ def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> Non
     _record_audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
 
 
+@reusable
 def clean_picture(filename: str, uploaded: bytes, *, field: str) -> images.CleanPicture:
     """Return an uploaded picture as documents print it.
 

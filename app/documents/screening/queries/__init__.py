@@ -12,13 +12,14 @@ from typing import Any, NamedTuple, TypeVar
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
-from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, detect_incoming_type
 from app.documents.files.models import Document, FileVersion
 from app.documents.screening import domain
 from app.documents.screening.domain import UNREAD_SCAN, FileFinding, Scan, ScanRows, to_file_finding
 from app.documents.screening.models import FileScan, FindingApproval
 from app.documents.screening.queries.numbers import hash_number, is_outdated
-from app.documents.secret_text.queries.files import map_copy_findings
+from app.documents.secret_text.queries import load_check
+from app.documents.secret_text.queries.files import map_copy_findings, read_text
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
@@ -103,6 +104,15 @@ def list_upload_findings(content: bytes, media_type: str, name: str) -> list[Fil
     return [to_file_finding(sha256, name, *row) for row in scan_file(content, media_type)]
 
 
+def screen_uploads_ahead(session: Session, uploads: Iterable[tuple[str, bytes]]) -> None:
+    """Do the parsing that screening needs, for files given as (name, content)."""
+    for filename, content in uploads:
+        media_type = detect_incoming_type(filename, content)
+        scan_content(content, media_type)
+        if load_check(session).index.passages:
+            read_text(content, media_type)
+
+
 def map_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, StoredFile]:
     statement = (
         select(FileVersion.sha256, FileVersion.media_type, FileVersion.size, FileScan.finds)
@@ -136,10 +146,11 @@ def _try_scan(file: StoredFile, *, may_convert: bool) -> ScanRows | None:
         return UNREAD_SCAN.rows
 
 
-def scan_stored_file(sha256: str, media_type: str) -> Scan:
-    """Scan a stored file without saving the result. Raises StorageUnavailableError."""
+def scan_stored_file(sha256: str, media_type: str, *, may_reuse: bool = False) -> Scan:
+    """Scan a stored file without saving the result, or reuse a page's scan. Raises StorageUnavailableError."""
+    scan = _read_and_scan_once if may_reuse else _read_and_scan
     try:
-        return _read_and_scan(sha256, media_type)
+        return scan(sha256, media_type)
     except (OSError, ValueError):  # missing or changed on disk; the backup reports that
         return UNREAD_SCAN
 

@@ -21,6 +21,7 @@ from app.documents.pdf.overlays import may_cover_text
 from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_scan
 from app.documents.screening.domain import COVERED_TEXT, PICTURE_ROW, is_picture, name_attachment
+from app.kernel.core.read_ahead import reusable
 from app.kernel.text import emails
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
@@ -60,6 +61,7 @@ def to_rows(findings: Iterable[Found]) -> list[tuple[str, str, str]]:
     return list(dict.fromkeys((found.kind, found.place, found.text) for found in findings))
 
 
+@reusable
 def list_found(content: bytes, media_type: str) -> list[Found]:
     """Return a file's distinct sensitive findings.
 

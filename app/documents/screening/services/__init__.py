@@ -61,7 +61,7 @@ def _save_missing_scans(session: Session, sha256s: set[str]) -> None:
     """Save what a page has scanned itself, since an erasure finds a file's approvals through its scan."""
     for file in queries.map_stored_files(session, sha256s).values() if sha256s else ():
         if file.finds is None:
-            save_scan(session, file.sha256, *queries.scan_stored_file(file.sha256, file.media_type))
+            save_scan(session, file.sha256, *queries.scan_stored_file(file.sha256, file.media_type, may_reuse=True))
 
 
 def save_scan(session: Session, sha256: str, rows: ScanRows, numbers: Sequence[Sequence[str]] = ()) -> None:

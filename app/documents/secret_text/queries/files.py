@@ -13,6 +13,7 @@ from app.documents.secret_text.domain.words import iter_strings
 from app.documents.secret_text.queries import list_text_findings, load_check
 from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook
+from app.kernel.core.read_ahead import reusable
 from app.kernel.database import db, secrecy
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import SensitiveFinding
@@ -48,6 +49,7 @@ def map_stored_words(session: Session, checksums: Collection[str]) -> dict[str, 
     return words
 
 
+@reusable
 def read_text(content: bytes, media_type: str) -> str:
     from app.documents.file_text.queries import extract_text  # noqa: PLC0415 -- the parsers are large
 

@@ -26,6 +26,7 @@ SENTENCES = {
     "budget.negative": "Skriv beloppet för {row} utan minustecken, också när det är en kostnad.",
     "budget.ore": "Skriv beloppet för {row} i hela kronor.",
     "budget.no_line": "Välj vilken rad i årsredovisningen som ”{row}” hör till.",
+    "budget.long_paste": "Tabellen är för stor. Klistra in högst {most} tecken.",
     "budget.many": "En budget kan ha högst {most} rader.",
     "budget.held": ("Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."),
     "budget.amended": (

@@ -29,10 +29,13 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_initiative
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.money import format_kronor
+from app.kernel.core.read_ahead import reusable
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.fields import MAX_TEXT_LENGTH
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_xlsx, flash_and_redirect, redirect_to
 from app.kernel.text import table_reader
 from app.kernel.text.swedish import format_day, join_words, pluralize
@@ -204,8 +207,11 @@ def write(year: int, number: int) -> ViewResponse:
     if not is_post and not services.is_editable(session, budget):
         return redirect_to(".show", year=year, number=number)
     # pasted rows are previewed before saving
-    if action == "save" and request.form.get("pasted", "").strip():
+    pasted_text = request.form.get("pasted", "")
+    if action == "paste" or (action == "save" and pasted_text.strip()):
         action = "paste"
+        with db.reading_ahead():
+            _parse_paste(pasted_text, year)
     plan, granted = (queries.load_plan(session, budget), ledger_queries.map_committed_by_item(session, year))
     lines = rules.filter_budget_lines(plan.lines)
     standing = [rules.BudgetItem.of(build_initiative_activity(team)) for team in list_standing(session, year)]
@@ -220,7 +226,7 @@ def write(year: int, number: int) -> ViewResponse:
     if is_post and action == "paste":
         form.pasted.errors = []
         with form.catch_domain_errors():
-            pasted = pasting.parse_pasted_table(table_reader.parse_pasted(request.form.get("pasted", "")), year)
+            pasted = _parse_paste(pasted_text, year)
             form = build_form(form.merge_pasted(request.form, pasted), 0)
             paste_summary = f"{pluralize(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
             if pasted.passed_over:
@@ -250,6 +256,13 @@ def write(year: int, number: int) -> ViewResponse:
         unread=pasted.unread if pasted else (),
         added=action == "add",
     )
+
+
+@reusable
+def _parse_paste(text: str, year: int) -> pasting.PastedTable:
+    if len(text) > MAX_TEXT_LENGTH:
+        raise DomainError("budget.long_paste", field="pasted", most=MAX_TEXT_LENGTH)
+    return pasting.parse_pasted_table(table_reader.parse_pasted(text), year)
 
 
 @pages.route(f"{_VERSION_PATH}/styrelsen", methods=GET_POST)

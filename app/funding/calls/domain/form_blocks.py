@@ -9,6 +9,7 @@ from lxml import etree
 from app.documents.word.stamps import Origin, read_origin
 from app.funding.calls.domain.word_form import Block, Notice, Unread
 from app.kernel.core.errors import DomainError
+from app.kernel.core.read_ahead import reusable
 from app.kernel.text import word_reader
 from app.kernel.text.editor_tree import BREAK, flatten_breaks
 from app.kernel.text.office_archive import LimitError, open_archive
@@ -18,6 +19,7 @@ _STRUCK_THROUGH_NOTICE = "Texten är överstruken och är inte med."
 _TEXT_BOX_NOTICE = "Texten står i en textruta. Kontrollera att den har kommit med under rätt fråga."
 
 
+@reusable
 def read_blocks(content: bytes) -> list[Block]:
     """Return the body without empty paragraphs, tables and rows; [] for a corrupt file.
 
@@ -45,6 +47,7 @@ def read_blocks(content: bytes) -> list[Block]:
     return [block for block in blocks if block]
 
 
+@reusable
 def read_file_origin(content: bytes) -> Origin:
     """Return what a file that ``read_blocks`` could read says of its origin; nothing if that part is corrupt."""
     try:

@@ -1,6 +1,7 @@
 """A call's questions as page, Word and PDF, and the import of a filled-in Word form."""
 
 from functools import partial
+from typing import Any
 
 from flask import flash, render_template, request
 
@@ -99,9 +100,12 @@ def _read_upload(form: FilledInForm, application_id: int, *, is_preview: bool) -
         filled_form.read_filled_form if is_preview else partial(filled_form.import_filled_form, actor=require_actor())
     )
     upload = form.file.data
-    return form.run_for_result(
-        read, application_id=application_id, filename=upload.filename or "", content=upload.read()
-    )
+    values: dict[str, Any] = {"application_id": application_id, "filename": upload.filename, "content": upload.read()}
+    with db.reading_ahead() as session:
+        reading = filled_form.read_filled_form(session, **values)
+        if is_preview:
+            return reading
+    return form.run_for_result(read, **values)
 
 
 @pages.route(f"{ONE}/blankett", methods=GET_POST)

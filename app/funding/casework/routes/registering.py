@@ -12,6 +12,7 @@ from typing import Any
 from flask import Blueprint, flash, make_response, redirect, request, url_for
 
 from app.association.inbox import documents as previews
+from app.association.personal_links.services.checking import read_uploads_ahead
 from app.association.saved_mail.queries import screen_message
 from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, detect_incoming_type, format_size
@@ -58,6 +59,10 @@ _NEXT_STEPS = {
 @requires(HANDLE_APPLICATION)
 def register() -> ViewResponse:
     """Take the file, and then show it beside the form."""
+    if request.method == "POST":
+        with db.reading_ahead():
+            if received := _find_received(_find_origin()):
+                read_uploads_ahead(file.content for file in received.files)
     origin, amended = _find_origin(), _find_amended()
     if amended and (obstacle := amending.find_obstacle(db.session(), amended)):
         flash(format_error(obstacle), "warning")

@@ -114,6 +114,8 @@ def _save(
 def _send(meeting: GroupMeeting, *, is_read: bool) -> ViewResponse:
     """Send in a transaction of its own, so that a refusal loses nothing that was typed or uploaded."""
     form = Form()
+    with db.reading_ahead() as reading:
+        recipients.list_findings(reading, [file.file_version for file in queries.list_point_files(reading, meeting.id)])
     if not is_read:
         form.add_domain_error(DomainError("group.summons_changed"))
     elif count := form.run_for_result(summoning.send_summons, actor=require_actor(), meeting_id=meeting.id):

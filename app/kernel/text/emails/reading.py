@@ -3,6 +3,7 @@
 import re
 from functools import partial
 
+from app.kernel.core.read_ahead import reusable
 from app.kernel.text.emails import mime
 from app.kernel.text.emails.message import MAX_FORWARDS, MAX_SIZE, Budget, Cause, Message, UnreadableMessage
 from app.kernel.text.table_reader import OLE_MAGIC
@@ -11,6 +12,7 @@ MAX_HEADERS_SIZE = 256 * 1024  # bytes
 _END_OF_HEADERS = re.compile(rb"\n\r?\n")
 
 
+@reusable
 def read_message(content: bytes) -> Message:
     """Read an .eml or .msg file. Raises UnreadableMessage, and nothing else."""
     if len(content) > MAX_SIZE:

@@ -33,7 +33,7 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.addresses import find_summoned_meeting
-from app.meetings.agenda.queries.agenda import load_agenda
+from app.meetings.agenda.queries.agenda import list_annexes, load_agenda
 from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login, list_summons_findings
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
@@ -273,6 +273,9 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
 def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    if request.form.get("release_reason") or request.form.get("with_packet"):  # only then are the annexes screened
+        with db.reading_ahead() as reading:
+            screening.list_file_findings(reading, {annex.sha256: "" for annex in list_annexes(reading, meeting.id)})
     form, link = _build_send_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
     unseen_files = (form.unseen_files.data or "").split()
     if form.run_on_submit(

@@ -23,6 +23,10 @@ SENTENCES = {
         "Filen går inte att känna igen som det här protokollet, och inget har lästs in. Välj ”Hämta som Word” och "
         "gör ändringarna i den filen, eller skriv kommentarer vid paragraferna."
     ),
+    "review.too_long": (
+        "Filen har mer än {limit} MB text och formatering, och inget har lästs in. Ta bort inklistrade bilagor, "
+        "eller skriv kommentarer vid paragraferna."
+    ),
     "review.attested": "Protokollet är justerat och kan inte ändras. Ett skrivfel rättas under Rättelser.",
     "review.locked": "Protokollet är låst. Lås upp det under Justering, och för sedan in ändringen.",
     "review.not_applicable": "Den här kommentaren kan inte föras in i texten. Ändra i paragrafen.",

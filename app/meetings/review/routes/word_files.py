@@ -54,15 +54,7 @@ def read_word(day: date) -> ViewResponse:
     is_locked = minutes.find_current_version(session, meeting.id) is not None
     minutes.load_minutes(session, meeting.id)  # 404 before the meeting is opened
     endpoint = "review.newest" if is_locked else "review.draft"
-    if form.validate_on_submit() and (
-        reading := form.run_for_result(
-            word_files.read_edited_minutes,
-            actor=actor,
-            meeting=meeting,
-            filename=form.file.data.filename or "",
-            content=form.file.data.read(),
-        )
-    ):
+    if form.validate_on_submit() and (reading := _read_upload(form, day)):
         flash(_describe(meeting, reading), "success" if reading.added else "info")
         return redirect_to(endpoint, day=day)
     return form.render(
@@ -73,6 +65,18 @@ def read_word(day: date) -> ViewResponse:
         is_locked=is_locked,
         back=url_for(endpoint, day=day),
     )
+
+
+def _read_upload(form: EditedMinutesForm, day: date) -> word_files.Reading | None:
+    upload = form.file.data
+    with form.catch_domain_errors():
+        with db.without_lock() as reading:
+            meeting = agenda_queries.get_meeting_on(reading, day)
+            edits = word_files.read_edits(reading, meeting=meeting, filename=upload.filename, content=upload.read())
+        with db.transaction() as session:
+            session.expire_all()
+            return word_files.add_edits(session, actor=require_actor(), meeting=meeting, edits=edits)
+    return None
 
 
 def _describe(meeting: Meeting, reading: word_files.Reading) -> str:

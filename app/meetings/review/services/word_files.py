@@ -21,6 +21,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, secrecy
 from app.kernel.text.notation import Notation
+from app.kernel.text.office_archive import MAX_AWAITED_XML_MB, is_long_document
 from app.kernel.text.rewording import list_lines, reword
 from app.kernel.text.rich_text import RichText
 from app.meetings.minutes import queries as minutes
@@ -76,24 +77,42 @@ class Reading:
     resolved: int  # of the repeated ones, since they have now been resolved in Word
 
 
-def read_edited_minutes(session: Session, *, actor: Actor, meeting: Meeting, filename: str, content: bytes) -> Reading:
-    """Make a comment of each change and each comment in the file. The minutes do not change, and the file is not kept.
+def read_edits(session: Session, *, meeting: Meeting, filename: str, content: bytes) -> list[word_edits.Edit]:
+    """Return the changes and comments in a file. This is slow and writes nothing, so give it a read-only session.
 
     Raises:
-        DomainError: on ``file`` for any other file; ``review.attested``, ``review.not_draft``.
+        DomainError: on ``file`` for any other file; ``review.attested``.
     """
     if not filename.lower().endswith(".docx") or files.validate_upload(filename, content) != DOCX:
         raise DomainError("review.not_word", field="file")
+    if is_long_document(content):
+        raise DomainError("review.too_long", field="file", limit=MAX_AWAITED_XML_MB)
     try:
         returned = read_returned(content)
     except NotWordError:
         raise DomainError("review.other_file", field="file") from None
-    meeting = access.lock_and_refresh_meeting(session, meeting.id)
-    version = minutes.find_current_version(session, meeting.id)
+    _find_open_version_id(session, meeting.id)
+    facts = minutes.load_minutes(session, meeting.id)
+    return list(word_edits.list_edits(_compare(session, meeting, facts, returned), returned.lines))
+
+
+def _find_open_version_id(session: Session, meeting_id: int) -> int | None:
+    """Return None for a draft. Refuses minutes that are signed."""
+    version = minutes.find_current_version(session, meeting_id)
     if version is not None and not services.is_open(version):
         raise DomainError("review.attested")
+    return version.id if version else None
+
+
+def add_edits(session: Session, *, actor: Actor, meeting: Meeting, edits: Sequence[word_edits.Edit]) -> Reading:
+    """Make a comment of each new edit. The minutes do not change.
+
+    Raises:
+        DomainError: ``review.attested``, ``review.not_draft``.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    version_id = _find_open_version_id(session, meeting.id)
     facts = minutes.load_minutes(session, meeting.id)
-    edits = list(word_edits.list_edits(_compare(session, meeting, facts, returned), returned.lines))
     earlier = {row.edit.fingerprint: row for row in queries.list_meeting_comments(session, meeting.id) if row.edit}
     added = []
     resolved = 0
@@ -104,10 +123,10 @@ def read_edited_minutes(session: Session, *, actor: Actor, meeting: Meeting, fil
             continue
         values: dict[str, Any] = {"actor": actor, "text": edit.text}
         values["paragraph_id"] = edit.paragraph_id if facts.paragraph(edit.paragraph_id) else None
-        if version is None:
+        if version_id is None:
             comment = drafts.comment_on_draft(session, meeting=meeting, **values)
         else:
-            comment = services.add_comment(session, version_id=version.id, **values)
+            comment = services.add_comment(session, version_id=version_id, **values)
         comment.edit = WordEdit(
             target=edit.target,
             old_text=edit.old,

@@ -104,12 +104,14 @@ def receive_signed(day: date, number: int | None = None) -> ViewResponse:
     """Upload a signed PDF, and redirect to the report on it."""
     version = routes.get_version_for_office(day, number)
     form = SignedForm(prefix="undertecknad-")
-    if form.validate_on_submit() and (
-        stored_file := form.run_for_result(
-            returned.receive_signed, actor=require_actor(), version_id=version.id, **form.service_kwargs
-        )
-    ):
-        return redirect_to("signing.signed_file", **routes.build_url_values(day, number), file_id=stored_file.id)
+    if form.validate_on_submit():
+        upload = form.service_kwargs
+        with db.reading_ahead() as reading:
+            returned.assess_signed(reading, routes.get_version_for_office(day, number), **upload)
+        if stored := form.run_for_result(
+            returned.receive_signed, actor=require_actor(), version_id=version.id, **upload
+        ):
+            return redirect_to("signing.signed_file", **routes.build_url_values(day, number), file_id=stored.id)
     return routes.render_signing_page(routes.get_readable_version(day, number), form)
 
 

@@ -18,6 +18,7 @@ from app.documents.sealing import queries as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.read_ahead import reusable
 from app.kernel.database.audit_chain import Finding, Verification
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.queries.frozen import list_redacted_version_ids
@@ -38,16 +39,13 @@ if TYPE_CHECKING:
     from app.meetings.signing.queries import SignatureEvidence
 
 
-def receive_signed(session: Session, *, actor: Actor, version_id: int, filename: str, content: bytes) -> FileVersion:
-    """Compare an uploaded signed PDF with that of the frozen file, and store it (rule ATT).
-
-    This records no signature: a person reads the report, and says whose signatures it shows.
+def assess_signed(session: Session, version: MinutesVersion, filename: str, content: bytes) -> ReturnedFileReport:
+    """Compare an uploaded signed PDF with that of the frozen file (rule ATT).
 
     Raises:
         DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
-            such PDF; ``signing.no_pdf``, ``signing.sent_to_service``, ``attest.…``.
+            such PDF; ``signing.no_pdf``, ``signing.sent_to_service``.
     """
-    version = get_signable_version(session, version_id)
     services.refuse_while_sent(session, version.id)
     export = sealing.find_export(session, version.file_version_id, sealed=False)
     if export is None or export.file_version is None:
@@ -56,7 +54,13 @@ def receive_signed(session: Session, *, actor: Actor, version_id: int, filename:
         raise DomainError("signing.returned_kind", field="file")
     comparison = _require_same_pages(file_services.read_content(export.file_version), content)
     names_by_id = {signer.person_id: signer.name for signer in version.waiting}
-    report = assess_returned_file(comparison.pages, comparison.added, _check_seals(content), names_by_id)
+    return assess_returned_file(comparison.pages, comparison.added, _check_seals(content), names_by_id)
+
+
+def receive_signed(session: Session, *, actor: Actor, version_id: int, filename: str, content: bytes) -> FileVersion:
+    """Store a signed PDF with its report. A person reads that, and says whose signatures the file shows."""
+    version = get_signable_version(session, version_id)
+    report = assess_signed(session, version, filename, content)
     stored_file = file_services.store(
         session,
         actor=actor,
@@ -72,6 +76,7 @@ def receive_signed(session: Session, *, actor: Actor, version_id: int, filename:
     return stored_file
 
 
+@reusable
 def _require_same_pages(sent: bytes, returned: bytes) -> PdfComparison:
     """Compare the PDFs; refuse if the returned one is unreadable or a sent page differs."""
     try:
@@ -85,6 +90,7 @@ def _require_same_pages(sent: bytes, returned: bytes) -> PdfComparison:
     return comparison
 
 
+@reusable
 def _check_seals(content: bytes) -> list[SignatureCheck]:
     """Check a PDF's signatures without trusting any issuer; empty if it is unreadable."""
     from app.meetings.signing.services import cms  # noqa: PLC0415 -- large libraries, seldom used

@@ -7,6 +7,7 @@ from app.documents.kinds import RAPPORT
 from app.kernel.database import db
 from app.kernel.http import web
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.fields import peek
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, routes, services
 from app.reporting.annual_report.domain import WRITE_DOCUMENT, initiatives, outline
@@ -28,6 +29,9 @@ def _redirect_to_picture_owner(message: str, document: YearDocument, section_id:
 def _handle_picture_upload(document: YearDocument, section_id: int | None) -> ViewResponse:
     section = queries.get_section(document, section_id) if section_id is not None else None
     form = forms.NewPictureForm()
+    if upload := form.file.data:
+        with db.reading_ahead():
+            files.clean_picture(upload.filename, peek(upload), field="file")
     if form.run_on_submit(contents.add_picture, document_id=document.id, section_id=section_id):
         return _redirect_to_picture_owner("Bilden är tillagd.", document, section_id)
     return form.render(

@@ -95,6 +95,8 @@ def read_file(year: int) -> ViewResponse:
     if form.validate_on_submit():
         upload = form.file.data
         content = upload.read(files.MAX_FILE_BYTES + 1)
+        with db.reading_ahead() as reading:
+            files.parse_upload(reading, content)
         if stored_file := form.run_for_result(
             files.import_file, actor=require_actor(), name=upload.filename, content=content
         ):

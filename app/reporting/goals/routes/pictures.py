@@ -2,8 +2,10 @@
 
 from flask import Blueprint
 
+from app.documents.files.services import clean_picture
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.fields import peek
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.reporting.goals import forms, queries
 from app.reporting.goals.domain import EDIT_GOALS
@@ -21,6 +23,8 @@ def index(year: int) -> ViewResponse:
     areas = {str(area.id): area for area in plan.areas}
     form.place.choices = {forms.INTRO: "Inledning"} | {key: area.name for key, area in areas.items()}
     if form.validate_on_submit():
+        with db.reading_ahead():
+            clean_picture(form.file.data.filename, peek(form.file.data), field="file")
         with form.catch_domain_errors(), db.transaction() as session:
             pictures.add_picture(
                 session,

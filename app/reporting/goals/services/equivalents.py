@@ -1,5 +1,6 @@
 """Import SCB's files: they are parsed and previewed first, and only then saved."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from sqlalchemy.orm import Session
@@ -8,6 +9,7 @@ from app.documents.files.domain import clean_filename
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.read_ahead import reusable
 from app.kernel.database import audit_log
 from app.kernel.text import table_reader, unread
 from app.kernel.text.parsing import ParseError
@@ -20,7 +22,8 @@ MAX_FILE_BYTES = 5 * 1024 * 1024
 _record_audit = audit_log.Recorder("equivalents")
 
 
-def parse_scb_file(content: bytes, kommun_names: list[str], ages: str = DEFAULT_AGES) -> scb.ParsedScbFile:
+@reusable
+def parse_scb_file(content: bytes, kommun_names: Sequence[str], ages: str = DEFAULT_AGES) -> scb.ParsedScbFile:
     """Parse the first sheet that holds an SCB table; raises DomainError on ``file``."""
     if len(content) > MAX_FILE_BYTES:
         raise DomainError("equivalents.too_large", field="file")
@@ -31,7 +34,7 @@ def parse_scb_file(content: bytes, kommun_names: list[str], ages: str = DEFAULT_
     errors = [DomainError("equivalents.no_table", field="file")]
     for sheet in sheets:
         try:
-            table = scb.parse_scb_table(sheet.rows, kommun_names, ages)
+            table = scb.parse_scb_table(sheet.rows, list(kommun_names), ages)
         except DomainError as error:
             errors.append(error)
         else:
@@ -46,10 +49,14 @@ def parse_scb_file(content: bytes, kommun_names: list[str], ages: str = DEFAULT_
     raise min(errors, key=lambda candidate: candidate.code == errors[0].code)
 
 
+def parse_upload(session: Session, content: bytes) -> scb.ParsedScbFile:
+    saved = queries.list_saved_files(session)
+    return parse_scb_file(content, tuple(queries.list_kommun_names(session)), saved[-1].ages if saved else DEFAULT_AGES)
+
+
 def import_file(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
     """Parse and store an upload as unsaved, deleting any earlier unsaved file."""
-    saved = queries.list_saved_files(session)
-    parsed = parse_scb_file(content, queries.list_kommun_names(session), saved[-1].ages if saved else DEFAULT_AGES)
+    parsed = parse_upload(session, content)
     for unsaved in queries.list_unsaved_files(session):
         remove_file(session, actor=actor, file=unsaved)
     file = EquivalentsFile(

@@ -74,7 +74,7 @@ def paste(year: int, whose: str) -> ViewResponse:
     session, source, form, parsed = db.session(), _SOURCES[whose], PasteForm(), None
     if form.validate_on_submit():
         try:
-            parsed = pasting.parse_pasted_results(form.text.data or "", source, year)
+            parsed = form.run_unlocked(pasting.parse_pasted_results, form.text.data or "", source, year)
         except ParseError as error:
             form.text.errors = [str(error)]
     if parsed and parsed.entries:

@@ -38,6 +38,13 @@ def choose_case_files(session: Session, case_id: int | None, enclosures: Enclosu
     return chosen
 
 
+def screen_ahead(session: Session, case_id: int | None, enclosures: Enclosures) -> None:
+    """Check the files' number and size, and then do the parsing of ``screen_message``."""
+    chosen = choose_case_files(session, case_id, enclosures)
+    screening_queries.list_file_findings(session, {file.sha256: "" for file in chosen}, scan_all=True)
+    screening_queries.screen_uploads_ahead(session, enclosures.uploads)
+
+
 def store_uploads(session: Session, actor: Actor, enclosures: Enclosures) -> list[FileVersion]:
     return [
         files.store(

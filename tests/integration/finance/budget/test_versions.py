@@ -142,6 +142,7 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     for heading in ("\t2016", 'Post\t"Budget\r\n2016"', "Post\tUtfall\tBudget"):
         refused = desk.fill(WRITE, do="paste", pasted=f"{heading}\r\nHyra\t1")
         assert "nämner inte 2018" in refused.words
+    assert "högst 100000 tecken" in desk.fill(WRITE, do="paste", pasted="x" * 100_001).words
 
     page = desk.fill(WRITE, do="save", pasted=table)  # whichever button: it is shown first
     assert "Inget är sparat ännu" in page.words

@@ -65,6 +65,13 @@ def test_a_refused_paste_keeps_its_text(office, db_session, meeting, text):
     assert len(list_headings(db_session, meeting)) == 6
 
 
+def test_a_long_paste_is_refused_before_it_is_parsed(office, meeting):
+    for lines, limit in ((2001, "högst 2000 rader"), (26_000, "högst 100000 tecken")):
+        page = office.post(f"{AGENDA}/rubriker", data={"headings": "Rad\n" * lines})
+
+        assert (page.status_code, limit in page.words, "60 ärenden" in page.words) == (422, True, False)
+
+
 def test_renaming_a_collapsed_row_keeps_a_colleagues_text(office, db_session, seed):
     path = f"{AGENDA}/{item_id(db_session, seed, '6')}"
     rename = f"{path}/rubrik"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from io import BytesIO
-from zipfile import ZipFile
+from zipfile import ZIP_DEFLATED, ZipFile
 
 import docx
 import pytest
@@ -19,7 +19,7 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.decisions import store_decision
 from app.meetings.review import queries
-from app.meetings.review.services.word_files import read_edited_minutes
+from app.meetings.review.services.word_files import add_edits, read_edits
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import record_act
 from tests.factories import cycle, immediately
@@ -363,9 +363,18 @@ def test_any_other_file_is_refused_and_an_unchanged_one_gives_nothing(db_session
 
 
 def read_file(session, world, meeting, content):
-    return read_edited_minutes(
-        session, actor=cycle.office(world), meeting=meeting, filename="protokoll.docx", content=content
-    )
+    edits = read_edits(session, meeting=meeting, filename="protokoll.docx", content=content)
+    return add_edits(session, actor=cycle.office(world), meeting=meeting, edits=edits)
+
+
+def test_a_long_word_file_is_refused_before_it_is_parsed(office, meeting):
+    stream = BytesIO(fetch(office).save())
+    with ZipFile(stream, "a", ZIP_DEFLATED) as archive:
+        archive.writestr("word/comments.xml", "<" * 4 * 1024**2)
+
+    response = upload(office, stream.getvalue())
+
+    assert (response.status_code, "mer än 4 MB" in response.words) == (422, True)
 
 
 def test_a_word_file_whose_text_is_damaged_is_refused(db_session, world, meeting):

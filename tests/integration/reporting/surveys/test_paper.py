@@ -80,6 +80,7 @@ def test_counts_that_cannot_be_right_are_refused_and_kept_on_the_page(client, li
         (TYPED | {"men-1.ongoing-0": "1,5"}, "Skriv ett heltal"),
         (TYPED | {"men-1.ongoing-0": "-1"}, "Skriv ett antal mellan 0"),
         ({"pasted-men": "1\t2"}, "Raderna med bara tal är 1, men frågorna är 7"),
+        ({"pasted-men": "1" * 100_001}, "högst 100000 tecken"),
         ({"men-sheets-0": "0"}, "Ange hur många blanketter"),
     ):
         page = submit_form(client, f"{build_link_path(link)}/bunt/ny", form_values)

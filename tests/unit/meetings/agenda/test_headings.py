@@ -213,3 +213,10 @@ def test_wrapped_lines_are_joined_and_make_no_proposal(start):
     item = read_agenda(text)[-2]
 
     assert (item.clauses, item.notes) == ([], ["Det sker i samråd med Regionens IT-enhet."])
+
+
+@pytest.mark.parametrize("repeated", ["upprop och ", "bilaga 1 ", "." * 40])
+def test_a_line_that_repeats_itself_is_read_to_its_end(repeated):
+    line = repeated * 2000 + "x"
+
+    assert [item.heading for item in read_agenda(line)] == [line]

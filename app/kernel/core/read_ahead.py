@@ -1,0 +1,53 @@
+"""Results that a request computes before it takes the write lock, and reuses under it.
+
+A view calls a reader in ``db.reading_ahead``. The service then makes the same call, and gets the recorded result or
+exception. So services still take plain bytes and check them, also when a command or the worker calls them.
+"""
+
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from functools import wraps
+from typing import Any, ParamSpec, TypeVar, cast
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+_results: ContextVar[dict[Hashable, Any] | None] = ContextVar("results", default=None)
+_is_recording = ContextVar("is_recording", default=False)
+
+
+def reusable(reader: Callable[P, T]) -> Callable[P, T]:
+    """Decorate a function of hashable arguments that uses no database. Callers must not change its result."""
+
+    @wraps(reader)
+    def read(*args: P.args, **kwargs: P.kwargs) -> T:
+        results = _results.get()
+        key = (reader, args, tuple(kwargs.items()))
+        if results is None or not (key in results or _is_recording.get()):
+            return reader(*args, **kwargs)
+        if key not in results:
+            try:
+                results[key] = reader(*args, **kwargs)
+            except Exception as error:  # noqa: BLE001 -- raised below
+                results[key] = error
+        if isinstance(results[key], Exception):
+            raise results[key]
+        return cast("T", results[key])
+
+    return read
+
+
+@contextmanager
+def recording() -> Iterator[None]:
+    """Keep the results of the block's ``reusable`` calls until ``forget``."""
+    _results.set(_results.get() or {})
+    token = _is_recording.set(True)
+    try:
+        yield
+    finally:
+        _is_recording.reset(token)
+
+
+def forget() -> None:
+    _results.set(None)
