@@ -133,11 +133,11 @@ def test_minutes_are_not_headed_as_what_the_letterhead_was_made_for():
 @pytest.mark.parametrize(
     ("line", "remaining_text"),
     [
-        ("Förbundet\tSAMMANTRÄDESPROTOKOLL\t1 (3)", "Förbundet"),
+        ("Förbundet\tSAMMANTRÄDESPROTOKOLL\t1 (3)", "Förbundet\t\t"),
         ("Dnr: SF 2024/12\t2024-03-01", ""),
         ("Handläggare: Tuva Lind\tSida 1 (2)", ""),
         ("Datum: ÅÅÅÅ-MM-DD\n[Mottagare]", ""),
-        ("Org.nr 222000-1234\t0910-12 34 50", "Org.nr 222000-12340910-12 34 50"),
+        ("Org.nr 222000-1234\t0910-12 34 50", "Org.nr 222000-1234\t0910-12 34 50"),
         ("Vi fattar beslut tillsammans", "Vi fattar beslut tillsammans"),
     ],
 )
