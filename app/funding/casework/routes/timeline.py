@@ -127,4 +127,5 @@ def _build_decision(grant: GrantRow, href: str) -> Milestone:
         note += f", till och med {grant.ends_on}"
     if application.extends_id:
         note = f"{application.kind_words}. {note}"
-    return Milestone(application.decided_on, f"Beslut {application.paragraph_label}", href, note)
+    label = application.paragraph_label  # an imported one may be any text, such as "Delegationsbeslut"
+    return Milestone(application.decided_on, f"Beslut {label}" if label.startswith("§") else label, href, note)

@@ -60,7 +60,8 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     assert "§ 61, 2023-12-08" in office.get("/ansokningar/ram").words
     assert "Gröna rummet" in office.get("/insatser").words
     page = office.get(f"/insatser/{ended_initiative.id}").words
-    assert "Delegationsbeslut, 2025-02-14" in page
+    assert "Delegationsbeslut Beviljat: 90 000 kr" in page
+    assert "14 februari 2025" in page
     assert "Undertecknad" not in page
     assert "Vägval" not in office.get("/ansokningar?ar=alla").words
     assert (
@@ -91,7 +92,7 @@ def test_decision_paragraph_links_to_the_imported_minutes(db_session, office):
     submit_review(office, upload_for_import(office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
     initiative_url = f"/insatser/{queries.list_all_initiatives(db_session)[0].id}"
     page = office.get(initiative_url)
-    (minutes_url,) = (anchor.get("href") for anchor in page.tree.iter("a") if anchor.text == "§ 5")
+    (minutes_url,) = (anchor.get("href") for anchor in page.tree.iter("a") if anchor.text == "Beslut § 5")
     assert "Vägval" in office.get(minutes_url).words
     assert "importerade insatsen Vägval Björkå" in page.words
     assert minutes_url in office.get(f"{initiative_url}/pengar").text
