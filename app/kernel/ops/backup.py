@@ -172,7 +172,7 @@ def create_backup(engine: Engine, storage_dir: Path, target: Path, *, allow_miss
         manifest = _write_backup(engine, storage_dir, folder, allow_missing=allow_missing)
         storage.fsync_directory(folder)
     storage.fsync_directory(target.absolute().parent)
-    _record_last_backup(manifest, target.absolute())
+    _record_last_backup(manifest, target.absolute(), same_disk=_shares_disk(engine, storage_dir, target))
     return manifest
 
 
@@ -279,9 +279,24 @@ def _read_newest_seal(connection: Connection) -> str:
     return connection.scalar(newest) or ""
 
 
-def _record_last_backup(manifest: Manifest, target: Path) -> None:
+def _shares_disk(engine: Engine, storage_dir: Path, target: Path) -> bool:
+    """Say whether a backup is on the file system of the stored files or of a SQLite database."""
+    places = []
+    if settings().s3 is None:
+        places.append(storage_dir if storage_dir.exists() else storage_dir.parent)  # the first file creates it
+    if file := sqlite_path(engine):
+        places.append(file)
+    return target.stat().st_dev in {place.stat().st_dev for place in places if place.exists()}
+
+
+def _record_last_backup(manifest: Manifest, target: Path, *, same_disk: bool) -> None:
     """Leave a note of the backup in the storage, for the health check."""
-    summary = {"taken_at": manifest.taken_at, "target": str(target), "missing": len(manifest.missing)}
+    summary = {
+        "taken_at": manifest.taken_at,
+        "target": str(target),
+        "missing": len(manifest.missing),
+        "same_disk": same_disk,
+    }
     with suppress(OSError, StorageUnavailableError):  # the backup itself has succeeded
         get_storage().write_note(LAST_BACKUP_NOTE, json.dumps(summary).encode())
 
@@ -416,7 +431,7 @@ def read_last_backup() -> Any:
 
 
 def check_last_backup() -> Iterator[CheckResult]:
-    """Report when the latest backup was taken, and whether it lacked any files."""
+    """Report when the latest backup was taken, and whether it lacked any files or shares the data's disk."""
     try:
         summary = read_last_backup()
         taken_at = datetime.fromisoformat(summary["taken_at"])
@@ -443,6 +458,10 @@ def check_last_backup() -> Iterator[CheckResult]:
     elif summary["missing"]:
         sentence = f"{sentence} {summary['missing']} filer som databasen nämner fattades."
         advice = "Hämta dem ur en äldre säkerhetskopia: de ska ligga bland installationens filer."
+        yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, advice)
+    elif summary.get("same_disk") and settings().production:
+        sentence = f"{sentence} Det är samma disk som Klubbas data, så ett diskfel förstör båda."
+        advice = "Montera en annan disk på mappen, ange den i /etc/fstab och ta en ny säkerhetskopia."
         yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, advice)
     else:
         yield CheckResult(CHECK_NAME, HealthState.OK, sentence)

@@ -255,3 +255,16 @@ def test_the_installation_knows_how_old_its_newest_backup_is(app_with_files, tmp
     )
     clock.move(days=3)
     assert read_backup_health()[0] is HealthState.WARNING
+
+
+@pytest.mark.sqlite_only
+def test_production_warns_of_a_backup_on_the_disk_of_the_data(app_with_files, tmp_path, monkeypatch):
+    run(app_with_files, "backup", tmp_path / "kopia")
+    production = replace(app_with_files.extensions["settings"], production=True)
+    monkeypatch.setitem(app_with_files.extensions, "settings", production)
+
+    with app_with_files.app_context():
+        (condition,) = check_last_backup()
+        assert not backup._shares_disk(db.engine(), production.storage_dir, Path("/proc"))
+
+    assert (condition.state, "samma disk" in condition.sentence) == (HealthState.WARNING, True)
