@@ -380,7 +380,10 @@ def _check_case_number_free(session: Session, document: exchange.Json) -> Iterat
     """Report an application whose case is here already."""
     case = document["application"]["case"]
     if case and register_queries.find_case(session, case["number"]) is not None:
-        message = f"diarienumret {case['number']} finns redan här."
+        message = (
+            f"diarienumret {case['number']} finns redan här. Importera ansökningar före sammanträden, eftersom ett "
+            "sammanträde tar med sig sina ärendens diarienummer."
+        )
         yield JsonProblem("$.application.case.number", message)
 
 

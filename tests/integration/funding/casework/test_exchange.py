@@ -260,7 +260,9 @@ def test_the_same_file_twice_is_refused(app, db_session, applicant):
     db_session.commit()
     content = exchange.export_application(db_session, "Vägen vidare")
 
-    with pytest.raises(ImportRefused, match=r"case.number: diarienumret .* finns redan här"):
+    with pytest.raises(
+        ImportRefused, match=r"case.number: diarienumret .* finns redan här. Importera ansökningar före"
+    ):
         exchange.import_application(db_session, actor=None, content=content)
 
 
