@@ -25,5 +25,6 @@ SUMMARIES = {
     "sealing": "Manage the association's PDF seal.",
     "search": "Manage the search index.",
     "set-up-code": "Print the code that first-time setup asks for in production.",
+    "test-mail": "Send a test e-mail to ADDRESS at once, without the queue.",
     "worker": "Send e-mail and run background jobs, until stopped.",
 }

@@ -24,7 +24,8 @@ from app.kernel.health import checks, conditions, heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.http.ui import date_and_time
 from app.kernel.jobs import worker
-from app.kernel.mail.transport import check_mail as mail
+from app.kernel.mail.smtp_errors import MailError
+from app.kernel.mail.transport import check_mail, send_test_mail
 from app.kernel.ops import backup, schema, secret_check
 from app.kernel.ops.backup_database import translate_errors
 from app.kernel.ops.progress import show_progress
@@ -279,6 +280,18 @@ def _format_condition(condition: CheckResult) -> str:
     return f"{line}\n{'':{_LABEL_WIDTH}}  → {condition.advice}" if condition.advice else line
 
 
+@click.command("test-mail")
+@with_appcontext
+@click.argument("address")
+def mail_command(address: str) -> None:
+    """Send a test e-mail to ADDRESS at once, without the queue."""
+    try:
+        send_test_mail(settings(), address)
+    except MailError as error:
+        raise click.ClickException(str(error)) from None
+    click.echo(f"{settings().smtp_host} tog emot ett testmeddelande till {address}. Kontrollera att det kommer fram.")
+
+
 _MAX_PROBLEMS_SHOWN = 20
 
 
@@ -306,12 +319,12 @@ def init_app(app: Flask) -> None:
         checks.check_clock,
         heartbeat.check_worker,
         schema.check_health,
-        mail,
+        check_mail,
         backup.check_last_backup,
     ):
         conditions.health_checks.subscribe(condition)
     worker.periodic_tasks.subscribe(heartbeat.record_worker_alive)
     worker.periodic_tasks.subscribe(audit_chain.seal_if_due)
     worker.long_jobs.subscribe(audit_chain.run_nightly_check)
-    for command in (db_commands, run_worker, audit_commands, backup_command, restore_command, check):
+    for command in (db_commands, run_worker, audit_commands, backup_command, restore_command, check, mail_command):
         app.cli.add_command(command)

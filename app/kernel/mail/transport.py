@@ -1,10 +1,11 @@
 """Choose the mail transport (SMTP, files or none) and check that the server accepts e-mail."""
 
+import re
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import closing, suppress
 from datetime import timedelta
 from email.message import EmailMessage
-from email.utils import parseaddr
+from email.utils import format_datetime, make_msgid, parseaddr
 from pathlib import Path
 
 from sqlalchemy.exc import SQLAlchemyError
@@ -18,7 +19,7 @@ from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.mail import outbox
 from app.kernel.mail.message import Mailer, WholeTextPolicy, encode_domain
 from app.kernel.mail.smtp import SmtpMailer, Timeouts
-from app.kernel.mail.smtp_errors import HaltedError, MailError
+from app.kernel.mail.smtp_errors import HaltedError, MailError, RefusedError
 
 NO_SERVER_MESSAGE = "Ingen e-postserver är inställd. Ange den i SMTP_HOST och starta om Klubba."
 
@@ -58,6 +59,28 @@ def create_mailer(settings: Settings) -> Mailer:
     if settings.smtp_host:
         return SmtpMailer(settings)
     return UnconfiguredMailer() if settings.production else FolderMailer(get_mail_folder(settings))
+
+
+def send_test_mail(config: Settings, recipient: str) -> None:
+    """Send a fixed message. It bypasses the outbox, so that a failure is raised here as MailError."""
+    if not config.smtp_host:
+        raise HaltedError(NO_SERVER_MESSAGE)
+    if not re.fullmatch(r"[\w.+'-]+@[\w-]+(\.[\w-]+)*", recipient):
+        raise RefusedError(f"{recipient} är ingen e-postadress.")
+    sender = encode_domain(config.mail_from)
+    message = EmailMessage(policy=WholeTextPolicy())
+    message["From"] = sender
+    message["To"] = encode_domain(recipient)
+    message["Subject"] = "Testmeddelande från Klubba"
+    message["Date"] = format_datetime(clock.now())
+    message["Message-ID"] = make_msgid(domain=parseaddr(sender)[1].rpartition("@")[2] or "localhost")
+    message["Auto-Submitted"] = "auto-generated"
+    message.set_content(
+        f"Klubba på {config.base_url} kan skicka e-post. Du behöver inte svara.\n\n"
+        "Om meddelandet hamnade i skräpposten behöver avsändarens SPF och DKIM kontrolleras.\n"
+    )
+    with closing(SmtpMailer(config, Timeouts.uniform(30))) as mailer:
+        mailer.send(message)
 
 
 COMPONENT = "E-post"
