@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run serve backup check test test-early test-slow test-thorough test-system test-machines test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run serve backup check test test-early test-slow test-thorough test-system test-debian test-machines test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -52,6 +52,9 @@ test-all: test-machines  ## Run the state machines and all three tiers, as a rel
 test-system: dev  ## Run the slow and thorough tests that need another program; installs as test-slow does
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier system
+
+test-debian: dev  ## Install and upgrade clean Debian servers under systemd-nspawn; as root (cases="install")
+	$(BIN)/python -m tests.debian_server $(cases)
 
 slow-list: dev  ## Time the tests on a quiet machine, and write tests/slow.txt again
 	$(PYTEST) --tier quick --slow-list /dev/null --junitxml .cache/durations.xml -o junit_family=xunit1
