@@ -35,6 +35,7 @@ _TESTS_BY_PREFIX = {
     "app/kernel/core/statutes.py": (),
     "tests/slow.txt": (),
     "app/command/": ("tests/server",),
+    "app/server/": ("tests/server/test_installer.py",),
     "app/fleet/": ("tests/unit/fleet", "tests/integration/fleet"),
     "app/devtools/": ("tests/integration/devtools",),
     "templates/devtools/": ("tests/integration/devtools",),

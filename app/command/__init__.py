@@ -9,7 +9,7 @@ from flask import Flask
 from flask.cli import FlaskGroup
 
 from app import __version__, environment
-from app.command import fleet, running
+from app.command import fleet, running, upgrading
 from app.command.errors import explain_outages
 from app.command.summaries import SUMMARIES
 
@@ -64,5 +64,5 @@ main.params = [option for option in main.params if option.name == "version"]
 main.params.append(
     click.Option(["--for", "association"], metavar="NAME", help="Run the command for one association of a fleet.")
 )
-for command in (running.run, running.prepare, running.web, fleet.commands):
+for command in (running.run, running.prepare, running.web, upgrading.upgrade, fleet.commands):
     main.add_command(command)

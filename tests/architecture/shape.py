@@ -14,7 +14,7 @@ from tests.architecture import syntax
 
 ROOT = Path(__file__).resolve().parents[2]
 DB_MODULE = "app/kernel/database/db.py"
-NOT_AREAS = {"kernel", "devtools", "command", "fleet"}
+NOT_AREAS = {"kernel", "devtools", "command", "server", "fleet"}
 SHARED_TEMPLATES = {"layouts", "components", "errors", "emails", "devtools"}
 MODULES = {
     "__init__", "wiring", "domain", "models", "queries", "policies", "services", "forms", "routes",

@@ -19,7 +19,7 @@ IN_FULL_DEBIAN = {"postgresql-client", "ca-certificates", "tzdata", "fontconfig"
 
 
 def list_packages(path):
-    line = re.search(r"apt(?:-get)? install ((?:.+\\\n)*.+)", (ROOT / path).read_text("utf-8"))[1]
+    line = re.search(r"apt(?:-get)? install ((?:.+\\\n)+.+)", (ROOT / path).read_text("utf-8"))[1]
     return {word for word in line.partition("&&")[0].split() if word[0].isalpha()}
 
 

@@ -108,7 +108,7 @@ def wait_for(url: str, running: list[processes.Process]) -> None:
 
 def test_the_page_installs_what_check_looks_for():
     page = (ROOT / "docs/operations/install.md").read_text("utf-8")
-    installed = re.search(r"apt install ((?:.+\\\n)*.+)", page)[1].split()
+    installed = re.search(r"apt install ((?:.+\\\n)+.+)", page)[1].split()
 
     assert {package for package, _ in libreoffice._METRIC_COMPATIBLE.values()} <= set(installed)
     assert {f"libreoffice-{name}-nogui" for name in libreoffice._COMPONENT_LABELS} <= set(installed)

@@ -1,0 +1,27 @@
+"""``klubba upgrade``: hands over to the new version's installer, which knows the steps that lead to it."""
+
+import os
+import sys
+import zipfile
+from pathlib import Path
+
+import click
+
+_INSTALLER = "app/server/__main__.py"
+
+
+@click.command("upgrade")
+@click.argument("source", type=click.Path(exists=True, resolve_path=True, path_type=Path))
+@click.option("--dry-run", is_flag=True, help="Show the plan, and change nothing.")
+@click.option("--yes", is_flag=True, help="Do not ask.")
+def upgrade(source: Path, *, dry_run: bool, yes: bool) -> None:
+    """Back up this server, and upgrade it to the checkout or wheel SOURCE."""
+    contents = zipfile.Path(source) if zipfile.is_zipfile(source) else source
+    if not (contents / _INSTALLER).exists():
+        raise click.ClickException(f"{source} är varken källkod eller en wheel-fil för en nyare version av Klubba.")
+    command = [sys.executable, str((source / _INSTALLER).parent), "upgrade"]
+    if dry_run:
+        command.append("--dry-run")
+    if yes:
+        command.append("--yes")
+    os.execv(sys.executable, command)  # noqa: S606 -- the source that the operator has named

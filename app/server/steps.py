@@ -1,0 +1,63 @@
+"""Shows and runs a list of steps, and has those that installing and upgrading share."""
+
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+import click
+
+from app.server.machine import COMMAND, SERVICES, Machine, StepError
+
+
+class Step(NamedTuple):
+    """``run`` must be safe to repeat: after a failure, the whole list runs again."""
+
+    name: str
+    description: str
+    run: Callable[[], object]
+
+
+def confirm_plan(steps: Sequence[Step], *, dry_run: bool, yes: bool) -> None:
+    """Print the plan, and exit unless it is to be carried out."""
+    click.echo("\nPlan:")
+    for number, step in enumerate(steps, 1):
+        click.echo(f"{number:3}. {step.name}: {step.description}")
+    click.echo()
+    if dry_run:
+        click.echo("Det här var en provkörning. Ingenting har ändrats.")
+        raise SystemExit(0)
+    if not yes and click.prompt("Genomföra planen? (ja/nej)").strip().lower() not in {"j", "ja", "y", "yes"}:
+        raise SystemExit("Ingenting har ändrats.")
+
+
+def run_steps(machine: Machine, steps: Sequence[Step]) -> None:
+    for number, step in enumerate(steps, 1):
+        click.echo(f"[{number}/{len(steps)}] {step.name}")
+        try:
+            step.run()
+        except (click.ClickException, OSError, KeyboardInterrupt) as error:
+            click.echo(str(error) or "Avbrutet.", err=True)
+            _print_notices(machine)
+            raise StepError(
+                f"Steg {number} ({step.name}) misslyckades. Åtgärda felet och kör kommandot igen."
+            ) from None
+    _print_notices(machine)
+
+
+def _print_notices(machine: Machine) -> None:
+    for notice in machine.notices:
+        click.echo(f"\nOBS: {notice}", err=True)
+
+
+def start_services(machine: Machine) -> None:
+    machine.run("systemctl", "restart", *SERVICES)
+    machine.wait_for_web()
+
+
+def take_backup(machine: Machine) -> None:
+    """Back up through the nightly unit, so that its user and permissions are tested too."""
+    if not machine.succeeds("systemctl", "start", "klubba-backup.service"):
+        raise StepError(machine.run("journalctl", "--unit=klubba-backup", "--lines=15", "--output=cat"))
+
+
+def run_checks(machine: Machine) -> None:
+    click.echo(machine.run(COMMAND, "check"))

@@ -1,0 +1,100 @@
+"""The steps of an upgrade, also of a server that was installed by hand.
+
+Everything is downloaded while the old version still runs. The old version then takes the backup, so that it can restore
+it. A copy of the old program is kept until the database is migrated, which is one transaction. A failure before
+that point therefore ends with the old program running on unchanged data.
+"""
+
+import shutil
+from dataclasses import dataclass
+from functools import partial
+
+import click
+
+from app.server import files
+from app.server.machine import COMMAND, PIP, SERVICES, STATE_FOLDER, VENV, Machine
+from app.server.steps import Step, run_checks, start_services, take_backup
+
+_WHEELS = f"{STATE_FOLDER}/wheels"
+_PREVIOUS = f"{VENV}.before-upgrade"  # exists only as a complete copy
+_INCOMPLETE = f"{VENV}.incomplete"  # its name while it is made or deleted
+
+
+@dataclass(frozen=True, slots=True)
+class Upgrade:
+    machine: Machine
+
+    def list_steps(self) -> list[Step]:
+        return [
+            Step("Hämtning", f"bygg {self.machine.source} och hämta dess bibliotek", self.download),
+            Step("Säkerhetskopia", "stoppa Klubba och ta en kopia med den nuvarande versionen", self.back_up),
+            Step("Program", f"byt programmet i {VENV} och uppgradera databasen", self.replace_program),
+            Step("Tjänster", "uppdatera de enhetsfiler som inte har redigerats, och starta Klubba", self.start),
+            Step("nginx", f"uppdatera {files.NGINX_SITE}, om den inte har redigerats", self.update_nginx),
+            Step("Kontroll", "kör klubba check", partial(run_checks, self.machine)),
+        ]
+
+    def download(self) -> None:
+        self._put_back_program()  # after a power cut during an upgrade
+        self._delete(_WHEELS)
+        extra = "[s3]" if self.machine.succeeds(PIP, "show", "boto3") else ""
+        self.machine.run(PIP, "wheel", "--wheel-dir", self.machine.path(_WHEELS), f"{self.machine.source}{extra}")
+
+    def back_up(self) -> None:
+        try:
+            self.machine.run("systemctl", "stop", *SERVICES)
+            take_backup(self.machine)
+        except BaseException:
+            self._resume_old_version()
+            raise
+
+    def replace_program(self) -> None:
+        path = self.machine.path
+        install = (PIP, "install", "--no-index", "--no-deps")
+        try:
+            self._delete(_INCOMPLETE)
+            shutil.copytree(path(VENV), path(_INCOMPLETE), symlinks=True)
+            path(_INCOMPLETE).rename(path(_PREVIOUS))
+            self.machine.run(*install, *sorted(path(_WHEELS).glob("*.whl")))
+            # pip skips a build that has the installed version's number.
+            self.machine.run(*install, "--force-reinstall", *path(_WHEELS).glob("klubba-*.whl"))
+            files.place_command(self.machine)
+            migration_report = self.machine.run(COMMAND, "db", "upgrade")
+        except BaseException:
+            self._resume_old_version()
+            raise
+        path(_PREVIOUS).rename(path(_INCOMPLETE))
+        self._delete(_INCOMPLETE)
+        self._delete(_WHEELS)
+        click.echo(migration_report)
+
+    def start(self) -> None:
+        backup_folder = files.read_value(self.machine, f"{files.UNIT_FOLDER}/klubba-backup.service", "ReadWritePaths")
+        files.place_units(self.machine, backup_folder or files.BACKUP_FOLDER)
+        start_services(self.machine)
+        click.echo("Den nya versionen är igång.")
+
+    def update_nginx(self) -> None:
+        directives = ("server_name", "ssl_certificate", "ssl_certificate_key")
+        values = [files.read_value(self.machine, files.NGINX_SITE, directive) for directive in directives]
+        if all(values):
+            files.place_nginx_site(self.machine, *values)
+        else:
+            self.machine.notices.append("Jämför själv er proxy med docs/operations/install/nginx.conf.")
+
+    def _resume_old_version(self) -> None:
+        self._put_back_program()
+        self._delete(_INCOMPLETE)
+        if self.machine.succeeds("systemctl", "start", *SERVICES):
+            self.machine.notices.append("Den tidigare versionen har startats igen.")
+        else:
+            self.machine.notices.append("Klubba är stoppat. Läs loggen: journalctl -u klubba-web")
+
+    def _put_back_program(self) -> None:
+        if self.machine.path(_PREVIOUS).exists():
+            self._delete(VENV)
+            self.machine.path(_PREVIOUS).rename(self.machine.path(VENV))
+
+    def _delete(self, folder: str) -> None:
+        if self.machine.path(folder).exists():
+            shutil.rmtree(self.machine.path(folder))
