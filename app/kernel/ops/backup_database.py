@@ -184,7 +184,7 @@ def build_conninfo(engine: Engine) -> tuple[str, dict[str, str]]:
 SQLITE_FILENAME = "database.sqlite3"
 DUMP_FILENAME = "database.dump"
 # Migrations and the worker write to these even in an unused installation.
-_SYSTEM_TABLES = {"alembic_version", "audit_check", "audit_seal"}
+_SYSTEM_TABLES = {"alembic_version", "audit_check", "audit_seal", "search_filling", "sign"}
 _MARKER_TABLE = "audit_seal"
 _JOURNAL_SUFFIXES = ("-wal", "-shm", "-journal")
 

@@ -9,9 +9,12 @@ from dataclasses import replace
 import pytest
 
 from app.kernel.database.storage import get_storage
+from app.kernel.health import heartbeat
+from app.kernel.jobs import worker
 from app.kernel.mail import outbox
 from app.kernel.ops import backup, backup_database, secret_check
 from app.kernel.ops.backup_database import BackupError
+from app.site.search import services as search
 from tests.factories import people
 from tests.support import tampering
 from tests.support.installations import empty_app, run
@@ -101,6 +104,9 @@ def test_a_database_that_is_only_migrated_is_empty(app_with_files, tmp_path, dat
 
     with empty_app(database_kind, tmp_path) as target_app:
         assert run(target_app, "db", "upgrade").exit_code == 0
+        with target_app.app_context():  # a new server's worker does this at once
+            worker.run_in_transaction(heartbeat.record_worker_alive)
+            search.run_backfill_round()
         restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")
 
     assert restore_run.exit_code == 0, restore_run.output
