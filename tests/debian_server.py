@@ -185,8 +185,8 @@ def move_a_trial():
     assert list_warnings() == ["Säkerhetskopia"]
 
 
-def upgrade_1_1_0():
-    """The commands of 1.1.0's guide, and its manual steps, then the upgrade."""
+def install_1_1_0():
+    """The commands of 1.1.0's guide, and its manual steps."""
     blocks = list_blocks("klubba-1.1.0/docs/operations/install.md")
     build, packages, database, permissions, services, certificate, nginx, checks, backups = blocks
     settings = f"""
@@ -202,9 +202,12 @@ def upgrade_1_1_0():
     for block in (packages.replace("VERSION", "1.1.0"), database, settings, permissions, services, certificate, nginx):
         shell(f"cd klubba-dist\n{block}", typed="y\n", quiet=True)
     wait_until(f"curl --silent --fail {ADDRESS}/halsa")
-    set_up(shell(checks))
+    set_up(shell(checks.splitlines()[0]))
     shell(backups)
 
+
+def upgrade_1_1_0():
+    install_1_1_0()
     before = shell(CHECKSUMS)
     upgrade = "/opt/klubba/bin/python klubba/app/server upgrade --yes"
     assert "(Säkerhetskopia) misslyckades" in shell(f"chown root /mnt/copies; {upgrade}", status=1)

@@ -60,4 +60,8 @@ def take_backup(machine: Machine) -> None:
 
 
 def run_checks(machine: Machine) -> None:
-    click.echo(machine.run(COMMAND, "check"))
+    try:
+        report = machine.run(COMMAND, "check")
+    except StepError:  # a check can time out while the services that were just started keep the server busy
+        report = machine.run(COMMAND, "check")
+    click.echo(report)
