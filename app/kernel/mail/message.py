@@ -9,8 +9,10 @@ from email.policy import EmailPolicy
 from email.utils import format_datetime
 from typing import Any, NamedTuple
 
+from jinja2.utils import urlize
 from sqlalchemy.orm import Session
 
+from app.environment import is_public
 from app.kernel.core.days import fold_calendar_lines
 from app.kernel.core.hooks import Hook
 from app.kernel.database.storage import Storage
@@ -96,6 +98,7 @@ def encode_domain(address: str) -> str:
 # An event is sent both as a calendar part and as a file: some mail clients act on the part without
 # showing it, and others show only attachments.
 CALENDAR_FILENAME = "kalender.ics"
+_LINK_ORIGIN = re.compile(r"https?://[\w.-]+", re.ASCII)
 _PLAIN_ADDRESS = re.compile(r"[\w.!#$%&'*+/=?^`{|}~-]+@[\w-]+(\.[\w-]+)*", re.ASCII)
 
 
@@ -143,6 +146,12 @@ def add_postscript(body: str, postscript: str) -> str:
     return f"{text.rstrip()}\n\n{postscript}\n{rule}{footer}"
 
 
+def _format_html(text: str) -> str:
+    """Return the same words, escaped, with their line breaks and with addresses as links."""
+    lines = "<br>\n".join(urlize(text).splitlines())
+    return f'<html lang="sv"><body>{lines}</body></html>'
+
+
 def build_message(
     row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None, postscript: str = ""
 ) -> EmailMessage:
@@ -161,8 +170,12 @@ def build_message(
     if row.thread is None:  # a person's answer must not be sorted away as automatic
         message["Auto-Submitted"] = "auto-generated"  # asks for no out-of-office replies (RFC 3834)
     message["X-Auto-Response-Suppress"] = "OOF, AutoReply"  # Exchange's way to ask the same
-    message.set_content(add_postscript(row.body, postscript))
+    text = add_postscript(row.body, postscript)
+    message.set_content(text)
     if row.calendar:
+        # Spam filters expect HTML among alternatives, but an HTML link to an internal host costs more.
+        if all(map(is_public, _LINK_ORIGIN.findall(text))):
+            message.add_alternative(_format_html(text), subtype="html")
         message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]
         calendar_part.set_param("method", row.calendar_method or "REQUEST")

@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 import pytest
 import vobject
 from icalendar import Calendar
+from lxml import html
 from sqlalchemy import text
 
 from app.association.organisation.queries import get_association
@@ -200,3 +201,16 @@ def test_a_reply_is_asked_for_only_if_it_reaches_inkommet(
     event = vobject.readOne(message.calendar).vevent
     assert event.attendee.params["RSVP"] == [rsvp]
     assert {"kommer inte fram" in text for text in (message.body, event.description.value)} == {rsvp == "FALSE"}
+
+
+def test_an_invitations_html_has_the_same_words_and_links(db_session, world, seed, outbox):
+    make.send_summons(db_session, world, seed)
+    row = outbox()[0]
+    row.body = "Rum <b> & café\nSvara: https://klubba.example/svar/a_-?b=1&c=-"
+
+    message = build_message(row, sender="kansli@alvbygden.example", storage=get_storage())
+
+    page = html.fromstring(message.get_body(("html",)).get_content())
+    assert (page.text_content().strip(), page.xpath("//a/@href")) == (row.body, [row.body.split()[-1]])
+    row.body = "https://klubba.internal/svar"
+    assert build_message(row, sender="kansli@alvbygden.example", storage=get_storage()).get_body(("html",)) is None
