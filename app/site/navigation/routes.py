@@ -16,10 +16,11 @@ from app.site.navigation import queries
 from app.site.navigation.domain import Destination, DestinationIndex, Match
 
 _INDEX = "navigation.index"
-_MAX_LINKS, _MAX_PARTIAL_ABOVE_CONTENT = 5, 2
+_MAX_LINKS, _MAX_PARTIAL_ABOVE_CONTENT = 5, 3
 _FULL_COVERAGE, _MIN_COVERAGE_ABOVE_CONTENT, _MIN_COVERAGE = 0.75, 0.45, 0.33
 _MIN_SHARE_OF_BEST_SCORE = 0.7
 _HELP_PENALTY, _PUBLIC_PENALTY, _SETTING_PENALTY = 0.05, 0.1, 0.25  # among equals the user's own page comes first
+_TITLE_BONUS = 0.24
 _ONLY_CONTENT = re.compile(r'["”“„]|§ ?\d|\d[/:-]\d')  # a phrase, a §, a case number or a date
 
 
@@ -69,7 +70,7 @@ def find_links(query: str, *, has_content: bool, is_unfinished: bool = False) ->
     return list(links.values())
 
 
-def _rank(match: Match, query: str) -> tuple[bool, float]:
+def _rank(match: Match, query: str) -> float:
     destination, score = match.destination, match.score
     if destination.help_path:
         score -= _HELP_PENALTY
@@ -77,7 +78,9 @@ def _rank(match: Match, query: str) -> tuple[bool, float]:
         score -= _SETTING_PENALTY
     if _is_public(destination):
         score -= _PUBLIC_PENALTY
-    return destination.title.lower() == query.lower(), score
+    if destination.title.lower() == query.lower():
+        score += _TITLE_BONUS
+    return score
 
 
 def _is_public(destination: Destination) -> bool:
