@@ -128,6 +128,7 @@ class TextPiece(NamedTuple):
 
 
 Span = tuple[int, int]
+LINE_SEPARATOR = " · "  # an excerpt is shown on one line
 _BEFORE, _LONGEST = 20, 140  # letters before the first hit, and in all
 _QUOTATION = re.compile('["”“„]([^"”“„]*)["”“]')
 
@@ -163,6 +164,18 @@ def find_match_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
         else:
             merged.append((start, end))
     return merged
+
+
+def find_excerpt_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
+    """Return the matches that an excerpt can show, without reading the rest of a long text."""
+    spans: list[Span] = []
+    position = 0
+    for line in text.split(LINE_SEPARATOR):
+        if spans and position > spans[0][1] + _LONGEST:
+            break
+        spans += [(position + start, position + end) for start, end in find_match_spans(line, words)]
+        position += len(line) + len(LINE_SEPARATOR)
+    return spans
 
 
 def is_named_by(kind: Kind, document: SearchDocument, words: Sequence[WordToken]) -> bool:

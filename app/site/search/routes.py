@@ -25,6 +25,7 @@ from app.site.search import queries, services
 from app.site.search.domain import (
     GROUP_OF,
     GROUPS,
+    LINE_SEPARATOR,
     NAMED_KINDS,
     Group,
     Holder,
@@ -32,6 +33,7 @@ from app.site.search.domain import (
     SearchDocument,
     TextPiece,
     build_excerpt,
+    find_excerpt_spans,
     find_match_spans,
     highlight_hits,
     is_named_by,
@@ -45,6 +47,7 @@ pages = Blueprint("search", __name__)
 
 _MAX_PAGES = 10_000
 _MAX_NAMES_ABOVE_PAGES, _MAX_NAMES_SUGGESTED = 2, 4
+_NAMES_READ = 6  # a hit on a name ranks above one in a text
 _TEMPLATE = "site/search/index.html"
 
 Documents = list[tuple[Kind, SearchDocument]]
@@ -130,7 +133,7 @@ def suggest() -> ViewResponse:
     words = queries.parse_query(session, text) if actor else []  # the public finds none of the named kinds
     names = [
         Link(GROUP_OF[kind].singular, f"{document.name} {document.heading}".strip(), _URL_BUILDERS[kind](document))
-        for kind, document in queries.search_index(session, actor, words, NAMED_KINDS).hits
+        for kind, document in queries.search_index(session, actor, words, NAMED_KINDS, page_size=_NAMES_READ).hits
         if all(find_match_spans(f"{document.name} {document.heading}", [word]) for word in words)
     ]
     links = names[:_MAX_NAMES_SUGGESTED] + find_links(text, has_content=bool(names), is_unfinished=True)
@@ -164,7 +167,9 @@ def _find_mentioned_name(text: str, words: list[WordToken]) -> tuple[Kind, Searc
         return None
     unknown = list(tokenize(" ".join(get_index().list_unknown_words(text))))
     if len(unknown) < len(words):
-        for kind, document in queries.search_index(db.session(), actor, unknown, NAMED_KINDS).hits:
+        for kind, document in queries.search_index(
+            db.session(), actor, unknown, NAMED_KINDS, page_size=_NAMES_READ
+        ).hits:
             first_word = document.heading.partition(" ")[0]
             if is_named_by(kind, document, unknown) and find_match_spans(first_word, words):
                 return kind, document
@@ -210,14 +215,14 @@ def _list_filter_choices(
 
 def _build_hit(kind: Kind, document: SearchDocument, words: list[WordToken]) -> Hit:
     # What the case number or § is stands before the heading; a passage is shown on one line.
-    body = " · ".join(" ".join(line.split()) for line in document.text.splitlines() if line.strip())
+    body = LINE_SEPARATOR.join(" ".join(line.split()) for line in document.text.splitlines() if line.strip())
     if kind is Kind.FILE:  # its lines are those of the page, and often end within a sentence
         body = document.text.replace("\n", " ")
         spans = find_match_spans(document.text, words) or find_match_spans(body, words)
         # A phrase may end in the next passage.
         spans = spans or find_match_spans(body, [word._replace(phrase="") for word in words])[-1:]
     else:
-        spans = find_match_spans(body, words)
+        spans = find_excerpt_spans(body, words)
     excerpt_text = body if spans or not document.note else document.note
     return Hit(
         "Utkast" if document.draft else document.label or GROUP_OF[kind].singular,

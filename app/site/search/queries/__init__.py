@@ -56,7 +56,13 @@ def list_stale(session: Session) -> list[tuple[Kind, int]]:
 
 
 def search_index(
-    session: Session, actor: Actor | None, words: Sequence[WordToken], kinds: Collection[Kind] = (), *, page: int = 1
+    session: Session,
+    actor: Actor | None,
+    words: Sequence[WordToken],
+    kinds: Collection[Kind] = (),
+    *,
+    page: int = 1,
+    page_size: int = PAGE_SIZE,
 ) -> SearchResults:
     """Return a page of readable hits that contain every word and phrase, best match first.
 
@@ -64,7 +70,7 @@ def search_index(
     """
     if not words:
         return SearchResults([], Counter())
-    search, end = _Search(session, actor, words), page * PAGE_SIZE
+    search, end = _Search(session, actor, words), page * page_size
     counts, is_partial, passage_ids = search.counts, False, dict[int, int | None]()
     if quoted := list_phrases(words):
         is_partial = counts.total() > phrases.MAX_READ
@@ -72,7 +78,7 @@ def search_index(
         counts = Counter(kind for kind, _ in search.map_rows(hit_keys, ()))
     else:
         hit_keys = search.list_best(kinds, end)
-    rows = dict(islice(search.map_rows(hit_keys, kinds).items(), end - PAGE_SIZE, end))
+    rows = dict(islice(search.map_rows(hit_keys, kinds).items(), end - page_size, end))
     documents = _load_hit_documents(session, actor, words, rows, passage_ids)
     hits = [(kind, search.masked_calls.get(hit.id, hit) if kind == Kind.CALL else hit) for kind, hit in documents]
     return SearchResults(hits, counts, is_partial)

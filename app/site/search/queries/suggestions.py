@@ -17,7 +17,7 @@ from app.site.search.queries.terms import build_parameter, select_keys
 
 _MIN_LENGTH, _MAX_LENGTH_DIFFERENCE = 4, 2  # letters
 _MIN_LIKENESS = 0.75  # one wrong letter in four
-_MAX_TRIED = 3  # near words
+_MAX_TRIED = 3  # near words, and hits on each
 
 
 def suggest_query(session: Session, actor: Actor | None, text: str) -> str | None:
@@ -61,7 +61,7 @@ def _find_spelling(session: Session, actor: Actor | None, term: str) -> str | No
     """Return a term as its hits spell it. The index also has stems such as "medl", which are no words."""
     words = [WordToken(0, len(term), (term,))]
     inflected = None
-    for _, document in queries.search_index(session, actor, words).hits:
+    for _, document in queries.search_index(session, actor, words, page_size=_MAX_TRIED).hits:
         text = join_divided_words(f"{document.heading}\n{document.name}\n{document.note}\n{document.text}")
         for token in tokenize(text):
             if term == token.keys[0]:
