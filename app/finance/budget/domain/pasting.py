@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from itertools import chain, dropwhile, product
+from itertools import accumulate, chain, dropwhile, product
 from operator import mul
 
 from app.finance.books.domain import charts, outcome
@@ -336,12 +336,13 @@ def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
 
 def _find_summed_rows(row: PastedRow, candidates: Sequence[PastedRow]) -> Sequence[PastedRow]:
     """Return the leading candidates that add up to the row in every year, if any do."""
-    for parts in (candidates[:count] for count in range(1, len(candidates) + 1) if any(row.amounts.values())):
-        if all(
-            sum(part.amounts.get(year_offset, 0) for part in parts) == ore for year_offset, ore in row.amounts.items()
-        ):
-            return parts
-    return ()
+    if not any(row.amounts.values()):
+        return ()
+    counts = list(range(1, len(candidates) + 1))
+    for year_offset, ore in row.amounts.items():
+        running_sums = list(accumulate([part.amounts.get(year_offset, 0) for part in candidates], initial=0))
+        counts = [count for count in counts if running_sums[count] == ore]
+    return candidates[: counts[0]] if counts else ()
 
 
 def _mark_odd_signs(block: Sequence[PastedRow]) -> Iterator[str]:
