@@ -98,6 +98,7 @@ format-js:  ## Format the scripts and styles (needs Node)
 bench: dev  ## Measure pages and documents against their budgets (docs/development/benchmarks.md)
 	$(BIN)/klubba bench
 	$(BIN)/python -m tests.secrecy_load
+	$(BIN)/python -m tests.reader_load
 	$(BIN)/python -m tests.crowd
 	$(BIN)/python -m tests.mailbox_load
 	$(BIN)/python -m tests.fleet_load
