@@ -62,7 +62,7 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     page = office.get(f"/insatser/{ended_initiative.id}").words
     assert "Delegationsbeslut Beviljat: 90 000 kr" in page
     assert "14 februari 2025" in page
-    assert "Undertecknad" not in page
+    assert "undertecknades" not in page
     assert "Vägval" not in office.get("/ansokningar?ar=alla").words
     assert (
         office.get(f"/ansokningar/{running_initiative.application_id}").location == f"/insatser/{running_initiative.id}"
