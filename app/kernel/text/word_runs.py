@@ -80,7 +80,9 @@ def read_run(run: etree._Element, style_font: str = "") -> str:
 
 def get_font(holder: etree._Element) -> str:
     fonts = find_property(holder, "rPr/rFonts")
-    return "" if fonts is None else fonts.get(f"{W}ascii") or fonts.get(f"{W}hAnsi", "")
+    if fonts is None:
+        return ""
+    return fonts.get(f"{W}ascii") or fonts.get(f"{W}hAnsi") or ""
 
 
 def read_typed(run: etree._Element) -> str:
