@@ -16,7 +16,7 @@ _INSTALLER = "app/server/__main__.py"
 @click.option("--yes", is_flag=True, help="Do not ask.")
 def upgrade(source: Path, *, dry_run: bool, yes: bool) -> None:
     """Back up this server, and upgrade it to the checkout or wheel SOURCE."""
-    contents = zipfile.Path(source) if zipfile.is_zipfile(source) else source
+    contents: zipfile.Path | Path = zipfile.Path(source) if zipfile.is_zipfile(source) else source
     if not (contents / _INSTALLER).exists():
         raise click.ClickException(f"{source} är varken källkod eller en wheel-fil för en nyare version av Klubba.")
     command = [sys.executable, str((source / _INSTALLER).parent), "upgrade"]

@@ -56,7 +56,7 @@ def start_services(machine: Machine) -> None:
 def take_backup(machine: Machine) -> None:
     """Back up through the nightly unit, so that its user and permissions are tested too."""
     if not machine.succeeds("systemctl", "start", "klubba-backup.service"):
-        raise StepError(machine.run("journalctl", "--unit=klubba-backup", "--lines=15", "--output=cat"))
+        raise StepError(machine.run("journalctl", "--unit=klubba-backup", "--lines=8", "--output=cat"))
 
 
 def run_checks(machine: Machine) -> None:

@@ -47,6 +47,7 @@ class Upgrade:
         except BaseException:
             self._resume_old_version()
             raise
+        click.echo(f"Kopian ligger i {self._read_backup_folder()}. Med den går det att återgå till nuvarande version.")
 
     def replace_program(self) -> None:
         path = self.machine.path
@@ -69,8 +70,7 @@ class Upgrade:
         click.echo(migration_report)
 
     def start(self) -> None:
-        backup_folder = files.read_value(self.machine, f"{files.UNIT_FOLDER}/klubba-backup.service", "ReadWritePaths")
-        files.place_units(self.machine, backup_folder or files.BACKUP_FOLDER)
+        files.place_units(self.machine, self._read_backup_folder())
         start_services(self.machine)
         click.echo("Den nya versionen är igång.")
 
@@ -81,6 +81,10 @@ class Upgrade:
             files.place_nginx_site(self.machine, *values)
         else:
             self.machine.notices.append("Jämför själv er proxy med docs/operations/install/nginx.conf.")
+
+    def _read_backup_folder(self) -> str:
+        unit = f"{files.UNIT_FOLDER}/klubba-backup.service"
+        return files.read_value(self.machine, unit, "ReadWritePaths") or files.BACKUP_FOLDER
 
     def _resume_old_version(self) -> None:
         self._put_back_program()
