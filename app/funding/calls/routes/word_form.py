@@ -1,6 +1,5 @@
 """A call's questions as page, Word and PDF, and the import of a filled-in Word form."""
 
-from functools import partial
 from typing import Any
 
 from flask import flash, render_template, request
@@ -96,16 +95,15 @@ def filled(application_id: int) -> ViewResponse:
 
 
 def _read_upload(form: FilledInForm, application_id: int, *, is_preview: bool) -> filled_form.FormReading | None:
-    read = (
-        filled_form.read_filled_form if is_preview else partial(filled_form.import_filled_form, actor=require_actor())
-    )
     upload = form.file.data
     values: dict[str, Any] = {"application_id": application_id, "filename": upload.filename, "content": upload.read()}
     with db.reading_ahead() as session:
         reading = filled_form.read_filled_form(session, **values)
         if is_preview:
             return reading
-    return form.run_for_result(read, **values)
+    if is_preview:  # the file was refused, and this call puts the reason on the form
+        return form.run_for_result(filled_form.read_filled_form, **values)
+    return form.run_for_result(filled_form.import_filled_form, actor=require_actor(), **values)
 
 
 @pages.route(f"{ONE}/blankett", methods=GET_POST)

@@ -69,14 +69,15 @@ def read_word(day: date) -> ViewResponse:
 
 def _read_upload(form: EditedMinutesForm, day: date) -> word_files.Reading | None:
     upload = form.file.data
+    outcome = None
     with form.catch_domain_errors():
         with db.without_lock() as reading:
             meeting = agenda_queries.get_meeting_on(reading, day)
             edits = word_files.read_edits(reading, meeting=meeting, filename=upload.filename, content=upload.read())
         with db.transaction() as session:
             session.expire_all()
-            return word_files.add_edits(session, actor=require_actor(), meeting=meeting, edits=edits)
-    return None
+            outcome = word_files.add_edits(session, actor=require_actor(), meeting=meeting, edits=edits)
+    return outcome
 
 
 def _describe(meeting: Meeting, reading: word_files.Reading) -> str:

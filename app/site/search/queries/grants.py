@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from typing import Any
 
-from sqlalchemy import null, or_, select, union_all
+from sqlalchemy import CompoundSelect, null, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from app.funding.applications.models import Application
@@ -37,7 +37,7 @@ def map_homes(session: Session, actor: Actor, parts: Collection[HitKey]) -> dict
 @db.prepared
 def _select_grants(actor: Actor, *, application_ids: Any, case_ids: Any) -> db.Statement:
     applications, cases = select_keys(application_ids, as_numbers=True), select_keys(case_ids, as_numbers=True)
-    grants = union_all(
+    grants: CompoundSelect[*tuple[Any, ...]] = union_all(
         select(Initiative.id, Initiative.application_id, Initiative.case_id).where(
             or_(Initiative.application_id.in_(applications), Initiative.case_id.in_(cases)),
             build_initiative_condition(actor),
