@@ -46,6 +46,11 @@ def format_item(label: str, level: int = 0, *, bullet: str = "•") -> str:
     return f"{_INDENT * level}{bullet if label == '-' else label.strip()} "
 
 
+def keep_typed_minus(line: str) -> str:
+    """Bind a typed hyphen to the figure after it, so that "- 2 000 kr" is not taken for a list item."""
+    return re.sub(r"^- (?=[0-9])", "-\N{NO-BREAK SPACE}", line)
+
+
 def _parse_label(label: re.Match[str]) -> Block:
     shape: Block = {"niva": min(len(label["indent"]), MAX_LIST_DEPTH - 1)}
     if label["number"]:

@@ -7,7 +7,7 @@ from difflib import SequenceMatcher
 from enum import StrEnum
 from itertools import groupby
 
-from app.kernel.text.rewording import ITEM, Pair, fold_line, format_item, measure_likeness, pair_lines
+from app.kernel.text.rewording import ITEM, Pair, fold_line, format_item, keep_typed_minus, measure_likeness, pair_lines
 from app.kernel.text.swedish import join_words
 from app.kernel.text.word_lines import Line, Remark
 from app.kernel.text.word_links import WRITTEN_ADDRESS
@@ -471,6 +471,8 @@ class _SectionComparer:
     def _strip_frame(self, target: Target, own: str, old: Line | None, new: Line, above: Line | None) -> str:
         """Return a line without what the template prints around the field; nothing if that has changed."""
         mark = _format_mark(new, old or above) if target in {Target.BACKGROUND, Target.NOTES} else ""
+        if not mark and target in {Target.BACKGROUND, Target.NOTES} and not own.startswith(ITEM):
+            new = replace(new, text=keep_typed_minus(new.text))
         if old is None:
             return mark + new.text
         before, found, after = self._keys.strip_label(old).partition(_fold_item(own) if old.label else fold_line(own))

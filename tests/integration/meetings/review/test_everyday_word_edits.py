@@ -73,6 +73,13 @@ def test_numbers_links_and_rows_survive(db_session, meeting, office):
     assert get_paragraph(db_session, "Nya lokaler").background.blocks[-1]["stycke"] == "År\tHyra\n2017\t90 000; 500"
 
 
+def test_a_typed_minus_does_not_become_a_bullet(db_session, meeting, office):
+    upload(office, fetch(office).add("- 2 000 kr", after="Vi åker").save())
+    apply_all(office, db_session, meeting)
+
+    assert get_paragraph(db_session, "Resan").background.blocks[-1]["stycke"].split() == ["-", "2", "000", "kr"]
+
+
 def test_nine_of_ten_ordinary_edits_apply_with_one_button(db_session, meeting, office):
     decide(db_session, "Webbplatsen", "beställa en granskning", "byta logotyp")
     file = fetch(office)
