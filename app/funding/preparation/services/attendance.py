@@ -97,5 +97,9 @@ def record_reply(
     absent = before | own_lines if declines else before - own_lines
     if absent != before:
         meeting.absent = "\n".join(line for line in attendance.seated if line in absent)
-        verb = "registrerade" if declines else "återkallade"
-        _record_audit(session, actor, meeting, "reply", f"{verb} förhinder för person {person_id}")
+        verb = "anmälde" if declines else "återkallade sitt"
+        sentence = f"{verb} förhinder till mötet i {meeting.name} {meeting.held_on}"
+        if actor is None or actor.person_id != person_id:
+            name = next(seat.name for seat in seats if seat.person_id == person_id)
+            sentence = f"registrerade att {name} {sentence}"
+        _record_audit(session, actor, meeting, "reply", sentence)

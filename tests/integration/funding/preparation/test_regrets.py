@@ -51,6 +51,8 @@ def test_a_regret_is_given_by_link_seen_by_the_office_and_withdrawn_logged_in(
     page = office.get(PAGE)
     assert f"Anmält förhinder {member.person.name}" in page.words
     assert len(page.tree.xpath("//input[@name='seated'][not(@checked)]")) == 1
+    (event,) = office.get("/oversikt/nytt").tree.xpath("//main//li[contains(., 'förhinder')]")
+    assert member.person.name in event.text_content()
     own = as_user(member)
     own.post(f"{PAGE}/svar", data=own.get(PAGE).form(f"{PAGE}/svar"))
     assert list_absent(db_session) == []
