@@ -64,7 +64,9 @@ def match_names(subject: str, cases: Sequence[Candidate], initiatives: Iterable[
             matches[case.id] = NameMatch(case, case.heading, is_distinct=len(heading.split()) > 1)
     for case_id, name in initiatives:
         words = _pad_words(name).casefold()
-        if case_id in case_by_id and folded.count(words) > typed.count(words):
+        genitive = f"{words.rstrip()}s "
+        is_named = words.strip() and any(folded.count(form) > typed.count(form) for form in (words, genitive))
+        if case_id in case_by_id and is_named:
             matches.setdefault(case_id, NameMatch(case_by_id[case_id], name))
     phrases = {match: _pad_words(match.name).casefold() for match in matches.values()}
     return [

@@ -125,6 +125,7 @@ HEADINGS = ["Ansökan", "Utvärdering av Nästa steg", "Remiss", "Begäran om al
     [
         ("Fråga om Nästa Steg", 1, ()),
         ("Vad är nästa steg?", None, ()),
+        ("Nästa stegs budget", 1, ()),
         ("Nästa stege", None, ()),
         ("Anbud: utvärdering av Nästa steg", 2, ()),
         ("Remiss om bussar", None, ()),
