@@ -18,6 +18,7 @@ from app.funding.initiatives.queries import GrantRow, list_grants
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain.vat import format_with_vat
+from app.funding.payments.queries.settlements import find_settlement_day
 from app.funding.preparation.queries import list_rounds
 from app.funding.reports.domain import ReportState
 from app.funding.reports.queries import get_schedule
@@ -81,6 +82,9 @@ def list_history(initiative: Initiative) -> list[Milestone]:
         if version and version.accepted_at:
             href = url_for("reports.report", initiative_id=initiative.id, number=period.number)
             rows.append(Milestone(clock.local_date(version.accepted_at), f"{period.title} godkändes", href))
+            if period is schedule.periods[-1] and (settled_on := find_settlement_day(session, version)):
+                href = url_for("money.show", initiative_id=initiative.id)
+                rows.append(Milestone(settled_on, "Insatsen slutreglerades", href))
     if initiative.state is InitiativeState.ENDED and initiative.ends_on <= clock.today():
         rows.append(Milestone(initiative.ends_on, "Insatsen upphörde"))
     # Reversed after sorting, so that the later of one day's steps comes first too.

@@ -1,5 +1,7 @@
 """Which initiatives are settled, and which await it."""
 
+from datetime import date
+
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session, aliased
 
@@ -11,7 +13,11 @@ from app.kernel.database import db
 
 
 def is_settled_against(session: Session, version: ReportVersion) -> bool:
-    return bool(session.scalar(select(exists().where(models.Settlement.report_version_id == version.id))))
+    return find_settlement_day(session, version) is not None
+
+
+def find_settlement_day(session: Session, version: ReportVersion) -> date | None:
+    return session.scalar(select(models.Settlement.made_on).filter_by(report_version_id=version.id))
 
 
 def map_unsettled_initiatives(session: Session) -> dict[Initiative, int]:
