@@ -171,9 +171,20 @@ def present_path() -> str:
     return quote(request.script_root + request.full_path.rstrip("?"), safe="/?&=%+")
 
 
+def setting_url(name: str, back: str | None = None) -> str:
+    """Return the URL that opens one setting, or "" for a user who may not see it.
+
+    Saving returns to ``back``: by default the present page, and with "" the list of subjects.
+    """
+    if back is None and request.method == "GET":  # the address of a refused post may have no page
+        back = present_path()
+    return url_if_allowed("association.settings", visa=name, next=back or None, _anchor=name)
+
+
 def init_app(app: Flask) -> None:
     """Register filters, extensions, globals, the page context and the static file view."""
     app.jinja_env.filters.update(FILTERS)
+    app.add_template_global(setting_url)
     app.jinja_env.add_extension(ComponentsExtension)
     app.jinja_env.context_class = ComponentContext
     app.jinja_env.add_extension("jinja2.ext.do")

@@ -42,7 +42,7 @@ from app.kernel.core.settings import settings as kernel_settings
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form
-from app.kernel.http.ui import present_path
+from app.kernel.http.ui import setting_url
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, sanitize_redirect_url
 from app.kernel.ops import startup
 from app.kernel.text.swedish import format_day, pluralize
@@ -177,17 +177,6 @@ def edit() -> ViewResponse:
     ):
         return flash_and_redirect("Förbundets uppgifter är sparade.", "association.index")
     return form.render("association/organisation/edit.html")
-
-
-@pages.app_template_global()
-def setting_url(name: str, back: str | None = None) -> str:
-    """Return the URL that opens one setting, or "" for a user who may not see it.
-
-    Saving returns to ``back``: by default the present page, and with "" the list of subjects.
-    """
-    if back is None and request.method == "GET":  # the address of a refused post may have no page
-        back = present_path()
-    return url_if_allowed("association.settings", visa=name, next=back or None, _anchor=name)
 
 
 @pages.route("/forbundet/installningar", methods=GET_POST)

@@ -7,10 +7,11 @@ from flask import flash, request, url_for
 from app.association.accounts.routes import redirect_within_site
 from app.association.organisation import queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION
-from app.association.organisation.routes import pages, setting_url
+from app.association.organisation.routes import pages
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, LongTextField
+from app.kernel.http.ui import setting_url
 from app.kernel.http.web import GET_POST, ViewResponse, sanitize_redirect_url
 
 

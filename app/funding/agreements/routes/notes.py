@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.queries import get_charter
-from app.association.organisation.routes import setting_url
 from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
@@ -28,6 +27,7 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.http.ui import setting_url
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import format_day, join_words
 
