@@ -199,6 +199,7 @@ def _may_see(importer: tuple[str, ...], owner: str, layer: str) -> bool:
         package == owner
         or (owner == APPLICATION_BASE and package in APPLICATION_PARTS)
         or (layer == "models" and own_layer in MAY_SEE_MODELS)
+        or (layer == "routes" and (package, own_layer) == ("site/navigation", "wiring"))  # the menu lists all pages
         or (layer == own_layer == "routes" and owner.startswith(f"{importer[0]}/"))
     )
 
