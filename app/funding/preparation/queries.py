@@ -355,14 +355,15 @@ class CalendarRow(NamedTuple):
 
 def list_calendar_rows(session: Session, since: date) -> list[CalendarRow]:
     """List all groups' meetings from a day on, in one statement."""
-    return [CalendarRow(*row) for row in db.execute(session, _select_calendar_rows(since=since))]
+    rows = db.execute(session, _select_calendar_rows(since=since))
+    return [CalendarRow(row.GroupMeeting, row.matters, row.has_notes) for row in rows]
 
 
 @db.prepared
 def _select_calendar_rows(*, since: date) -> db.Statement:
     matters = select(func.count()).where(Preparation.meeting_id == GroupMeeting.id).scalar_subquery()
-    statement = select(GroupMeeting, matters, _HAS_NOTES).options(joinedload(GroupMeeting.body))
-    return statement.where(GroupMeeting.held_on >= since)
+    statement = select(GroupMeeting, matters.label("matters"), _HAS_NOTES.label("has_notes"))
+    return statement.options(joinedload(GroupMeeting.body)).where(GroupMeeting.held_on >= since)
 
 
 def get_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
