@@ -21,7 +21,7 @@ from app.kernel.database import audit_log
 _record_audit = audit_log.Recorder("group_meeting")
 
 
-class Attendance(NamedTuple):
+class AttendanceLines(NamedTuple):
     seated: list[str]
     present: list[str]
     absent: list[str]
@@ -34,7 +34,7 @@ class Respondent(NamedTuple):
     has_declined: bool
 
 
-def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> Attendance:
+def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> AttendanceLines:
     """Return the lines of the seats and of the recorded attendance, with the names as they are now."""
     names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
     recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
@@ -43,7 +43,7 @@ def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> Attendan
         [line if line in names else _match_renamed_seat(line, unrecorded_names) for line in lines if line.strip()]
         for lines in (meeting.present.splitlines(), meeting.absent.splitlines())
     )
-    return Attendance(names, present, absent)
+    return AttendanceLines(names, present, absent)
 
 
 def _format_attendee(seat: SeatRow) -> str:
