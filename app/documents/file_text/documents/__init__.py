@@ -88,9 +88,11 @@ def _iter_word_blocks(blocks: Iterable[word_reader.Block], *, in_cell: bool = Fa
             rows = (tuple(_iter_word_cells(row)) for row in block.rows)
             if filled := tuple(row for row in rows if any(cell.blocks for cell in row)):
                 yield Block(rows=filled)
-        elif block.text.strip() or (block.label not in {"", "-"} and not block.struck):
+        elif block.text.strip() or block.struck or block.label not in {"", "-"}:
             label = "•" if block.label == "-" else block.label
             text = f"{label} {block.text.strip()}".rstrip() if label else block.text.rstrip().lstrip(" \n")
+            if block.struck:
+                text = f"{text} [överstruket: {' … '.join(block.struck)}]".lstrip()
             yield Block(text, is_heading=block.heading and not in_cell)
 
 

@@ -105,7 +105,7 @@ class FileText:
         sentences = (
             _TRACKED if self.has_tracked_changes else "",
             origin,
-            "Bilder, diagram och personnummer syns bara i filen.",
+            "Bilder, diagram och personnummer syns bara i filen. Överstruken text kan saknas här.",
             "Alla sidor är inte inlästa ännu." if is_waiting else "",
             "Bara början visas här." if self.is_cut or len(scanned.passages) > MAX_PASSAGES else "",
             scanned.problem,

@@ -54,10 +54,15 @@ def build_lease():
 
 
 @pytest.mark.slow
-def test_a_word_file_keeps_columns_and_numbers_but_not_what_is_struck_or_hidden():
+def test_a_word_file_keeps_columns_and_numbers_and_marks_struck_but_not_hidden_text():
     numbered = ["1. Uppsägning sker skriftligen", "2. Städning ingår inte"]
 
-    assert read(build_lease(), DOCX) == ["Hyresavtal", *numbered, TABLE, "Förbundet ska betala elen."]
+    assert read(build_lease(), DOCX) == [
+        "Hyresavtal",
+        *numbered,
+        TABLE,
+        "Förbundet ska betala elen. [överstruket: inte]",
+    ]
     assert read_file(build_lease(), DOCX).blocks[0].is_heading
 
 
