@@ -98,10 +98,8 @@ def _read_upload(form: FilledInForm, application_id: int, *, is_preview: bool) -
     upload = form.file.data
     values: dict[str, Any] = {"application_id": application_id, "filename": upload.filename, "content": upload.read()}
     with db.reading_ahead() as session:
-        reading = filled_form.read_filled_form(session, **values)
-        if is_preview:
-            return reading
-    if is_preview:  # the file was refused, and this call puts the reason on the form
+        filled_form.read_filled_form(session, **values)
+    if is_preview:
         return form.run_for_result(filled_form.read_filled_form, **values)
     return form.run_for_result(filled_form.import_filled_form, actor=require_actor(), **values)
 
