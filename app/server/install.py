@@ -225,7 +225,8 @@ class Installation:
         click.echo(self.machine.run(COMMAND, "test-mail", self.answers.contact))
 
     def print_summary(self) -> None:
-        click.echo(f"\nKlubba är installerat. Spara en kopia av {SETTINGS} utanför servern.")
+        names = [name for name in (SETTINGS, MAIL_PASSWORD, MAIL_CA) if self.machine.path(name).exists()]
+        click.echo(f"\nKlubba är installerat. Spara en kopia av {' och '.join(names)} utanför servern.")
         try:
             click.echo(self.machine.run(COMMAND, "set-up-code"))
         except StepError:  # there is no code once the association exists

@@ -87,6 +87,7 @@ def test_the_answers_become_settings_that_production_accepts(machine):
     assert (settings.smtp_username, settings.smtp_password) == (r"KOMMUN\klubba", PASSWORD)
     assert startup.find_problems(settings) == []
     for secret, name in ((PASSWORD, install.MAIL_PASSWORD), (settings.secret_key, SETTINGS)):
+        assert name in result.output.rpartition("Spara en kopia")[2]
         assert [path for path, text in machine.read_files().items() if secret.encode() in text] == [machine.path(name)]
         assert machine.path(name).stat().st_mode & 0o777 == 0o640
         assert secret not in "".join([result.output, *machine.commands])
