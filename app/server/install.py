@@ -63,6 +63,8 @@ class Installation:
             terms = f"hämta med certbot, och godkänn utfärdarens (Let's Encrypts) villkor som {answers.contact}"
             steps.append(Step("Certifikat", terms, self.fetch_certificate))
         nightly = f"spara i {answers.backup_folder} nu och varje natt, och radera kopior som är äldre än 30 dagar"
+        if not self.machine.path(answers.backup_folder).exists():
+            nightly += ". OBS: mappen finns inte och skapas. Kontrollera att den hamnar på en annan disk"
         route = f"skicka från {answers.sender} till {answers.contact} via {answers.smtp_host}:{answers.smtp_port}"
         return [
             *steps,
