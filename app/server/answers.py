@@ -87,8 +87,12 @@ def check_backup_folder(folder: Path) -> None:
     """Refuse a folder with other contents: it changes owner, and old entries named klubba-* are deleted."""
     if not folder.exists():
         return
-    if not folder.is_dir() or not all(_BACKUP_FOLDER_ENTRY.fullmatch(entry.name) for entry in folder.iterdir()):
-        raise click.ClickException(f"{folder} innehåller annat än Klubbas säkerhetskopior. Ange en ny eller tom mapp.")
+    if not folder.is_dir():
+        raise click.ClickException(f"{folder} är ingen mapp.")
+    for entry in folder.iterdir():
+        is_manual_backup = (entry / "manifest.json").exists() and (entry / "database.dump").exists()
+        if not (is_manual_backup or _BACKUP_FOLDER_ENTRY.fullmatch(entry.name)):
+            raise click.ClickException(f"{entry} är ingen säkerhetskopia från Klubba. Ange en ny eller tom mapp.")
 
 
 def check_certificate(certificate: Path, key: Path) -> None:

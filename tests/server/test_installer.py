@@ -110,6 +110,8 @@ def test_the_files_and_packages_are_those_of_the_guide(installed):
 
 
 def test_a_second_run_changes_no_file(installed):
+    for name in ("manifest.json", "database.dump"):
+        installed.write(f"/srv/kopior/manuell/{name}", b"", 0o600)
     before = installed.read_files()
 
     assert installed.invoke("install", "--yes").exit_code == 0
