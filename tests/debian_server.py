@@ -145,7 +145,7 @@ def install_by_the_guide():
     assert len(preparations) <= 2
     for line in preparations:
         shell(line, typed="y\n", quiet=True)
-    typed = f"{HOST}\n\npost.forbundet.test\n\nklubba\nklubba@forbundet.test\nit@kommun.test\n\nhemligt\nja\n"
+    typed = f"{HOST}\n\npost.forbundet.test\n\nklubba@forbundet.test\nit@kommun.test\n\nklubba\nhemligt\nja\n"
     set_up(shell(installer, typed=typed))
     read_mail("it@kommun.test", "Testmeddelande")
     association.import_people(create_person().open("/oversikt"))

@@ -20,10 +20,10 @@ _QUESTIONS = {
     "key": "Sökvägen till certifikatets nyckel",
     "smtp_host": "E-postserver (SMTP)",
     "smtp_port": "E-postserverns port",
-    "smtp_user": "Användarnamn på e-postservern, eller - om inget behövs",
     "sender": "Avsändaradress",
     "contact": "Din e-postadress, för testmeddelandet",
     "backup_folder": "Mapp för säkerhetskopior, på en annan disk",
+    "smtp_user": "Användarnamn på e-postservern, eller - om inget behövs",  # last, since its password follows
 }
 _DEFAULTS = {"certificate": answers.CERTBOT, "smtp_port": 587, "smtp_user": "", "backup_folder": files.BACKUP_FOLDER}
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)

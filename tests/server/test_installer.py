@@ -75,9 +75,9 @@ def installed(machine):
 
 
 def test_the_answers_become_settings_that_production_accepts(machine):
-    typed = ["https://fel/", HOST, "", "post.example", "465", r"KOMMUN\klubba", "a@b.example", "it@b.example"]
+    typed = ["https://fel/", HOST, "", "post.example", "465", "a@b.example", "it@b.example"]
 
-    result = machine.invoke("install", typed="\n".join([*typed, "/srv/kopior", PASSWORD, "ja", ""]))
+    result = machine.invoke("install", typed="\n".join([*typed, "/srv/kopior", r"KOMMUN\klubba", PASSWORD, "ja", ""]))
 
     assert result.exit_code == 0, result.output
     shell = ["sh", "-eac", '. "$0"; env -0', machine.path(SETTINGS)]
