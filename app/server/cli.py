@@ -117,11 +117,17 @@ def _ask_questions(machine: Machine, options: dict[str, Any], *, yes: bool) -> d
             values[name] = options[name]
         elif not yes:
             values[name] = click.prompt(question, default=defaults.get(name), type=parameters[name].type)
+            while name in {"certificate", "key"} and _is_missing_file(machine, values[name]):
+                values[name] = click.prompt(f"{values[name]} finns inte. {question}", type=parameters[name].type)
         elif name in defaults:
             values[name] = defaults[name]
         else:
             raise click.UsageError(f"Ange {parameters[name].opts[0]}, eller kör utan --yes.")
     return values
+
+
+def _is_missing_file(machine: Machine, answer: str) -> bool:
+    return answer != answers.CERTBOT and not machine.path(answer).is_file()
 
 
 def _read_password(machine: Machine, file: BinaryIO | None, *, yes: bool) -> bytes:

@@ -75,7 +75,7 @@ def installed(machine):
 
 
 def test_the_answers_become_settings_that_production_accepts(machine):
-    typed = ["https://fel/", HOST, "", "post.example", "465", "a@b.example", "it@b.example"]
+    typed = ["https://fel/", HOST, "/fel.pem", "certbot", "post.example", "465", "a@b.example", "it@b.example"]
 
     result = machine.invoke("install", typed="\n".join([*typed, "/srv/kopior", r"KOMMUN\klubba", PASSWORD, "ja", ""]))
 
