@@ -352,7 +352,8 @@ def _explain_login_failure(settings: Settings, reply: Reply) -> str:
     )
     return (
         f"{host} tog inte emot inloggningen för {username}. Kontrollera SMTP_USERNAME och "
-        f"SMTP_PASSWORD.{non_ascii_hint if not settings.smtp_password.isascii() else ''}"
+        "SMTP_PASSWORD, eller filen i SMTP_PASSWORD_FILE, som går före."
+        f"{non_ascii_hint if not settings.smtp_password.isascii() else ''}"
     )
 
 
