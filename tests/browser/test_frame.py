@@ -95,8 +95,9 @@ def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(live_serv
     page = open_page(live_server(make_association), width=320)
     enter(page, Role.DIRECTOR)
     page.goto("/diarium")
-    tabs = page.get_by_role("navigation", name="Diarium").get_by_role("link")
 
-    expect(tabs.filter(has_text="Alla ärenden")).to_be_in_viewport(ratio=1)
-    assert len({tab.bounding_box()["y"] for tab in tabs.all()}) == 1
+    for row, present in (("Diarium", "Ärenden"), ("Visa", "Alla ärenden")):
+        links = page.get_by_role("navigation", name=row, exact=True).get_by_role("link")
+        expect(links.filter(has_text=present)).to_be_in_viewport(ratio=1)
+        assert len({link.bounding_box()["y"] for link in links.all()}) == 1
     axe(page)
