@@ -297,7 +297,7 @@ class _Reader:
             if _has_covered_words(run, paragraph, self._styles):
                 text = re.sub(rf"[^\s{PAGE_MARK}]+", COVERED_MARK, text)
             is_struck = any(self._styles.is_on(switch, run, paragraph) for switch in ("strike", "dstrike"))
-            yield _Piece(run, text, address if self._with_links else "", is_struck)
+            yield _Piece(run, text, address if self._with_links and not is_struck else "", is_struck)
 
     def _iter_paragraph(self, paragraph: etree._Element, pieces: list[_Piece], *, boxed: bool) -> Iterator[Block]:
         """Yield the paragraph, and then the contents of its text boxes."""

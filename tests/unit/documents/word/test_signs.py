@@ -94,7 +94,7 @@ def test_an_annex_says_that_it_has_tracked_changes_and_a_deleted_item_takes_no_n
     [
         ("https://a.example/ada", "", "Se Ada (https://a.example/ada)"),
         ("https://a.example/ada", "<w:vanish/>", "Se"),
-        ("https://a.example/ada", "<w:strike/>", "Se"),
+        ("https://a.example/ada", "<w:strike/>", "Se [överstruket: Ada]"),
         ("https://a.example/ada", '<w:highlight w:val="black"/>', "Se [övertäckt]"),
         ("file:///C:/ada.docx", "", "Se Ada"),
     ],
