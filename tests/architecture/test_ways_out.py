@@ -1,4 +1,4 @@
-"""Every state has a way out, or is declared final (docs/reference/changes.md)."""
+"""Every state has a way out, or is declared final (docs/development/changes.md)."""
 
 from __future__ import annotations
 
