@@ -14,7 +14,7 @@ from app.kernel.database import db
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_weekday
-from app.meetings.agenda.domain.telling import Audience, Holder
+from app.meetings.agenda.domain.telling import Audience, Recipient
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.minutes.domain.terms import Outcome
@@ -45,20 +45,20 @@ def is_budget_untreated(session: Session, meeting: Meeting) -> bool:
     return set(outcomes) == {Outcome.UNTREATED}
 
 
-def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Holder]:
+def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Recipient]:
     """Return the boards that announce a meeting. After a summons outside Klubba, the office tells the registrars."""
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     if summons is None or not summons.data.get("offentligt"):
         return {}
     return {
-        board: Holder(
+        board: Recipient(
             Audience.NOTICE_BOARDS, board.name, is_emailed=bool(board.registrar_email and not summons.outside)
         )
         for board in list_boards(session, clock.today())
     }
 
 
-def list_holders(session: Session, meeting: Meeting) -> list[Holder]:
+def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
     return list(map_holders(session, meeting).values())
 
 

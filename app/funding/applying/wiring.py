@@ -28,10 +28,10 @@ from app.funding.applying.services.invitations import delete_old_invitations, li
 from app.funding.preparation.services.taking_up import completion_overtaken
 from app.kernel.core import errors
 from app.kernel.jobs import worker
-from app.meetings.agenda.queries.holders import other_holders
+from app.meetings.agenda.queries.holders import other_recipients
 from app.meetings.agenda.queries.sent import withdrawn_cases
 from app.meetings.agenda.services.resumption import resumption_changed
-from app.meetings.agenda.services.telling import others_told
+from app.meetings.agenda.services.telling import others_notified
 
 
 def init_app(app: Flask) -> None:
@@ -44,8 +44,8 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations, worker.SWEEP_INTERVAL))
     register.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
     register.matter_called.subscribe(declines.put_decline_on_agenda)
-    other_holders.subscribe(board_day.list_holders)
-    others_told.subscribe(board_day.on_told)
+    other_recipients.subscribe(board_day.list_holders)
+    others_notified.subscribe(board_day.on_told)
     withdrawn_cases.subscribe(queries.map_withdrawn_cases)
     resumption_changed.subscribe(board_day.on_resumption)
     exposures.subscribe(detaching.list_exposures)

@@ -21,7 +21,7 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convened, Convenee
 from app.meetings.agenda.queries.sent import find_sent_context_json, format_time_and_place
-from app.meetings.agenda.queries.told import get_present_occasion, map_told
+from app.meetings.agenda.queries.told import get_present_occasion, map_last_notified
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Association
@@ -89,7 +89,9 @@ def build_summons_context(
 def _add_undone_notices(session: Session, meeting: Meeting, sent_time: Mapping[str, str]) -> dict[str, str]:
     """Return the time of a summons, with what a later notice has said and no longer holds."""
     present = get_present_occasion(meeting).as_time()
-    occasions = [occasion for (whom, _), occasion in map_told(session, meeting).items() if whom is Audience.SUMMONED]
+    occasions = [
+        occasion for (whom, _), occasion in map_last_notified(session, meeting).items() if whom is Audience.SUMMONED
+    ]
     undone = {key: text for occasion in occasions for key, text in occasion.as_time().items() if text != present[key]}
     return {**sent_time, **undone}
 

@@ -9,7 +9,7 @@ from app.documents.files.services import register_renderer
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
-from app.meetings.agenda.queries.earlier import at_the_table
+from app.meetings.agenda.queries.earlier import paragraph_summary
 from app.meetings.agenda.services import previous_changed, workspace_panels
 from app.meetings.minutes import cli, routes, services
 from app.meetings.minutes.domain import SENTENCES
@@ -46,7 +46,7 @@ def init_app(app: Flask) -> None:
     cli.init_app(app)
     register_renderer("protokoll", freezing.render_minutes)
     register_renderer("protokollsutdrag", attestation.render_extract)
-    at_the_table.subscribe(returning.describe_item_at_the_table)
+    paragraph_summary.subscribe(returning.describe_item_at_the_table)
     access.lock_checks.subscribe(leaving_out.warn_of_resumed)
     previous_changed.subscribe(writing.on_previous_meeting_changed)
     workspace_panels.subscribe(panel.build_minutes_panel)

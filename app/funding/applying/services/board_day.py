@@ -12,16 +12,16 @@ from app.funding.applying import queries
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import render_email
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.telling import Audience, Channel, Holder, Resumption
+from app.meetings.agenda.domain.telling import Audience, Channel, Recipient, Resumption
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
     from app.meetings.agenda.models import Meeting
 
 
-def list_holders(session: Session, meeting: Meeting) -> list[Holder]:
+def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
     return [
-        Holder(
+        Recipient(
             Audience.APPLICANTS,
             f"{application.organisation} ({application.name})",
             is_emailed=any(recipient.email for recipient in notifications.list_recipients(session, application)),

@@ -1,18 +1,22 @@
-"""Who holds a meeting's time and place, and what they must be told of a change (ADR 74). Pure."""
+"""Types and wording for notifying people that a meeting's time or place has changed (ADR 74). Pure.
+
+Klubba stores the ``Occasion`` that each group of recipients was last notified of. A recipient needs a new notice when
+that differs from the meeting's present occasion.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date, time
 from enum import StrEnum
 
-# What the public is told, since the link is for those who are called.
+# The place of a remote meeting in public notices. Only the summoned get the link.
 REMOTE_PLACE = "på distans (kontakta förbundets kansli för att följa sammanträdet)"
 
 
 class Audience(StrEnum):
-    """People who are told the same thing about a meeting."""
+    """A group of recipients who get the same information about a meeting."""
 
-    SUMMONED = "summoned"  # guests, and those who get the summons for information, too
+    SUMMONED = "summoned"  # includes guests, and people who get the summons for information
     APPLICANTS = "applicants"
     NOTICE_BOARDS = "notice_boards"  # where a public meeting is announced
 
@@ -33,18 +37,19 @@ class Occasion:
         return {"dag": self.day, "klockslag": self.hours, "plats": self.place, "lank": self.link}
 
     def as_seen_by(self, audience: Audience) -> "Occasion":
-        """Return only what concerns an audience, so that two occasions can be compared."""
+        """Return a copy with only the fields that concern an audience, so that two occasions can be compared."""
         if self.is_cancelled:
             return Occasion("", "", "", "", is_remote=False, is_cancelled=True)
         if audience is Audience.SUMMONED:
             return self
-        public = replace(self, link="")
-        return replace(public, hours="", place="", is_remote=False) if audience is Audience.APPLICANTS else public
+        if audience is Audience.APPLICANTS:
+            return replace(self, hours="", place="", link="", is_remote=False)
+        return replace(self, link="")
 
 
 @dataclass(frozen=True, slots=True)
-class Holder:
-    """Somebody who has been given a meeting's day. The office itself tells those who are not e-mailed."""
+class Recipient:
+    """A person or notice board that has been given a meeting's day. Unless e-mailed, it is notified by the office."""
 
     audience: Audience
     name: str
@@ -57,34 +62,34 @@ class Holder:
 
 @dataclass(frozen=True, slots=True)
 class Resumption:
-    """When an adjourned meeting goes on, or was to."""
+    """The time at which an adjourned meeting resumes, or would have resumed if it is called off."""
 
     day: date
     at: time
     item_ids: frozenset[int]  # the agenda items that remain
     is_called_off: bool
-    is_emailed: bool  # Klubba tells people now
+    is_emailed: bool  # whether to e-mail the recipients about it
     day_number: int  # 2 after the first adjournment
 
 
 Channel = tuple[Audience, bool]
-"""Those of an audience who are e-mailed, or those who are not. Each is told as a whole."""
+"""An audience, and whether it is e-mailed. All recipients in a channel are notified together."""
 
 
-def list_names(holders: Iterable[Holder], *, is_emailed: bool) -> list[str]:
-    return [holder.name for holder in holders if holder.is_emailed is is_emailed]
+def list_names(recipients: Iterable[Recipient], *, is_emailed: bool) -> list[str]:
+    return [recipient.name for recipient in recipients if recipient.is_emailed is is_emailed]
 
 
-def name_change(known: Occasion, present: Occasion) -> str:
-    """Return what has happened, to follow "sammanträdet": "är flyttat"."""
+def name_change(last_notified: Occasion, present: Occasion) -> str:
+    """Return the words that describe the change after "sammanträdet", such as "är flyttat"."""
     if present.is_cancelled:
         return "är inställt"
-    if known.is_cancelled:
+    if last_notified.is_cancelled:
         return "hålls ändå"
-    if known.day != present.day:
+    if last_notified.day != present.day:
         return "är flyttat"
-    if known.hours != present.hours:
+    if last_notified.hours != present.hours:
         return "har ny tid"
-    if known.is_remote != present.is_remote:
+    if last_notified.is_remote != present.is_remote:
         return "hålls helt på distans" if present.is_remote else "hålls på plats"
     return "har ny plats eller länk"

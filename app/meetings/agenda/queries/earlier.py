@@ -15,7 +15,7 @@ from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_abo
 from app.meetings.agenda.queries.meetings import ItemRow
 
 
-class AtTheTable(NamedTuple):
+class ParagraphSummary(NamedTuple):
     """What an item's § says."""
 
     is_decided: bool
@@ -25,12 +25,12 @@ class AtTheTable(NamedTuple):
     free_texts: Sequence[str]  # the proposal beside a ruling, as it read when the § was left untreated
 
 
-at_the_table: Hook[[Session, int], AtTheTable | None] = Hook()
+paragraph_summary: Hook[[Session, int], ParagraphSummary | None] = Hook()
 """The minutes answer for the id of an item that has a §."""
 
 
-def find_at_the_table(session: Session, item: AgendaItem) -> AtTheTable | None:
-    return next(filter(None, at_the_table(session, item.id)), None)
+def find_paragraph_summary(session: Session, item: AgendaItem) -> ParagraphSummary | None:
+    return next(filter(None, paragraph_summary(session, item.id)), None)
 
 
 def list_for_matters(session: Session, matter_ids: Collection[int]) -> Sequence[AgendaItem]:
@@ -43,7 +43,7 @@ def list_for_case(session: Session, case_id: int) -> list[AgendaItem]:
     """List a case's items for decision since its last ruling, the newest first."""
     items = []
     for item in sorted(list_items_about_case(session, case_id), key=lambda item: -item.id):
-        if item.ruling and (paragraph := find_at_the_table(session, item)) and paragraph.is_decided:
+        if item.ruling and (paragraph := find_paragraph_summary(session, item)) and paragraph.is_decided:
             break
         if item.kind is ItemKind.DECISION:
             items.append(item)
@@ -65,7 +65,7 @@ def find_outdated_ids(session: Session, item: AgendaItem, matter_ids: Collection
     subjects = set()
     for each in of_case:
         subject = (each.meeting.body_id, None if each.ruling else each.heading)
-        paragraph = find_at_the_table(session, each) if each.meeting.body_id == item.meeting.body_id else None
+        paragraph = find_paragraph_summary(session, each) if each.meeting.body_id == item.meeting.body_id else None
         if subject in subjects or (paragraph and paragraph.is_decided and paragraph.is_signed):
             outdated.add(each.id)
         subjects.add(subject)
@@ -115,7 +115,7 @@ def list_differences(session: Session, rows: Sequence[ItemRow]) -> list[Differen
         row = ruled[item_id]
         titles = {annex.title for annex in row.annexes}
         lacking = [annex.title for annex in list_item_annexes(session, earlier) if annex.title not in titles]
-        last = find_at_the_table(session, earlier) or earlier
+        last = find_paragraph_summary(session, earlier) or earlier
         has_other_text = str(last.background) not in row.background or not set(last.free_texts) <= set(row.clauses)
         if lacking or has_other_text:
             differences.append(Difference(row.label, earlier.meeting, has_other_text, lacking))

@@ -1,4 +1,4 @@
-"""What people have been told about a meeting's time and place since its summons (ADR 74)."""
+"""Read the time and place that a meeting has, and those that its recipients were last notified of (ADR 74)."""
 
 from collections.abc import Mapping
 
@@ -21,8 +21,8 @@ def get_present_occasion(meeting: Meeting) -> Occasion:
     )
 
 
-def map_told(session: Session, meeting: Meeting) -> dict[Channel, Occasion]:
-    """Return what each channel was last told, where that is stored."""
+def map_last_notified(session: Session, meeting: Meeting) -> dict[Channel, Occasion]:
+    """Map each channel that has a stored notice to the occasion in that notice."""
     if not meeting.calendar_sequence:  # nothing has changed since the first summons
         return {}
     rows = session.scalars(select(ToldOccasion).filter_by(meeting_id=meeting.id))
@@ -32,10 +32,20 @@ def map_told(session: Session, meeting: Meeting) -> dict[Channel, Occasion]:
 def get_announced_time(
     session: Session, meeting: Meeting, sent_time: Mapping[str, str], audience: Audience = Audience.SUMMONED
 ) -> Mapping[str, str]:
-    """Return the time and place of a summons, with the changes that have been told since."""
+    """Return a summons's time and place (``sent_time``), updated with any change that the audience was notified of."""
+
+    def matches_summons(time: Mapping[str, str]) -> bool:
+        return time.items() <= sent_time.items()
+
     present = get_present_occasion(meeting).as_time()
-    if present.items() <= sent_time.items():
+    if matches_summons(present):
         return sent_time
-    times = [occasion.as_time() for (whom, _), occasion in map_told(session, meeting).items() if whom is audience]
-    later = [time for time in times if not time.items() <= sent_time.items()]
-    return {**sent_time, **(present if present in later else next(iter(later), {}))}
+    notified_changes = []
+    for (channel_audience, _), occasion in map_last_notified(session, meeting).items():
+        if channel_audience is audience and not matches_summons(occasion.as_time()):
+            notified_changes.append(occasion.as_time())
+    if not notified_changes:
+        return {**sent_time}
+    # An audience's two channels may have got different notices. The one that is up to date wins.
+    change = present if present in notified_changes else notified_changes[0]
+    return {**sent_time, **change}

@@ -41,11 +41,11 @@ from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.holders import map_holders
+from app.meetings.agenda.queries.holders import map_recipients
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
 from app.meetings.agenda.routes.parts import to_calendar_entry
 from app.meetings.agenda.routes.reported import list_record_rows
-from app.meetings.agenda.routes.telling import TOLD_MESSAGE, redirect_after_change
+from app.meetings.agenda.routes.telling import NOTIFIED_MESSAGE, redirect_after_change
 from app.meetings.agenda.services import (
     carrying,
     conveners,
@@ -130,7 +130,7 @@ def _create(session: Session, form: MeetingForm, board_id: int, proposed_convene
 
 
 def _render_meeting_form(form: Form, heading: str, back_url: str, meeting: Meeting | None = None) -> ViewResponse:
-    holders = map_holders(db.session(), meeting) if meeting else {}
+    holders = map_recipients(db.session(), meeting) if meeting else {}
     return form.render(
         "meetings/agenda/form.html",
         names=list_names(holders, is_emailed=True),
@@ -172,10 +172,10 @@ def _save_and_tell(session: Session, meeting: Meeting, form: MeetingForm) -> str
     planning.edit_meeting(session, actor=actor, meeting=meeting, **form.service_kwargs)
     if meeting.convener_id != former_convener_id:
         conveners.remember_choice(session, actor, meeting)
-    is_told = form.tell.data and telling.tell_holders(
+    is_told = form.tell.data and telling.notify_recipients(
         session, actor=actor, meeting=meeting, late_accepted=form.late_accepted.data
     )
-    return f"Ändringen är sparad. {TOLD_MESSAGE}" if is_told else "Ändringen är sparad."
+    return f"Ändringen är sparad. {NOTIFIED_MESSAGE}" if is_told else "Ändringen är sparad."
 
 
 @routes.pages.route(f"{_MEETING_PATH}/stall-in", methods=GET_POST)
@@ -191,7 +191,7 @@ def cancel(day: date) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(_cancel_and_tell, meeting, form):
         flash("Sammanträdet är inställt.", "success")
         return redirect_after_change(meeting)
-    holders = map_holders(db.session(), meeting)
+    holders = map_recipients(db.session(), meeting)
     applicants = [holder for holder in holders if holder.audience is Audience.APPLICANTS]
     newest = sending.find_last_summons(db.session(), meeting.id)
     from_klubba = sending.has_sent_from_klubba(db.session(), meeting.id)
@@ -212,7 +212,7 @@ def _cancel_and_tell(session: Session, meeting: Meeting, form: CancelForm) -> No
         session, actor=require_actor(), meeting=meeting, link=link, **form.service_kwargs_except("tell")
     )
     if form.tell.data:
-        telling.tell_holders(session, actor=require_actor(), meeting=meeting)
+        telling.notify_recipients(session, actor=require_actor(), meeting=meeting)
 
 
 @routes.pages.post(f"{_MEETING_PATH}/for-over")
@@ -239,10 +239,10 @@ def reinstate(day: date) -> ViewResponse:
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         removed_headings = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
-        is_told = ReinstateForm().tell.data and telling.tell_holders(
+        is_told = ReinstateForm().tell.data and telling.notify_recipients(
             session, actor=require_actor(), meeting=meeting, late_accepted=True
         )
-    message = f"Sammanträdet hålls. {TOLD_MESSAGE}" if is_told else "Sammanträdet hålls."
+    message = f"Sammanträdet hålls. {NOTIFIED_MESSAGE}" if is_told else "Sammanträdet hålls."
     if removed_headings:
         message += f" Följande har redan tagits upp och har därför tagits bort: {quote_headings(removed_headings)}."
     flash(message, "success")

@@ -19,7 +19,7 @@ from app.meetings.agenda.domain import UNSENT, MeetingState, journey, last_summo
 from app.meetings.agenda.domain.telling import name_change
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
-from app.meetings.agenda.queries.holders import map_untold
+from app.meetings.agenda.queries.holders import map_unnotified_recipients
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
 from app.meetings.agenda.queries.told import get_present_occasion
@@ -67,7 +67,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
 
 
 def _list_telling_tasks(session: Session, meeting: Meeting, today: date) -> list[Task]:
-    untold = map_untold(session, meeting)
+    untold = map_unnotified_recipients(session, meeting)
     if not untold:
         return []
     change = name_change(next(iter(untold.values())), get_present_occasion(meeting))

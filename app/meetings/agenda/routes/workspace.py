@@ -27,7 +27,7 @@ from app.meetings.agenda.forms import CarryForm, ReinstateForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import ItemRow, answers, sending
-from app.meetings.agenda.queries.holders import list_told_cancelled, map_holders, map_untold
+from app.meetings.agenda.queries.holders import list_notified_of_cancellation, map_recipients, map_unnotified_recipients
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
@@ -113,7 +113,9 @@ def workspace(day: date) -> ViewResponse:
 
 
 def _build_reinstating(meeting: Meeting) -> dict[str, Any]:
-    holders = list_told_cancelled(map_holders(db.session(), meeting)) if meeting.hours.ends > clock.now() else []
+    holders = (
+        list_notified_of_cancellation(map_recipients(db.session(), meeting)) if meeting.hours.ends > clock.now() else []
+    )
     return {
         "form": ReinstateForm(),
         "names": list_names(holders, is_emailed=True),
@@ -193,7 +195,7 @@ def _list_missing(
 
 
 def _list_untold_warnings(meeting: Meeting) -> list[PanelLack]:
-    if not map_untold(db.session(), meeting):
+    if not map_unnotified_recipients(db.session(), meeting):
         return []
     return [
         PanelLack(

@@ -1,4 +1,4 @@
-"""Telling people when an adjourned meeting goes on, or that it does not."""
+"""Notify people of the day on which an adjourned meeting resumes, or that it does not resume."""
 
 from datetime import datetime
 
@@ -21,17 +21,18 @@ from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services.summoning import MEETING_PATH, build_summons_email
 
 resumption_changed: Hook[[Session, Actor | None, Meeting, Resumption], None] = Hook()
-"""Called for the sake of ``other_holders``. The subscriber e-mails those whose item remains, if that is asked for."""
+"""Subscribers notify recipients outside the summons whose item remains, by e-mail if ``is_emailed`` is set."""
 
 
 def announce_resumption(session: Session, *, actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
-    """Pass a resumption on to everybody who has the meeting's day."""
+    """Inform other packages of the resumption, and e-mail the summoned if ``resumption.is_emailed`` is set."""
     resumption_changed(session, actor, meeting, resumption)
     if resumption.is_emailed:
-        _email_called(session, actor, meeting, resumption)
+        _email_summoned(session, actor, meeting, resumption)
 
 
-def _email_called(session: Session, actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
+def _email_summoned(session: Session, actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
+    """Queue an e-mail with a calendar event for the new day to each summoned person, and log that."""
     email = render_email(
         "meetings/agenda/email/resumed.txt",
         meeting=f"{format_genitive(meeting.body.name)} sammanträde",
@@ -44,8 +45,8 @@ def _email_called(session: Session, actor: Actor | None, meeting: Meeting, resum
     kind = SummonsKind.CANCELLATION if resumption.is_called_off else SummonsKind.REVISED
     mailing = build_summons_email(session, meeting, kind, link="", previous_summons=None)
     begins = datetime.combine(resumption.day, resumption.at, clock.STOCKHOLM)
-    called = sending.load_convened(session, meeting).everybody
-    people = [person for person in called if organisation_queries.may_email(session, person.email)]
+    summoned = sending.load_convened(session, meeting).everybody
+    people = [person for person in summoned if organisation_queries.may_email(session, person.email)]
     for person in people:
         message = queue_rendered(
             session,

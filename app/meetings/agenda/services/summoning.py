@@ -512,7 +512,7 @@ def cancel_meeting(
     _send_to_recipients(
         session, meeting, cancellation, build_summons_email(session, meeting, kind, link, previous_summons), people
     )
-    told.mark_told(session, meeting, [(Audience.SUMMONED, True), (Audience.NOTICE_BOARDS, True)])
+    told.mark_notified(session, meeting, [(Audience.SUMMONED, True), (Audience.NOTICE_BOARDS, True)])
     summons_sent(session, actor, meeting)
 
 

@@ -1,4 +1,4 @@
-"""Keeping track of what those who hold a meeting's day were last told (ADR 74)."""
+"""Store the time and place of a meeting that each channel of recipients was last notified of (ADR 74)."""
 
 from collections.abc import Iterable
 from dataclasses import asdict
@@ -8,30 +8,31 @@ from sqlalchemy.orm import Session
 
 from app.meetings.agenda.domain.telling import Audience, Channel, Occasion
 from app.meetings.agenda.models import Meeting, ToldOccasion
-from app.meetings.agenda.queries.holders import map_holders
+from app.meetings.agenda.queries.holders import map_recipients
 from app.meetings.agenda.queries.told import get_present_occasion
 
 
 def remember_known(session: Session, meeting: Meeting) -> None:
-    """Store what everybody knows. Call this before the meeting is changed, cancelled or reinstated."""
-    known = {holder.channel: occasion for holder, occasion in map_holders(session, meeting).items()}
+    """Store each channel's information as it stands. Call this before a meeting is changed, cancelled or reinstated."""
+    last_notified = {recipient.channel: occasion for recipient, occasion in map_recipients(session, meeting).items()}
     session.execute(delete(ToldOccasion).filter_by(meeting_id=meeting.id))
-    for channel, occasion in known.items():
+    for channel, occasion in last_notified.items():
         _store(session, meeting, channel, occasion)
 
 
-def mark_told(session: Session, meeting: Meeting, channels: Iterable[Channel]) -> None:
-    """Store that these channels have the present version."""
+def mark_notified(session: Session, meeting: Meeting, channels: Iterable[Channel]) -> None:
+    """Record that these channels have been notified of the meeting's present time and place."""
     for audience, is_emailed in channels:
-        if audience is Audience.APPLICANTS:  # one who comes later gets the day from the application's page
-            stored = delete(ToldOccasion).filter_by(meeting_id=meeting.id, audience=audience, is_emailed=is_emailed)
-            session.execute(stored)
+        if audience is Audience.APPLICANTS:
+            # Without a row applicants count as up to date. That also fits later ones, whose page shows the day.
+            statement = delete(ToldOccasion).filter_by(meeting_id=meeting.id, audience=audience, is_emailed=is_emailed)
+            session.execute(statement)
         else:
             _store(session, meeting, (audience, is_emailed), get_present_occasion(meeting))
 
 
 def on_summoned(session: Session, meeting: Meeting) -> None:
-    """Let a new summons replace what was told before. Applicants do not get it."""
+    """Delete the stored notices that a new summons replaces. Applicants get no summons, so theirs stay."""
     session.execute(
         delete(ToldOccasion).where(ToldOccasion.meeting_id == meeting.id, ToldOccasion.audience != Audience.APPLICANTS)
     )

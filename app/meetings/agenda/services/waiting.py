@@ -54,7 +54,7 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     is_new = item is None or bool(matter.ruling and not item.ruling)
     former = _find_former_item(session, matter.case_id) if item is None and not matter.starts_anew else None
     if former and matter.ruling and former.ruling == matter.ruling.to_json():  # its text is about this proposal
-        last = earlier.find_at_the_table(session, former) or former
+        last = earlier.find_paragraph_summary(session, former) or former
         background = matter.background or last.background
         presenter = matter.presenter or former.presenter
         matter = replace(
@@ -209,7 +209,7 @@ def _copy_item(
     source: AgendaItem,
     *,
     with_annexes: bool,
-    paragraph: earlier.AtTheTable | None = None,
+    paragraph: earlier.ParagraphSummary | None = None,
 ) -> AgendaItem:
     clauses = [*source.ruling_texts, *(paragraph or source).free_texts]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
@@ -379,7 +379,7 @@ def _list_returning_annexes(session: Session, matter: WaitingMatter) -> Sequence
 
 def _copy_carried_item(session: Session, actor: Actor | None, meeting: Meeting, source: AgendaItem) -> AgendaItem:
     """Copy an item that was not treated, as it last read and with its annexes."""
-    paragraph = earlier.find_at_the_table(session, source)
+    paragraph = earlier.find_paragraph_summary(session, source)
     item = _copy_item(session, actor, meeting, source, with_annexes=True, paragraph=paragraph)
     _follow_item(session, actor, item, source)
     return item
@@ -390,7 +390,7 @@ def _add_to_prepared_item(session: Session, actor: Actor | None, item: AgendaIte
     if former is None or former is item:
         return
     if not item.background:
-        background = (earlier.find_at_the_table(session, former) or former).background
+        background = (earlier.find_paragraph_summary(session, former) or former).background
         agenda.edit_item(
             session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
         )

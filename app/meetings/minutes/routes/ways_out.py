@@ -17,10 +17,10 @@ from app.kernel.http.authz import requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.domain.headings import quote_headings
-from app.meetings.agenda.domain.telling import Audience, Holder, list_names
+from app.meetings.agenda.domain.telling import Audience, Recipient, list_names
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.holders import other_holders
+from app.meetings.agenda.queries.holders import other_recipients
 from app.meetings.agenda.routes import get_authorized_meeting
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain import outcomes, sittings
@@ -215,10 +215,10 @@ def adjourn_to_day(day: date) -> ViewResponse:
     )
 
 
-def _list_holders(meeting: Meeting) -> list[Holder]:
+def _list_holders(meeting: Meeting) -> list[Recipient]:
     called = sending.load_convened(db.session(), meeting).everybody
-    others = [holder for answer in other_holders(db.session(), meeting) for holder in answer]
-    return [*(Holder(Audience.SUMMONED, person.name, bool(person.email)) for person in called), *others]
+    others = [holder for answer in other_recipients(db.session(), meeting) for holder in answer]
+    return [*(Recipient(Audience.SUMMONED, person.name, bool(person.email)) for person in called), *others]
 
 
 @routes.pages.route("/<day:day>/protokoll/aterupptas-inte", methods=GET_POST)

@@ -12,7 +12,7 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.queries.agenda import list_item_entities, list_matters_ever_of_item
-from app.meetings.agenda.queries.earlier import AtTheTable
+from app.meetings.agenda.queries.earlier import ParagraphSummary
 from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
 from app.meetings.minutes.domain.decision import list_returning
@@ -92,12 +92,12 @@ def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
     return bool(notified_headings) and all(any(heading in line for heading in notified_headings) for line in lines)
 
 
-def describe_item_at_the_table(session: Session, item_id: int) -> AtTheTable | None:
+def describe_item_at_the_table(session: Session, item_id: int) -> ParagraphSummary | None:
     row = session.scalar(select(Paragraph).filter_by(agenda_item_id=item_id).order_by(Paragraph.position).limit(1))
     if row is None:
         return None
     is_decided = row.outcome not in {*_REASONS, Outcome.UNTREATED, Outcome.WITHDRAWN}
-    return AtTheTable(is_decided, row.record_id is not None, row.heading, row.background, _list_free_texts(row))
+    return ParagraphSummary(is_decided, row.record_id is not None, row.heading, row.background, _list_free_texts(row))
 
 
 def _list_free_texts(row: Paragraph) -> Sequence[str]:

@@ -246,10 +246,10 @@ def test_a_board_without_an_address_is_renewed_when_the_office_has_told_it(desk,
     hours = {"held_on": meeting.held_on, "starts_at": time(9), "ends_at": time(12)}
     planning.edit_meeting(desk.session, **at, **hours, version=meeting.version_id, place="Folkets hus")
 
-    telling.tell_holders(desk.session, **at)
+    telling.notify_recipients(desk.session, **at)
     assert list_posting_days(desk.session, meeting) == [today, None, None]
     services.register_posting(desk.session, **at, board_id=boards[1].id, posted_on=today)
-    telling.record_told_by_hand(desk.session, **at)
+    telling.record_notified_by_hand(desk.session, **at)
 
     assert list_posting_days(desk.session, meeting) == [None, today, None]
     rows = queries.map_announcements_by_board(desk.session, meeting.id).values()

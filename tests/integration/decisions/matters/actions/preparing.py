@@ -176,7 +176,7 @@ def move_meeting(office, meeting, days, tell):
             office.session, version=row.version_id, held_on=day, **same, **office.about_meeting(meeting)
         )
         if tell:
-            telling.tell_holders(office.session, late_accepted=True, **office.about_meeting(meeting))
+            telling.notify_recipients(office.session, late_accepted=True, **office.about_meeting(meeting))
         meeting.day = day
 
 
