@@ -42,7 +42,7 @@ def test_every_form_with_a_version_and_a_text_has_an_owner_or_a_reason():
         clauses = forms.clauses_field()
 
     assert list(filter(forgets_wordings, [*list_form_classes(), Planted])) == [Planted], (
-        "set text_owner on the form, or say why not in keeps_no_wordings (docs/development/writing.md)"
+        "set text_owner on the form, or say why not in keeps_no_wordings (docs/development/autosave.md)"
     )
 
 
