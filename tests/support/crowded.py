@@ -1,4 +1,4 @@
-"""The demonstration's association with everything under way at once, for the tests that visit every page (ADR 88)."""
+"""The demonstration's association with everything under way at once, for the tests that visit every page."""
 
 import tomllib
 from datetime import date, timedelta

@@ -1,4 +1,4 @@
-"""The five steps of a meeting: how far each has come, and a short fact about it (ADR 78). Pure."""
+"""The five steps of a meeting: how far each has come, and a short fact about it. Pure."""
 
 from dataclasses import dataclass
 from datetime import date

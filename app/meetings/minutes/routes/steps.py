@@ -1,4 +1,4 @@
-"""The navigation on every page of a meeting: its five steps, linked where the user may go (ADR 78)."""
+"""The navigation on every page of a meeting: its five steps, linked where the user may go."""
 
 from __future__ import annotations
 
