@@ -1,4 +1,4 @@
-"""The command ``klubba audit secrecy``; docs/operations/old-data.md describes its output."""
+"""The command ``klubba audit secrecy``; docs/operations/decision-audit.md describes its output."""
 
 from collections.abc import Iterator, Sequence
 
