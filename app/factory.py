@@ -58,9 +58,9 @@ from app.imports.existing_data import wiring as existing_data
 from app.kernel import cli
 from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
-from app.kernel.database.db import RetryingFlask
 from app.kernel.database.storage_factory import create_storage
 from app.kernel.http import authz, base_url, health_page, logs, menu, metrics_page, ui, web
+from app.kernel.http.retrying import RetryingFlask
 from app.kernel.http.routing import PlainRule
 from app.kernel.ops import startup
 from app.meetings.agenda import wiring as agenda

@@ -10,7 +10,8 @@ from sqlalchemy import Connection, Enum
 
 from app import PACKAGES
 from app.kernel.database import append_only
-from app.kernel.database.db import UTCDateTime, make_engine
+from app.kernel.database.db import UTCDateTime
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import schema
 
 

@@ -15,7 +15,7 @@ from sqlalchemy.exc import OperationalError
 from app import PACKAGES
 from app.config import ROOT
 from app.kernel.database import append_only
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import schema
 from app.kernel.ops.schema import alembic_config
 from scripts import migration_steps

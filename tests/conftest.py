@@ -29,7 +29,7 @@ from app.config import Settings
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core import days
 from app.kernel.core.actor import Actor, Role
-from app.kernel.database import db
+from app.kernel.database import db, engines
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
 from tests.support import (
@@ -64,8 +64,8 @@ hypothesis_settings.load_profile("build")
 def pytest_configure(config: pytest.Config) -> None:
     """Create the shared run directory, apply fast test settings and warm up caches."""
     postgres.make_run_directory()
-    db.PRAGMAS = (*db.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
-    db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
+    engines.PRAGMAS = (*engines.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
+    engines.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
     strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
     database.close_connections_with_their_pools()
     database.refuse_locks_on_outer_joins()

@@ -23,7 +23,7 @@ from app.devtools.bench import crawl
 from app.devtools.demo import loading
 from app.fleet.worker import LONGEST_REST
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, engines
 from app.kernel.database.audit_chain import SEAL_INTERVAL
 from app.kernel.jobs import worker
 from app.kernel.jobs.changes import read_change_mark
@@ -88,7 +88,7 @@ def _create_template(folder: Path, secret: str) -> tuple[list[str], str]:
             day = session.scalar(text("SELECT held_on FROM meeting WHERE state = 'in_session'"))
     costs = crawl.crawl(app, bench.log_in_as_director(app), rounds=0, max_per_endpoint=1)
     paths = sorted(cost.path for cost in costs if cost.is_page and cost.status == 200)
-    target = db.make_engine(database.create_postgresql("fleet_template"))
+    target = engines.make_engine(database.create_postgresql("fleet_template"))
     backup.copy_database(app.extensions["engine"], target)
     with target.begin() as connection:
         connection.execute(text("ANALYZE"))

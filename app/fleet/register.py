@@ -17,7 +17,7 @@ from app import environment
 from app.config import Settings, SettingsError, data_home
 from app.fleet import env_files
 from app.fleet.overlaps import Layout, Overlap, list_places
-from app.kernel.database import db
+from app.kernel.database import engines
 from app.kernel.ops import startup
 
 COMMON = "common"
@@ -164,7 +164,7 @@ class Register:
             return replace(tenant, problem=problem)
         try:
             settings = startup.load_settings(tenant.env)
-            if db.missing_sqlite_path(settings.database_url):  # perhaps DATABASE_URL is misspelt
+            if engines.missing_sqlite_path(settings.database_url):  # perhaps DATABASE_URL is misspelt
                 refuse_bad_settings(settings)
         except SettingsError as error:
             return replace(tenant, problem=error.message)

@@ -15,7 +15,7 @@ from app.factory import create_app
 from app.fleet import overlaps
 from app.fleet.register import Register, Tenant
 from app.kernel.core import clock
-from app.kernel.database import db, outages, time_limits
+from app.kernel.database import db, engines, outages, time_limits
 from app.kernel.health import heartbeat
 from app.kernel.mail import outbox
 from app.kernel.ops import backup, schema
@@ -68,7 +68,7 @@ def _read_database(status: Status) -> Status:
     """Return the status with schema, heartbeat, oldest unsent e-mail and size filled in."""
     problem = schema.find_problem(db.engine().execution_options(readonly=True))
     status = replace(status, problem=str(problem or ""))
-    if db.missing_sqlite_path(db.engine()):
+    if engines.missing_sqlite_path(db.engine()):
         return status
     with db.new_session(read_only=True) as session:
         status = replace(status, revision=schema.current_revision(session.connection()))
@@ -86,7 +86,7 @@ def _read_database(status: Status) -> Status:
 
 def _measure_database_and_file_bytes(session: Session) -> int:
     size = sum_stored_bytes(session)
-    if file := db.sqlite_path(db.engine()):
+    if file := engines.sqlite_path(db.engine()):
         return size + file.stat().st_size
     return size + int(session.scalar(text("SELECT pg_database_size(current_database())")))
 

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from app.config import Settings, SettingsError, make_private_folder
 from app.kernel.core import clock
 from app.kernel.core.settings import get_home, settings
-from app.kernel.database import audit_chain, db
+from app.kernel.database import audit_chain, db, engines
 from app.kernel.database.storage import get_storage
 from app.kernel.health import checks, conditions, heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
@@ -44,7 +44,7 @@ def upgrade(revision: str) -> None:
 
     A SQLite database is first copied to a new file beside it, when there is something to migrate.
     """
-    if file := db.sqlite_path(settings().database_url):
+    if file := engines.sqlite_path(settings().database_url):
         make_private_folder(file.parent)
     with show_progress() as progress:
         upgrade_database(db.engine(), revision, click.echo, progress)
@@ -222,7 +222,7 @@ def copy_database(url: str) -> None:
         target_url = Settings.from_env({**os.environ, "DATABASE_URL": url}).database_url
     except SettingsError as error:
         raise click.ClickException(str(error)) from None
-    target = db.make_engine(target_url)
+    target = engines.make_engine(target_url)
     try:
         with translate_errors("Det gick inte att kopiera databasen"):
             fingerprints = backup.copy_database(db.engine(), target)

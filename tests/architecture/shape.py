@@ -14,6 +14,7 @@ from tests.architecture import syntax
 
 ROOT = Path(__file__).resolve().parents[2]
 DB_MODULE = "app/kernel/database/db.py"
+ENGINES_MODULE = "app/kernel/database/engines.py"  # commits the settings of a new connection
 NOT_AREAS = {"kernel", "devtools", "command", "server", "fleet"}
 SHARED_TEMPLATES = {"layouts", "components", "errors", "emails", "devtools"}
 MODULES = {
@@ -42,7 +43,7 @@ MANY_LINES_OF_INIT = 200
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
 _ADDRESS = re.compile(r"https?://\S+/(simple|packages)/|\"resolved\":|/home/\w+/")
 _INLINE = re.compile(r"\sstyle=|\son[a-z]+=\"|<style|<script(?![^>]*\ssrc=)|\|\s*safe\b")
-_ASKING = re.compile(r"(\w+\.execute|db\.fetch_rows|db\.execute)\(")
+_ASKING = re.compile(r"(\w+\.execute|db\.fetch_rows|\bexecute)\(")
 _READ_AS_TEXT = {".py", ".html", ".css", ".js", ".md", ".txt", ".in", ".toml", ".json", ".sh"}
 
 
@@ -150,11 +151,11 @@ def long_inits(root: Path = ROOT) -> list[str]:
 
 
 def other_committers(root: Path = ROOT) -> list[str]:
-    """List commit and rollback calls outside the kernel's db.py."""
+    """List commit and rollback calls outside the kernel's db.py and engines.py."""
     return [
         f"{path.relative_to(root)}:{node.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
-        if path != root / DB_MODULE
+        if path not in {root / DB_MODULE, root / ENGINES_MODULE}
         for node in syntax.walk(_tree(path, ".commit", ".rollback"))
         if isinstance(node, ast.Call)
         and isinstance(node.func, ast.Attribute)

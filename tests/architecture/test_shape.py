@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app import PACKAGES
 from app.kernel.database import db
+from app.kernel.database.prepared import execute
 from tests.architecture import shape
 
 # One deliberate violation per rule: the file, what it holds, and what is found.
@@ -155,7 +156,7 @@ def test_only_the_kernels_db_module_may_commit(fake: Path):
     assert shape.other_committers(fake) == ["app/kernel/database/counters.py:1"]
 
 
-@pytest.mark.parametrize("function", [Session.execute, db.execute, db.fetch_rows])
+@pytest.mark.parametrize("function", [Session.execute, execute, db.fetch_rows])
 def test_positional_row_access_is_detected_for_each_query_function(fake: Path, function):
     owner = "session" if function is Session.execute else "db"
     code = f"def names():\n    return [row[2] for row in {owner}.{function.__name__}(ALL)]\n"

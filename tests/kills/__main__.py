@@ -13,7 +13,7 @@ from alembic import command
 from sqlalchemy import Engine, create_engine, text
 
 from app import create_app
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import backup
 from app.kernel.ops.schema import alembic_config
 from tests.conftest import build_settings

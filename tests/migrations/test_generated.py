@@ -29,7 +29,7 @@ from sqlalchemy import (
 from sqlalchemy.exc import DatabaseError
 
 from app.config import ROOT
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import backup_database
 from app.kernel.ops.schema import alembic_config
 from scripts.migration_steps import Rename, Undecidable, add_backfill_steps, list_risks
@@ -163,9 +163,9 @@ def schema_of(engine: Engine) -> list[str]:
 MAKE = """
 import sys
 from app import PACKAGES
-from app.kernel.database import db
+from app.kernel.database import engines
 from app.kernel.ops import schema
-schema.load_metadata(PACKAGES).create_all(db.make_engine(sys.argv[1]))
+schema.load_metadata(PACKAGES).create_all(engines.make_engine(sys.argv[1]))
 """
 
 

@@ -16,7 +16,7 @@ from sqlalchemy import Engine, text
 
 from app import PACKAGES
 from app.config import ROOT
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import backup_database, schema
 from app.kernel.ops.schema import alembic_config
 from tests.support.database import create_postgresql

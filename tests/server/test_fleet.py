@@ -23,7 +23,7 @@ from app.command import main
 from app.config import ROOT
 from app.fleet import env_files
 from app.fleet.register import Register
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import schema, startup
 from tests.server.test_command import free_port
 from tests.support import database, people, postgres, processes

@@ -13,8 +13,8 @@ from sqlalchemy import Connection, Engine, event
 from sqlalchemy.util import LRUCache
 
 from app.config import ROOT
-from app.kernel.database.db import RetryingFlask
 from app.kernel.http import warm_up
+from app.kernel.http.retrying import RetryingFlask
 from tests.support.undefined import UnprintableUndefined
 
 

@@ -16,7 +16,7 @@ from sqlalchemy import Dialect, Engine, Pool, QueuePool, create_engine, event, t
 from sqlalchemy.engine import make_url
 
 from app import PACKAGES
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import schema
 from tests.support import postgres, table_copies
 

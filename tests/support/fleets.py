@@ -6,7 +6,7 @@ from pathlib import Path
 
 from app.fleet import env_files
 from app.fleet.register import Register
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import schema
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from sqlalchemy import LargeBinary, Text, cast, select
 
 from app.kernel.core.settings import settings
-from app.kernel.database import audit_chain, db
+from app.kernel.database import audit_chain, db, engines
 from app.kernel.ops import backup, backup_database, cleanup
 
 
@@ -71,7 +71,7 @@ def _read_columns() -> Iterator[tuple[str, bytes]]:
 
 
 def _read_sqlite_files() -> Iterator[tuple[str, bytes]]:
-    if file := db.sqlite_path(db.engine()):
+    if file := engines.sqlite_path(db.engine()):
         for path in sorted(file.parent.glob(f"{file.name}*")):
             # Closing a database file in this process would drop SQLite's locks on it.
             yield (path.name.replace(file.name, "sqlite"), subprocess.check_output(["/bin/cat", path]))

@@ -28,7 +28,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import get_extension
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.prepared import Statement, prepared
 
 
 class LoginState(StrEnum):
@@ -125,8 +125,8 @@ class OpenSession:
             raise DomainError("outside.opened_with_eid")
 
 
-@db.prepared
-def _select_people() -> db.Statement:
+@prepared
+def _select_people() -> Statement:
     return (
         select(
             Person.id,

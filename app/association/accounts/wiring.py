@@ -7,7 +7,7 @@ from app.association.accounts import cli, queries, routes
 from app.association.accounts.domain import SENTENCES, outside
 from app.association.accounts.routes import account, answers, bindings, demonstration, entry_links, people, visits
 from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
@@ -56,7 +56,7 @@ def _init_outside_logins(app: Flask) -> None:
     app.jinja_env.globals.update(login_providers=queries.list_providers)
     app.before_request(routes.refuse_issuing_after_eid)
     app.register_error_handler(outside.ConfirmationNeeded, visits.redirect_to_eid_confirmation)
-    hooks.tasks.subscribe(bindings.list_comparison_tasks)
+    todo.tasks.subscribe(bindings.list_comparison_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(attempts.delete_old_attempts, worker.SWEEP_INTERVAL))
     conditions.health_checks.subscribe(providers.check_providers)
     audit_chain.verifications.subscribe(confirmations.verify_evidence)

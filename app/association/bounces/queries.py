@@ -12,6 +12,7 @@ from app.association.accounts.models import Person, User
 from app.association.outgoing.queries import MAY_ARRIVE, find_word_original
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.mail import outbox
 from app.kernel.mail.attachments import Form, Part, get_form, iter_parts
 from app.kernel.mail.message import format_addresses
@@ -38,8 +39,8 @@ def count_undelivered(session: Session) -> tuple[int, int]:
     return total, stopped
 
 
-@db.prepared
-def _select_undelivered_count(*, since: datetime) -> db.Statement:
+@prepared
+def _select_undelivered_count(*, since: datetime) -> Statement:
     stopped = func.count().filter(OutboxMessage.last_error == STOPPED_NOTE)
     return select(func.count(), stopped).select_from(OutboxMessage).where(*outbox.undelivered_filters(since))
 

@@ -10,7 +10,7 @@ from app.association.bounces import queries, services
 from app.association.register import queries as register
 from app.documents.files.domain import PDF
 from app.kernel.core.actor import Actor, is_office, is_signed_in, permission
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import require_actor, requires

@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.bounces import routes, services
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 
 
 def init_app(app: Flask) -> None:

@@ -22,8 +22,8 @@ from app.documents.files.domain import clean_filename, detect_incoming_type, for
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
 from app.kernel.core.settings import settings
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import require_actor, requires

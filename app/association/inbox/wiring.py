@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.inbox import domain, routes, services
 from app.association.inbox.services import checking, fetching, refetching, screening
 from app.association.register.services import waiting_post
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
 
@@ -14,7 +14,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(refetching.SENTENCES)
     app.register_blueprint(routes.pages)
-    hooks.tasks.subscribe(routes.list_post_tasks)
+    todo.tasks.subscribe(routes.list_post_tasks)
     waiting_post.subscribe(routes.count_waiting_post)
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)

@@ -39,9 +39,10 @@ from app.association.organisation.models import (
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.core.features import Feature
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Base, Statement, prepared
+from app.kernel.database.db import Base
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.swedish import format_day
 
 R = TypeVar("R", bound=Base)
@@ -132,7 +133,7 @@ def find_association(session: Session) -> Association | None:
 
 def find_page_head(session: Session) -> PageHead | None:
     """Return the name and addresses that pages show of the association, or None before set-up."""
-    return db.memoize(session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head()))
+    return memo.memoize(session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head()))
 
 
 def get_hidden_features(session: Session) -> frozenset[Feature]:
@@ -195,7 +196,7 @@ def get_body(session: Session, body_id: int) -> Body:
 
 def get_board(session: Session) -> Body:
     """Return the association's board; raises NotFound before the set-up."""
-    return db.or_404(db.memoize(session, "board", lambda: session.scalar(_select_board())))
+    return db.or_404(memo.memoize(session, "board", lambda: session.scalar(_select_board())))
 
 
 @cache
@@ -510,7 +511,7 @@ def get_charter(session: Session) -> Charter:
 
 def get_board_register(session: Session) -> BoardRegister:
     """Return the settings with the board's seats over time, cached in sessions that do not write."""
-    return db.memoize(session, "charter", lambda: _load_board_register(session))
+    return memo.memoize(session, "charter", lambda: _load_board_register(session))
 
 
 def count_board_seats(session: Session, day: date) -> BoardSize:
@@ -603,7 +604,7 @@ def may_email(session: Session, address: str) -> bool:
 
     They may not if everybody who has the address has left. A successor may have inherited it.
     """
-    return bool(address) and address.lower() not in db.memoize(session, "silenced", lambda: _list_silenced(session))
+    return bool(address) and address.lower() not in memo.memoize(session, "silenced", lambda: _list_silenced(session))
 
 
 def _list_silenced(session: Session) -> set[str]:

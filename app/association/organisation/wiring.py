@@ -12,8 +12,8 @@ from app.association.organisation.services import rescue
 from app.association.organisation.services.leaving import carry_out_departures
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
 from app.kernel.core.settings import settings
+from app.kernel.core.todo import tasks
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.jobs import worker

@@ -19,8 +19,9 @@ from app.documents.files.domain import DOCX, EMAIL_ATTACHMENT_KIND, EMAIL_KIND, 
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.database import audit_log, db, secrecy, text_search
-from app.kernel.database.db import Base, Statement
+from app.kernel.database import audit_log, db, memo, secrecy, text_search
+from app.kernel.database.db import Base
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import emails, search_terms
 
 PAGE = 50
@@ -143,16 +144,16 @@ def get_case_for_page(session: Session, case_id: int) -> tuple[Case, bool]:
 
 def may_have_row(session: Session, model: type[Base], case_id: int) -> bool:
     """Say whether a case is worth looking up in a table that few cases are in. A page asks once for them all."""
-    if not db.is_memoizing(session):
+    if not memo.is_memoizing(session):
         return True
-    rows = db.memoize(session, "rare cases", lambda: set(map(tuple, db.fetch_rows(session, _select_rare_cases()))))
+    rows = memo.memoize(session, "rare cases", lambda: set(map(tuple, db.fetch_rows(session, _select_rare_cases()))))
     return (model.__tablename__, case_id) in rows or model.__tablename__ not in _RARE_TABLES
 
 
 _RARE_TABLES = ("budget_year", "year_document", "governing_document", "own_duty")
 
 
-@db.prepared
+@prepared
 def _select_rare_cases() -> Statement:
     return union_all(*(select(literal(name), Base.metadata.tables[name].c.case_id) for name in _RARE_TABLES))
 

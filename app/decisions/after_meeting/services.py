@@ -17,7 +17,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ def take_turn(
     agenda_queries.lock_meeting(session, meeting_id)
     waited_seconds = monotonic() - asked_at
     seen = press.pending if is_ordinary else press.pending[: press.turn_size]
-    with db.memoizing(session):
+    with memo.memoizing(session):
         session.expire_all()
         current = list_rows(session, agenda_queries.get_meeting(session, meeting_id), actor, seen)
     plan = domain.plan_turn(current, seen)
@@ -70,7 +70,7 @@ def _run_rows(session: Session, ready: Sequence[Row], answers: Mapping[str, Any]
     """Carry out the first row, and more until the time is up; return those that were."""
     deadline = monotonic() + seconds
     done = []
-    with db.batch(session):
+    with memo.batch(session):
         for row in ready:
             try:
                 db.require(row.run)(answers.get(row.field_name))

@@ -17,7 +17,8 @@ from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow
 from app.decisions.assignments.models import Commission
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, memo
+from app.kernel.database.prepared import BoundStatement, Statement, prepared
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.minutes.domain.terms import ATTESTED, format_label
 from app.meetings.minutes.models import Paragraph
@@ -66,7 +67,7 @@ def list_commissions(session: Session, *conditions: ColumnElement[bool]) -> list
     return _fetch_commissions(session, _select_commissions().where(*conditions))
 
 
-def _fetch_commissions(session: Session, statement: db.Statement | db.BoundStatement) -> list[CommissionRow]:
+def _fetch_commissions(session: Session, statement: Statement | BoundStatement) -> list[CommissionRow]:
     rows = db.fetch_rows(session, statement).mappings().all()
     if not rows:
         return []
@@ -134,8 +135,8 @@ def list_unreported(session: Session) -> list[CommissionRow]:
     return _fetch_commissions(session, _select_unreported())
 
 
-@db.prepared
-def _select_unreported() -> db.Statement:
+@prepared
+def _select_unreported() -> Statement:
     return _select_commissions().where(Commission.reported_on.is_(None), _IS_ATTESTED)
 
 
@@ -144,8 +145,8 @@ def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
     return _fetch_commissions(session, _select_unqueued(due_by=today + QUEUE_LEAD_TIME))
 
 
-@db.prepared
-def _select_unqueued(*, due_by: date) -> db.Statement:
+@prepared
+def _select_unqueued(*, due_by: date) -> Statement:
     is_queued = exists().where(WaitingMatter.commission_id == Commission.id)
     is_due = Commission.due_on <= due_by
     return _select_commissions().where(Commission.reported_on.is_(None), _IS_ATTESTED, is_due, ~is_queued)
@@ -165,9 +166,9 @@ def list_history(session: Session, commission_id: int) -> Sequence[audit_log.Aud
 def list_for_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:
     """List the commissions given at a meeting; memoized."""
     key = f"commissions of meeting {meeting_id}"
-    return db.memoize(session, key, lambda: _fetch_commissions(session, _select_for_meeting(meeting_id=meeting_id)))
+    return memo.memoize(session, key, lambda: _fetch_commissions(session, _select_for_meeting(meeting_id=meeting_id)))
 
 
-@db.prepared
-def _select_for_meeting(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_for_meeting(*, meeting_id: int) -> Statement:
     return _select_commissions().where(Paragraph.meeting_id == meeting_id)

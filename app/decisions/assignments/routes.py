@@ -18,7 +18,8 @@ from app.documents.word import marks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import db, secrecy
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to

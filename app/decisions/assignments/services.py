@@ -17,7 +17,7 @@ from app.decisions.assignments.models import Commission
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import audit_log
 from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries

@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services.duties import duties
 from app.decisions.assignments import domain, routes, services
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.jobs import worker
 from app.meetings.minutes.services import (
     attested,
@@ -24,5 +24,5 @@ def init_app(app: Flask) -> None:
     lock_checks.subscribe(services.check_commission_clauses)
     attested.subscribe(services.mark_reported_at_meeting)
     attested_immediately.subscribe(services.mark_reported_at_meeting)
-    hooks.tasks.subscribe(routes.list_commission_tasks)
+    todo.tasks.subscribe(routes.list_commission_tasks)
     worker.periodic_tasks.subscribe(services.queue_due_commissions)

@@ -10,7 +10,7 @@ from app.association.organisation.models import NoticeBoard
 from app.decisions.budget_meeting import domain
 from app.decisions.budget_meeting.models import MeetingAnnouncement
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_weekday
@@ -79,11 +79,11 @@ def map_announcements_by_board(session: Session, meeting_id: int) -> dict[int, M
 
 def list_unposted_meetings(session: Session, today: date) -> list[Meeting]:
     """Return the coming meetings whose announcement is not up on some board in force."""
-    return list(db.execute(session, _select_unposted_meetings(today=today)).scalars())
+    return list(execute(session, _select_unposted_meetings(today=today)).scalars())
 
 
-@db.prepared
-def _select_unposted_meetings(*, today: date) -> db.Statement:
+@prepared
+def _select_unposted_meetings(*, today: date) -> Statement:
     unposted = (
         select(MeetingAnnouncement.meeting_id)
         .join(NoticeBoard, NoticeBoard.id == MeetingAnnouncement.notice_board_id)

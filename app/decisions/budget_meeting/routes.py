@@ -15,8 +15,8 @@ from app.documents.files.queries import get_file_version
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
 from app.kernel.core.settings import has_public_address, settings
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, requires

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.decisions.budget_meeting import domain, queries, routes, services
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.meetings.agenda.queries.holders import other_recipients
 from app.meetings.agenda.services import summons_sent, workspace_panels
 from app.meetings.agenda.services.resumption import resumption_changed
@@ -18,4 +18,4 @@ def init_app(app: Flask) -> None:
     others_notified.subscribe(services.on_told)
     resumption_changed.subscribe(services.on_resumption)
     workspace_panels.subscribe(routes.build_announcement_panel)
-    hooks.tasks.subscribe(routes.list_announcement_tasks)
+    todo.tasks.subscribe(routes.list_announcement_tasks)

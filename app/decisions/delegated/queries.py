@@ -13,6 +13,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.models import WaitingMatter
 
 _LATE_REGISTRATION = timedelta(days=180)  # how long somebody who has left is still offered
@@ -72,11 +73,11 @@ def list_unreported(session: Session) -> Sequence[DelegatedDecision]:
 
 def list_unscheduled(session: Session) -> Sequence[DelegatedDecision]:
     """List the unreported decisions that are on no agenda, oldest first."""
-    return db.execute(session, _select_unscheduled()).scalars().all()
+    return execute(session, _select_unscheduled()).scalars().all()
 
 
-@db.prepared
-def _select_unscheduled() -> db.Statement:
+@prepared
+def _select_unscheduled() -> Statement:
     placed = exists().where(
         WaitingMatter.delegated_decision_id == DelegatedDecision.id, WaitingMatter.agenda_item_id.is_not(None)
     )

@@ -17,7 +17,8 @@ from app.decisions.matters.routes import between
 from app.decisions.matters.services.between import find_undecided_matter, get_matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires

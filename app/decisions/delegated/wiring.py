@@ -7,7 +7,7 @@ from app.association.register.services import case_deadlines, case_panels
 from app.association.register.services.readers import exposures
 from app.decisions.delegated import domain, routes, services
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.minutes.services import attested, attested_immediately

@@ -19,6 +19,7 @@ from app.decisions.elections.domain import Election
 from app.decisions.elections.models import ElectionAnswer
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.swedish import mentions_name
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.models import Meeting
@@ -148,8 +149,8 @@ def _is_first_day_known(stored: _Row) -> bool:
     return stored.first_day is not None or not (stored.has_worded_term or stored.ends_on)
 
 
-@db.prepared
-def _select_clauses(*, since: date) -> db.Statement:
+@prepared
+def _select_clauses(*, since: date) -> Statement:
     """Select all in one statement, since Översikt asks on every visit."""
     waits = exists().where(CorrectionProposal.paragraph_id == Paragraph.id, CorrectionProposal.closed_at.is_(None))
     waits = waits.where(CorrectionProposal.first_page.is_(None))

@@ -18,7 +18,7 @@ from app.decisions.elections.domain import Election
 from app.decisions.elections.forms import EnterForm
 from app.decisions.elections.queries import BoardElections
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to

@@ -5,7 +5,7 @@ from flask import Flask
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.elections import domain, routes
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 
 
 def init_app(app: Flask) -> None:

@@ -17,6 +17,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
@@ -225,8 +226,8 @@ def list_waiting_recipients(session: Session) -> list[WaitingLine]:
     ]
 
 
-@db.prepared
-def _select_waiting() -> db.Statement:
+@prepared
+def _select_waiting() -> Statement:
     return (
         select(
             DispatchRecipient.meeting_id,

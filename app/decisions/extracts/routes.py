@@ -25,8 +25,8 @@ from app.documents.screening import queries as screening
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
-from app.kernel.database import db, editing
+from app.kernel.core.todo import Task
+from app.kernel.database import db, editing, memo
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
@@ -100,7 +100,7 @@ def get_attested_meeting(day: date, needed: Permission) -> Meeting:
 
 def build_sections(session: Session, meeting: Meeting) -> list[Section]:
     """Group a meeting's recipients by §, each with its delivery state; memoized."""
-    return db.memoize(session, f"recipients of {meeting.id}", lambda: _load_sections(session, meeting))
+    return memo.memoize(session, f"recipients of {meeting.id}", lambda: _load_sections(session, meeting))
 
 
 def _load_sections(session: Session, meeting: Meeting) -> list[Section]:

@@ -6,7 +6,7 @@ from app.association.bounces import services as bounces
 from app.association.register.services import case_panels
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.extracts import domain, routes, services
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes.services import attested, attested_immediately
 
@@ -20,5 +20,5 @@ def init_app(app: Flask) -> None:
     after_meeting.rows.subscribe(routes.list_rows)
     after_meeting.sections.subscribe(routes.render_section)
     case_panels.subscribe(routes.build_case_panel)
-    hooks.tasks.subscribe(routes.list_dispatch_tasks)
+    todo.tasks.subscribe(routes.list_dispatch_tasks)
     bounces.addressed_at.subscribe(routes.find_address_page_url)

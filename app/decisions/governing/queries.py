@@ -18,6 +18,7 @@ from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.models import AgendaItem, Annex
 from app.meetings.agenda.queries import get_meeting
 from app.meetings.agenda.queries.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
@@ -43,11 +44,11 @@ class VersionRow:
 
 
 def list_all(session: Session, *conditions: ColumnElement[bool]) -> Sequence[GoverningDocument]:
-    return db.execute(session, _select_documents().where(*conditions)).unique().scalars().all()
+    return execute(session, _select_documents().where(*conditions)).unique().scalars().all()
 
 
-@db.prepared
-def _select_documents() -> db.Statement:
+@prepared
+def _select_documents() -> Statement:
     versions = joinedload(GoverningDocument.versions).joinedload(GoverningVersion.file)
     return select(GoverningDocument).order_by(GoverningDocument.kind, GoverningDocument.id).options(versions)
 

@@ -24,7 +24,7 @@ from app.decisions.own_duties import queries as own_duties
 from app.documents.screening.services import approve_findings
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import DateField, Form, VersionForm

@@ -12,7 +12,7 @@ from app.decisions.matters.routes import appeals, findings, recusals
 from app.decisions.matters.services import audit, lifecycle, signed
 from app.decisions.matters.services.recusals import map_hints
 from app.kernel.cli import audit_commands
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.core.actor import Actor
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
@@ -35,7 +35,7 @@ def init_app(app: Flask) -> None:
     app.add_template_filter(appeals.build_doubt_url, "doubt_url")
     after_meeting.sections.subscribe(appeals.render_section)
     register.case_panels.subscribe(appeals.build_case_panel)
-    hooks.tasks.subscribe(appeals.list_tasks)
+    todo.tasks.subscribe(appeals.list_tasks)
     register.case_panels.subscribe(recusals.build_case_panel)
     register.recusal_hints.subscribe(map_hints)
     audit_commands.add_command(cli.audit_decisions)
@@ -45,8 +45,8 @@ def init_app(app: Flask) -> None:
     settled_between_meetings.subscribe(between.map_settled)
     ruling_correction_proposed.subscribe(signed.check_correction)
     ruling_corrected.subscribe(signed.on_corrected)
-    hooks.tasks.subscribe(routes.list_tasks)
-    hooks.tasks.subscribe(findings.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(findings.list_tasks)
     attested.subscribe(_audit_signed_minutes)
     attested_immediately.subscribe(_audit_signed_minutes)
     upgraded.subscribe(audit.check_after_upgrade)

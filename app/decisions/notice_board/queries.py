@@ -20,9 +20,9 @@ from app.decisions.notice_board.domain import AppealPeriod, Span, format_notice_
 from app.decisions.notice_board.models import BoardWatch, NotifiedDay, Posting, RequiredNotice
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import sensitive
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.telling import REMOTE_PLACE
@@ -453,7 +453,7 @@ def find_due_take_down_day(session: Session, posting: Posting) -> date | None:
     if today < posting.take_down_on:  # the common day is never earlier, so no query is needed
         return None
     version_id = posting.minutes_version_id
-    period = db.memoize(session, f"appeal period {version_id}", lambda: get_appeal_period(session, version_id))
+    period = memo.memoize(session, f"appeal period {version_id}", lambda: get_appeal_period(session, version_id))
     day = period.take_down_day(posting.last_day)
     return day if day and day <= today else None
 
@@ -490,7 +490,7 @@ def list_attested_versions(session: Session, meeting_id: int) -> list[MinutesVer
 
     The whole minutes, and each § attested at once. Memoized.
     """
-    return db.memoize(session, f"attested of {meeting_id}", lambda: _load_attested_versions(session, meeting_id))
+    return memo.memoize(session, f"attested of {meeting_id}", lambda: _load_attested_versions(session, meeting_id))
 
 
 def _load_attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:

@@ -11,7 +11,7 @@ from app.decisions.notice_board import domain, queries, routes, services
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import last_day, proving
 from app.documents.files.services import register_renderer
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 from app.meetings.agenda.services import workspace_panels
@@ -34,7 +34,7 @@ def init_app(app: Flask) -> None:
     workspace_panels.subscribe(routes.build_notice_panel)
     after_meeting.rows.subscribe(routes.list_rows)
     after_meeting.sections.subscribe(routes.render_section)
-    hooks.tasks.subscribe(routes.list_notice_tasks)
+    todo.tasks.subscribe(routes.list_notice_tasks)
     audit_chain.verifications.subscribe(services.verify_postings)
 
 

@@ -15,6 +15,7 @@ from app.decisions.own_duties import domain
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.calendar.domain import DutyOccurrence, DutyParagraph
@@ -38,13 +39,13 @@ def _select_duties() -> Select[OwnDuty]:
     return select(OwnDuty).options(joinedload(OwnDuty.completions), joinedload(OwnDuty.case)).order_by(OwnDuty.id)
 
 
-@db.prepared
-def _select_active() -> db.Statement:
+@prepared
+def _select_active() -> Statement:
     return _select_duties().where(_IS_ACTIVE).options(joinedload(OwnDuty.matters))
 
 
 def list_active(session: Session) -> Sequence[OwnDuty]:
-    return db.execute(session, _select_active()).unique().scalars().all()
+    return execute(session, _select_active()).unique().scalars().all()
 
 
 def list_for_case(session: Session, case_id: int) -> Sequence[OwnDuty]:

@@ -17,7 +17,8 @@ from app.decisions.own_duties.forms import DoneForm, OwnDutyForm
 from app.decisions.own_duties.services import DutyFacts
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import DateField, Form

@@ -15,7 +15,7 @@ from app.decisions.own_duties.queries import Treatment
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import audit_log, db
 from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.swedish import format_day

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.association.register.services import case_panels
 from app.decisions.own_duties import domain, queries, routes, services
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.jobs import worker
 from app.meetings.calendar.queries import own_duties
 from app.meetings.minutes.services import attested, attested_immediately
@@ -19,5 +19,5 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.build_case_panel)
     attested.subscribe(services.mark_decided)
     attested_immediately.subscribe(services.mark_decided)
-    hooks.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)
     worker.periodic_tasks.subscribe(services.queue_due_duties)

@@ -18,6 +18,7 @@ from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDeci
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.models import WaitingMatter
 
 
@@ -75,11 +76,11 @@ def list_unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulam
 
 def list_unfinished(session: Session) -> Sequence[PerCapsulamDecision]:
     """List the questions that await answers or notification at a meeting, oldest first."""
-    return db.execute(session, _select_unfinished()).scalars().all()
+    return execute(session, _select_unfinished()).scalars().all()
 
 
-@db.prepared
-def _select_unfinished() -> db.Statement:
+@prepared
+def _select_unfinished() -> Statement:
     state = PerCapsulamDecision.state
     unreported = and_(state == PcState.DECIDED, PerCapsulamDecision.notified_in.is_(None))
     return (

@@ -24,7 +24,8 @@ from app.documents.sealing import queries as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_reasons
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires

@@ -31,7 +31,7 @@ from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.mail.templating import Email, render_email

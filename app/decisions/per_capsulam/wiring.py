@@ -10,7 +10,7 @@ from app.association.reminders.services import urgently_awaited
 from app.decisions.per_capsulam import domain, queries, routes, services
 from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 from app.meetings.agenda.services.waiting import matter_names

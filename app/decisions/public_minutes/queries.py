@@ -38,8 +38,9 @@ from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, secrecy, text_search
+from app.kernel.database import db, memo, secrecy, text_search
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import lemmas, search_terms
 from app.meetings.agenda.domain.agenda import PROCEDURAL_PARTS, ItemKind
 from app.meetings.agenda.models import AgendaItem, Meeting
@@ -258,7 +259,7 @@ def _list_paragraph_facts(session: Session, meeting_ids: Collection[int]) -> Seq
         Paragraph.at_once,
         has_meeting_appeals(Paragraph.meeting_id).label("has_appeals"),
     ).where(Paragraph.meeting_id.in_(meeting_ids))
-    return db.memoize(session, f"paragraph facts of {sorted(meeting_ids)}", lambda: session.execute(statement).all())
+    return memo.memoize(session, f"paragraph facts of {sorted(meeting_ids)}", lambda: session.execute(statement).all())
 
 
 def filter_appealed_meetings(session: Session, meeting_ids: Collection[int]) -> set[int]:
@@ -304,8 +305,8 @@ def list_published_decisions(session: Session, record_ids: Collection[int], toda
     return db.fetch_all(session, DecidedRow, statement)
 
 
-@db.prepared
-def _select_masked() -> db.Statement:
+@prepared
+def _select_masked() -> Statement:
     frozen, later = aliased(MinutesVersion), aliased(PublishedVersion)
     whole = PublishedParagraph.heading + " " + PublishedParagraph.text
     return (
@@ -398,8 +399,8 @@ def list_paragraph_grounds(session: Session, meeting_id: int) -> list[ParagraphG
     return db.fetch_all(session, ParagraphGround, _select_paragraph_grounds(meeting_id=meeting_id))
 
 
-@db.prepared
-def _select_paragraph_grounds(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_paragraph_grounds(*, meeting_id: int) -> Statement:
     grounds = secrecy.select_grounds(Paragraph)
     table = grounds.c.mark_table
     is_own = or_(
@@ -453,8 +454,8 @@ def list_chosen_masks(session: Session) -> Sequence[Any]:
     return db.fetch_rows(session, _select_chosen_masks()).all()
 
 
-@db.prepared
-def _select_chosen_masks() -> db.Statement:
+@prepared
+def _select_chosen_masks() -> Statement:
     latest = select(func.max(Masking.id)).group_by(Masking.minutes_version_id, Masking.key).correlate(None)
     is_chosen = Masking.key.startswith("hand:") | Masking.key.startswith(attendees.KEY_PREFIX)
     return (
@@ -502,8 +503,8 @@ def list_awaiting_publication(session: Session, since: date) -> list[Waiting]:
     return db.fetch_all(session, Waiting, _select_waiting(since=since))
 
 
-@db.prepared
-def _select_waiting(*, since: date) -> db.Statement:
+@prepared
+def _select_waiting(*, since: date) -> Statement:
     published = select(PublishedVersion.id).where(PublishedVersion.minutes_version_id == MinutesVersion.id).exists()
     last = (
         select(func.max(PublishedVersion.published_at))

@@ -28,7 +28,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.days import date_slug
 from app.kernel.core.errors import LimitReached, NotFound, format_error
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires

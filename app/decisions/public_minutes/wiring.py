@@ -13,7 +13,7 @@ from app.association.register.services.readers import exposures
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.public_minutes import domain, routes, services
 from app.documents.secret_text.queries import other_passages
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 
@@ -34,4 +34,4 @@ def init_app(app: Flask) -> None:
     other_passages.subscribe(services.list_masked_passages)
     exposures.subscribe(services.list_exposures)
     decisions_published.subscribe(routes.map_published_urls)
-    hooks.tasks.subscribe(routes.list_publishing_tasks)
+    todo.tasks.subscribe(routes.list_publishing_tasks)

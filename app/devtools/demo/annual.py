@@ -16,7 +16,7 @@ from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.funding.figures.services.paging import measuring_in_place
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
@@ -119,7 +119,7 @@ def _draw_valley(colours: tuple[str, ...], height: int) -> services.Upload:
 
 def _describe_initiatives(document: YearDocument, document_args: dict[str, Any]) -> None:
     """Write the pages of initiatives that predate Klubba and so have no application text."""
-    with db.memoizing(document_args["session"]):  # each review reads all figures, which no text changes
+    with memo.memoizing(document_args["session"]):  # each review reads all figures, which no text changes
         for page in services.build_draft(document_args["session"], document).pages:
             texts = page.offered_texts | earlier_years.SEED["pages"].get(page.facts.name, {})
             contents.review_initiative(initiative_id=page.facts.id, texts=texts, **document_args)

@@ -11,7 +11,7 @@ from app.devtools.demo.people import Cast, build_actor
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core.actor import Actor, Role
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.kernel.text import table_writer
 from app.reporting.goals import queries, services
 from app.reporting.goals.domain import goals
@@ -53,7 +53,7 @@ def play_goals(cast: Cast, today: date, *, is_detailed: bool) -> None:
                 example = _submit_example_for_review(session, office, year, texts)
                 version = example.version_id
                 examples.record_review(session, actor=reader, example=example, version=version, recognisable=False)
-            with db.memoizing(session):  # each save reads all reports and surveys, which it does not change
+            with memo.memoizing(session):  # each save reads all reports and surveys, which it does not change
                 _follow_up(session, office, plan, year_index)
             services.make_final(session, actor=office, plan=plan)
     begin_goal_year(session, office, today.year)

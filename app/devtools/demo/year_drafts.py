@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import bookkeeping, earlier_years, following_goals
 from app.devtools.seed_files import read_seed
 from app.kernel.core.actor import Actor
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.reporting.annual_report import services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.models import YearDocument
@@ -39,7 +39,7 @@ def _write_interim(session: Session, office: Actor, last_day: date) -> None:
 
 
 def write_sections(session: Session, office: Actor, document: YearDocument, texts: dict[str, str]) -> None:
-    with db.memoizing(session):  # each save reads all figures, which no text changes
+    with memo.memoizing(session):  # each save reads all figures, which no text changes
         for section in document.sections:
             if text := texts.get(section.key):
                 writing.save_section(

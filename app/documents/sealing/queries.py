@@ -10,6 +10,7 @@ from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 class FinishedPdf(NamedTuple):
@@ -84,11 +85,11 @@ def get_export_for_update(session: Session, export_id: int) -> PdfExport:
 
 def list_failed_or_blocked(session: Session) -> Sequence[PdfExport]:
     """Return the exports that failed or are blocked by a server problem, oldest first."""
-    return db.execute(session, _select_failed_or_blocked()).scalars().all()
+    return execute(session, _select_failed_or_blocked()).scalars().all()
 
 
-@db.prepared
-def _select_failed_or_blocked() -> db.Statement:
+@prepared
+def _select_failed_or_blocked() -> Statement:
     is_blocked = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
     return (
         select(PdfExport)

@@ -16,8 +16,8 @@ from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock, state_machine
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.core.hooks import Task
 from app.kernel.core.settings import settings
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires

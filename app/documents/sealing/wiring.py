@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.documents.sealing import cli, domain, routes, services
 from app.documents.sealing.services import mailing
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
     worker.long_jobs.subscribe(make_backlog_pdf)
     pdfs.offers.subscribe(mailing.find_offer)
     pdfs.pdf_wanted.subscribe(mailing.order_pdf)
-    hooks.tasks.subscribe(routes.sealing_tasks)
+    todo.tasks.subscribe(routes.sealing_tasks)
     audit_chain.verifications.subscribe(services.verify_pdfs)
     conditions.health_checks.subscribe(services.check_health)
 

@@ -10,6 +10,7 @@ from app.documents.signed_papers.domain import Outcome, describe_outcome
 from app.documents.signed_papers.models import PaperCheck, PaperRecheck
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str]:
@@ -51,11 +52,11 @@ def get_recheck(session: Session, recheck_id: int) -> PaperRecheck:
 
 def list_unsettled(session: Session) -> Sequence[PaperRecheck]:
     """List the worker's comparisons that differed or failed, unless the scan has been accepted or replaced since."""
-    return db.execute(session, _select_unsettled()).scalars().all()
+    return execute(session, _select_unsettled()).scalars().all()
 
 
-@db.prepared
-def _select_unsettled() -> db.Statement:
+@prepared
+def _select_unsettled() -> Statement:
     later = aliased(FileVersion)
     is_replaced = exists().where(later.document_id == FileVersion.document_id, later.number > FileVersion.number)
     differs = (PaperRecheck.state == JobState.DONE) & (PaperRecheck.outcome == Outcome.DIFFERS)

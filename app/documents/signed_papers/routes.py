@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.documents.signed_papers import queries
 from app.documents.signed_papers.services import rechecks
 from app.kernel.core.actor import Actor, is_office, permission
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import requires
 from app.kernel.http.forms import Form

@@ -5,7 +5,7 @@ from flask import Flask
 from app.documents.signed_papers import routes
 from app.documents.signed_papers.domain import SENTENCES
 from app.documents.signed_papers.services import rechecks
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.jobs import worker
 
 
@@ -13,4 +13,4 @@ def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     worker.long_jobs.subscribe(rechecks.run_next_recheck)
-    hooks.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)

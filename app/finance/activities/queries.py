@@ -14,13 +14,14 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.ledger.queries import add_activity_columns, build_initiative_activity, read_grants, to_activity
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 _YEARS_OF_LATE_BILLS = 2
 
 
-@db.prepared
-def _select_stored_activities() -> db.Statement:
+@prepared
+def _select_stored_activities() -> Statement:
     """Select the activities with their grant columns: one row per join, at least one."""
     stored, join, own = StoredActivity, ActivityJoin, aliased(Initiative)
     ends_on = case((own.case_id.is_not(None), own.ends_on)).label("ends_on")  # only a described one has a period
@@ -68,7 +69,7 @@ def read_activities(session: Session) -> Activities:
                 joins.setdefault(row.id, {})[row.year] = row.target_id
         return Activities(_ActivitiesById(rows), joins)
 
-    return db.memoize(session, "activities", load)
+    return memo.memoize(session, "activities", load)
 
 
 def list_projects(session: Session) -> list[Activity]:
@@ -84,8 +85,8 @@ def list_counted_project_ids(session: Session, uses: Iterable[tuple[int | None, 
     return [activity.project_id for activity in counted if activity and activity.project_id]
 
 
-@db.prepared
-def _select_initiatives_with_possible_costs(*, year: int) -> db.Statement:
+@prepared
+def _select_initiatives_with_possible_costs(*, year: int) -> Statement:
     """Select the granted initiatives begun by a year and ended at most two years before it."""
     return (
         select(Initiative)
@@ -98,7 +99,7 @@ def _select_initiatives_with_possible_costs(*, year: int) -> db.Statement:
 
 def list_granted_activities(session: Session, year: int) -> list[Activity]:
     """Return the granted initiatives that can have costs in a year or the one before, by name."""
-    initiatives = db.execute(session, _select_initiatives_with_possible_costs(year=year)).scalars()
+    initiatives = execute(session, _select_initiatives_with_possible_costs(year=year)).scalars()
     signed = [
         replace(build_initiative_activity(initiative), case_number=initiative.case_number) for initiative in initiatives
     ]

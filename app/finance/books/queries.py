@@ -35,7 +35,8 @@ from app.finance.books.domain.suggestions import suggest_placement
 from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
 from app.funding.ledger.domain.activities import Activity
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def load_lines(session: Session) -> dict[str, BookLine]:
@@ -46,7 +47,7 @@ def load_lines(session: Session) -> dict[str, BookLine]:
             custom_line = row.section and BookLine(custom_line_key(row.id), row.name, row.section, row.activity_id)
             yield custom_line or build_member_line(row.id, row.name, is_region=bool(row.is_region))
 
-    return db.memoize(session, "book lines", lambda: all_lines(iter_added_lines()))
+    return memo.memoize(session, "book lines", lambda: all_lines(iter_added_lines()))
 
 
 def _is_member_line_used(member_id: ColumnElement[str]) -> ColumnElement[bool]:
@@ -58,8 +59,8 @@ def _is_member_line_used(member_id: ColumnElement[str]) -> ColumnElement[bool]:
     )
 
 
-@db.prepared
-def _select_added_lines() -> db.Statement:
+@prepared
+def _select_added_lines() -> Statement:
     """Select the member lines, which have no section, followed by the own lines.
 
     A member that has become a state party keeps its line for as long as stored rows refer to it.
@@ -92,14 +93,14 @@ class _PlacedBook:
     outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)
 
 
-@db.prepared
+@prepared
 def _select_books_in_use(*, first: date, last: date) -> Select[Book]:
     in_range = Book.ends_on.between(first, last)
     return select(Book).where(Book.state == BookState.IN_USE, in_range).order_by(Book.ends_on)
 
 
-@db.prepared
-def _select_placements(*, book_ids: Sequence[int]) -> db.Statement:
+@prepared
+def _select_placements(*, book_ids: Sequence[int]) -> Statement:
     columns = Placement.book_id, Placement.key, Placement.line, Placement.activity_id
     return select(*columns).where(Placement.book_id.in_(book_ids))
 
@@ -120,10 +121,10 @@ def load_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
 
 def _load_books_in_use(session: Session, first_year: int, last_year: int) -> list[_PlacedBook]:
     """Return the books in use for a range of years, in order, memoized per year."""
-    books_by_year: dict[int, list[_PlacedBook]] = db.memoize(session, "books in use", dict)
+    books_by_year: dict[int, list[_PlacedBook]] = memo.memoize(session, "books in use", dict)
     if uncached_years := [year for year in range(first_year, last_year + 1) if year not in books_by_year]:
         statement = _select_books_in_use(first=date(uncached_years[0], 1, 1), last=date(uncached_years[-1], 12, 31))
-        books_in_use = db.execute(session, statement).scalars().all()
+        books_in_use = execute(session, statement).scalars().all()
         placements_by_book: dict[int, dict[str, LinePlacement]] = {book.id: {} for book in books_in_use}
         activities = read_activities(session) if books_in_use else Activities({}, {})
 
@@ -276,12 +277,12 @@ def find_latest_contingency_record(session: Session, day: date) -> ContingencyRe
 
 def map_contingencies_by_day(session: Session, days: Collection[date]) -> dict[date, Contingencies]:
     """Return the pledges and contingent liabilities of those of the days that they are entered for."""
-    records = db.execute(session, _select_contingencies(days=[*days])).scalars()
+    records = execute(session, _select_contingencies(days=[*days])).scalars()
     return {record.day: db.from_row(Contingencies, record) for record in records}
 
 
-@db.prepared
-def _select_contingencies(*, days: Sequence[date]) -> db.Statement:
+@prepared
+def _select_contingencies(*, days: Sequence[date]) -> Statement:
     return select(ContingencyRecord).where(ContingencyRecord.day.in_(days))
 
 
@@ -319,10 +320,10 @@ def find_duplicate_in_use(session: Session, book: Book) -> Book | None:
 def find_pending_book(session: Session, year: int) -> Book | None:
     """Return a year's most recently imported book that is not yet in use."""
     statement = _select_pending_book(first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.execute(session, statement).scalars().first()
+    return execute(session, statement).scalars().first()
 
 
-@db.prepared
+@prepared
 def _select_pending_book(*, first: date, last: date) -> Select[Book]:
     statement = select(Book).where(Book.state.in_(PENDING_STATES), Book.ends_on.between(first, last))
     return statement.order_by(Book.id.desc()).limit(1)

@@ -27,7 +27,8 @@ from app.funding.rulings.queries import select_granted_years
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.money import sum_by_key
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import queries as agenda_queries
 
@@ -54,16 +55,16 @@ def list_years(session: Session, *extra_years: int) -> list[int]:
     return sorted((year for year in candidates if FIRST_YEAR <= year <= current_year + YEARS_AHEAD), reverse=True)
 
 
-@db.prepared
-def _select_years_with_data() -> db.Statement:
+@prepared
+def _select_years_with_data() -> Statement:
     """Select the years that have a budget, contributions, grants or books."""
     granted = select_granted_years()
     booked = select(cast(extract("year", Book.ends_on), Integer)).where(Book.ends_on.is_not(None))
     return union(select(Budget.year), select(ContributionYear.year), granted, booked)
 
 
-@db.prepared
-def _select_rows_for_year(model: Any, *, year: int) -> db.Statement:
+@prepared
+def _select_rows_for_year(model: Any, *, year: int) -> Statement:
     """Select a model's rows for a year, with their children, in one statement."""
     entries = joinedload(ContributionYear.contributions).joinedload(Contribution.entries)
     load_options = {Budget: [joinedload(Budget.lines)], ContributionYear: [entries]}
@@ -72,9 +73,9 @@ def _select_rows_for_year(model: Any, *, year: int) -> db.Statement:
 
 def _load_rows_for_year(session: Session, model: type[R], year: int) -> Sequence[R]:
     def load() -> Sequence[R]:
-        return db.execute(session, _select_rows_for_year(model, year=year)).scalars().unique().all()
+        return execute(session, _select_rows_for_year(model, year=year)).scalars().unique().all()
 
-    return db.memoize(session, f"{model.__name__} {year}", load)
+    return memo.memoize(session, f"{model.__name__} {year}", load)
 
 
 def find_budget_year(session: Session, year: int) -> BudgetYear | None:
@@ -141,15 +142,15 @@ def load_plan(session: Session, budget: Budget) -> BudgetPlan:
     )
 
 
-@db.prepared
-def _select_own_forecasts(*, years: Sequence[int]) -> db.Statement:
+@prepared
+def _select_own_forecasts(*, years: Sequence[int]) -> Statement:
     forecast = models.OwnForecast
     return select(forecast).where(forecast.year.in_(years)).order_by(forecast.id)
 
 
 def list_own_forecasts(session: Session, *years: int) -> Sequence[models.OwnForecast]:
     """Return the office's forecasts for some years, oldest first."""
-    return db.execute(session, _select_own_forecasts(years=years)).scalars().all()
+    return execute(session, _select_own_forecasts(years=years)).scalars().all()
 
 
 def find_plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
@@ -239,8 +240,8 @@ def _select_years_to_request(year: int, month: int) -> Select[*tuple[Any, ...]]:
     return statement.where((ContributionYear.year == year) | is_left_over).group_by(ContributionYear.year)
 
 
-@db.prepared
-def _select_pending_matters(*, today: date, year: int, month: int) -> db.Statement:
+@prepared
+def _select_pending_matters(*, today: date, year: int, month: int) -> Statement:
     entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
     owed = case((entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0)
     late = (

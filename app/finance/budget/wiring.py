@@ -11,7 +11,7 @@ from app.finance.budget.services import matter, offers, returned_links, standing
 from app.funding.initiatives.services import reopened
 from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.queries import budget_cases
 from app.meetings.agenda.services import annex_offers
 

@@ -33,6 +33,7 @@ from app.funding.rulings.queries.frame import load_frame_year
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 
 _INTERIM_MONTH_DAY = (8, 31)  # the day whose forecast is judged, in a year that is not under way
 
@@ -345,8 +346,8 @@ def _map_periods(session: Session, activities: Sequence[Activity]) -> dict[Activ
     }
 
 
-@db.prepared
-def _select_periods(*, initiative_ids: Sequence[int], project_ids: Sequence[int]) -> db.Statement:
+@prepared
+def _select_periods(*, initiative_ids: Sequence[int], project_ids: Sequence[int]) -> Statement:
     is_listed = or_(Initiative.id.in_(initiative_ids), Initiative.activity_id.in_(project_ids))
     columns = Initiative.id, Initiative.activity_id, Initiative.starts_on, Initiative.ends_on
     return select(*columns).where(is_listed, Initiative.case_id.is_not(None))

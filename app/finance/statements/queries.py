@@ -47,7 +47,7 @@ from app.funding.reports import queries as reports
 from app.funding.reports.queries import load_situation
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.kernel.text.swedish import format_day
 
 # The tables of a year's signed årsredovisning (rule LAST).
@@ -190,7 +190,7 @@ def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseFi
 
 def _load_periods(session: Session, year: int) -> dict[date, BookOutcome]:
     """Return the outcomes of a year and the one before, by end date; memoized."""
-    return db.memoize(session, f"periods {year}", lambda: books.map_outcomes_by_end_date(session, [year - 1, year]))
+    return memo.memoize(session, f"periods {year}", lambda: books.map_outcomes_by_end_date(session, [year - 1, year]))
 
 
 def _list_year_outcomes(session: Session, year: int) -> list[BookOutcome]:

@@ -16,7 +16,7 @@ from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core import settings
-from app.kernel.database import db, secrecy
+from app.kernel.database import memo, secrecy
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
@@ -79,7 +79,7 @@ def list_contacts(session: Session, application: Application) -> list[Recipient]
 def is_secret(session: Session, application: Application) -> bool:
     """Say whether e-mail about the application goes without names, typed text and attachments (rule O3)."""
     key = f"secrecy of application {application.id}"
-    return db.memoize(session, key, lambda: find_secret_case(session, SUBJECT_TYPE, application.id) is not None)
+    return memo.memoize(session, key, lambda: find_secret_case(session, SUBJECT_TYPE, application.id) is not None)
 
 
 def split_by_delivery(

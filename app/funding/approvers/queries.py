@@ -20,6 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, prepared
 
 _Row = Row[*tuple[Any, ...]]
 
@@ -98,8 +99,8 @@ def has_payments(session: Session) -> bool:
     return bool(db.fetch_rows(session, _select_has_payments()).scalar())
 
 
-@db.prepared
-def _select_has_payments() -> db.Statement:
+@prepared
+def _select_has_payments() -> Statement:
     return select(or_(exists().select_from(PaymentRequest), exists().select_from(Payment)))
 
 
@@ -116,8 +117,8 @@ def _list_logins(session: Session) -> list[_Row]:
     return list({row.person_id: row for row in rows}.values())  # each one's earliest seat
 
 
-@db.prepared
-def _select_logins(*, today: date) -> db.Statement:
+@prepared
+def _select_logins(*, today: date) -> Statement:
     """Select active logins with a current or future approver's seat, a row per seat."""
     confirmer, earlier = aliased(Person), aliased(ApproverConfirmation)
     latest = select(func.max(earlier.id)).where(earlier.person_id == Person.id).scalar_subquery()
@@ -148,8 +149,8 @@ def _list_handling_entries(session: Session, person_ids: Sequence[int]) -> Seque
     return db.fetch_rows(session, _select_handling(person_ids=person_ids)).all()
 
 
-@db.prepared
-def _select_handling(*, person_ids: Sequence[int]) -> db.Statement:
+@prepared
+def _select_handling(*, person_ids: Sequence[int]) -> Statement:
     """Select audit entries on these people's logins and seats, and the initial set-up."""
     entries = select(
         AuditEntry.id, AuditEntry.at, AuditEntry.action, AuditEntry.actor_name, User.person_id.label("handler_id")

@@ -13,7 +13,7 @@ from app.funding.calls.models import SignUp
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def build_public_filter(today: date) -> ColumnElement[bool]:
@@ -93,11 +93,11 @@ def list_movable_applications(session: Session, call_id: int) -> Sequence[Applic
 
 def list_unsettled(session: Session) -> Sequence[EarlierCall]:
     """List the earlier terms that undecided applications and drafts still go by, oldest first."""
-    return db.execute(session, _select_unsettled()).scalars().all()
+    return execute(session, _select_unsettled()).scalars().all()
 
 
-@db.prepared
-def _select_unsettled() -> db.Statement:
+@prepared
+def _select_unsettled() -> Statement:
     return (
         select(EarlierCall)
         .join(EarlierCall.application)

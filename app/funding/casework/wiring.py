@@ -25,7 +25,7 @@ from app.funding.casework.routes import (
 from app.funding.casework.services import court
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 
 
 def init_app(app: Flask) -> None:
@@ -40,10 +40,10 @@ def init_app(app: Flask) -> None:
     register.matter_panels.subscribe(workspace.build_matter_panel)
     register.case_deadlines.subscribe(tasks.map_case_deadlines)
     register.unregistered_cases.subscribe(select_unregistered_case_ids)
-    hooks.tasks.subscribe(tasks.list_preparation_tasks)
-    hooks.tasks.subscribe(tasks.list_handling_tasks)
-    hooks.tasks.subscribe(tasks.list_post_decision_tasks)
-    hooks.tasks.subscribe(tasks.list_applicant_tasks)
+    todo.tasks.subscribe(tasks.list_preparation_tasks)
+    todo.tasks.subscribe(tasks.list_handling_tasks)
+    todo.tasks.subscribe(tasks.list_post_decision_tasks)
+    todo.tasks.subscribe(tasks.list_applicant_tasks)
     after_meeting_rows.subscribe(after_meeting.list_rows)
     hold_changed.subscribe(court.on_hold_changed)
     hold_recipients.subscribe(court.list_recipient_names)

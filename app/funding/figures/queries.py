@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.funding.figures.domain import BreakdownChoice, FigureCount, merge_with_default_choices
 from app.funding.figures.domain.goals import JudgedGoal
 from app.funding.figures.models import Breakdown, Figure, Goal
-from app.kernel.database import db
+from app.kernel.database import db, memo
 
 V = TypeVar("V", BreakdownChoice, FigureCount, JudgedGoal)
 
@@ -26,7 +26,7 @@ def list_breakdown_choices(session: Session) -> list[BreakdownChoice]:
         query = select(*_list_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
         return merge_with_default_choices(db.fetch_all(session, BreakdownChoice, query))
 
-    return db.memoize(session, "breakdown choices", load)
+    return memo.memoize(session, "breakdown choices", load)
 
 
 def find_breakdown(session: Session, key: str) -> Breakdown | None:

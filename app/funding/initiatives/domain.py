@@ -8,8 +8,8 @@ from typing import Any
 
 from app.funding.applications.domain import InitiativeDirection
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
-from app.kernel.core.hooks import Task
 from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.core.todo import Task
 from app.kernel.text.swedish import format_day
 
 

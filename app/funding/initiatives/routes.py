@@ -37,8 +37,9 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import NotFound
 from app.kernel.core.features import Feature, filter_shown
-from app.kernel.core.hooks import PanelLink, sort_tasks
 from app.kernel.core.money import format_kronor
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import sort_tasks
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect

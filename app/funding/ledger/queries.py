@@ -56,7 +56,8 @@ from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedD
 from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, prepared
 
 whole_ledger: Hook[[Session, int], Ledger] = Hook()
 """Answered by ``finance.ledger`` with a year's ledger, which has budget, books and forecast too."""
@@ -397,10 +398,10 @@ _Selector = Callable[[_Scope, Any], Select[*tuple[Any, ...]]]
 _DEBTS: tuple[_Selector, ...] = (_select_requested, _select_approved, _select_claims, _select_waivers)
 
 
-@db.prepared
+@prepared
 def _select_money(
     scope: _Scope, more: tuple[_Selector, ...], *, keys: Sequence[int], first: date, last: date
-) -> db.Statement:
+) -> Statement:
     """Select the non-zero grant, return and payment rows in a scope by date, and those of ``more``."""
     rows = union_all(
         _select_grants(scope, keys),
@@ -480,8 +481,8 @@ def _to_entry(row: Any, activity: Activity) -> Entry:
     )
 
 
-@db.prepared
-def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
+@prepared
+def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> Statement:
     """Select the sum of each money figure in each version of a report, the oldest first."""
     report, version, initiative = ProgressReport, ReportVersion, Initiative
     disallowed = select(cast(func.sum(DisallowedCost.ore), BigInteger)).where(
@@ -584,7 +585,7 @@ def read_entries(session: Session, years: Collection[int] | None = None, *, repo
     Without ``reports``, unpaid requests and claims are left out too.
     """
     scope, keys = (_Scope.ALL, []) if years is None else (_Scope.YEARS, sorted(years))
-    return db.memoize(
+    return memo.memoize(
         session, f"entries {scope} {keys} {reports}", lambda: _load_entries(session, scope, keys, reports=reports)
     )
 
@@ -594,8 +595,8 @@ def read_grants(session: Session, years: Collection[int] | None = None, as_of: d
     return Ledger.on(read_entries(session, years, reports=False), as_of)
 
 
-@db.prepared
-def _select_granted_here(*, years: Sequence[int]) -> db.Statement:
+@prepared
+def _select_granted_here(*, years: Sequence[int]) -> Statement:
     grants = _select_grants(_Scope.YEARS, years).where(~Application.moved_in).subquery()
     return (
         select(grants.c.year, cast(func.sum(grants.c.ore), BigInteger).label("ore"))
@@ -616,7 +617,7 @@ def read_initiative(
 ) -> Ledger:
     """Return the ledger of one initiative in all its years, without budget and books."""
     ids = initiative.application_ids
-    entries = db.memoize(
+    entries = memo.memoize(
         session,
         f"entries of applications {ids} {reports}",
         lambda: _load_entries(session, _Scope.APPLICATIONS, ids, reports=reports),

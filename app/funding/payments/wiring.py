@@ -16,7 +16,7 @@ from app.funding.reports.queries.acceptance import claimed_costs, settled_versio
 from app.funding.reports.services import costs_accepted, costs_changing, taken
 from app.funding.reports.services.statements import costs_stated
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 
 
 def init_app(app: Flask) -> None:

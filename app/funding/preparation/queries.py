@@ -41,7 +41,8 @@ from app.funding.preparation.models import (
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
-from app.kernel.database import db, secrecy
+from app.kernel.database import db, memo, secrecy
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
@@ -75,11 +76,11 @@ _IS_OPEN_ROUND = Preparation.closed_at.is_(None) & (Application.state == Applica
 
 def list_open_rounds(session: Session) -> tuple[Preparation, ...]:
     """List the rounds that are now open, oldest first."""
-    return tuple(db.execute(session, _select_open_rounds()).scalars())
+    return tuple(execute(session, _select_open_rounds()).scalars())
 
 
-@db.prepared
-def _select_open_rounds() -> db.Statement:
+@prepared
+def _select_open_rounds() -> Statement:
     return _select_rounds(_IS_OPEN_ROUND)
 
 
@@ -216,7 +217,7 @@ def list_seated_members(session: Session, *, body_id: int, day: date) -> Sequenc
 
 def map_represented_members(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
     """Map each body id to the member ids that a person represents there on a date; memoized."""
-    return db.memoize(session, f"members of {person_id} on {day}", lambda: _load_represented(session, person_id, day))
+    return memo.memoize(session, f"members of {person_id} on {day}", lambda: _load_represented(session, person_id, day))
 
 
 def _load_represented(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
@@ -355,12 +356,12 @@ class CalendarRow(NamedTuple):
 
 def list_calendar_rows(session: Session, since: date) -> list[CalendarRow]:
     """List all groups' meetings from a day on, in one statement."""
-    rows = db.execute(session, _select_calendar_rows(since=since))
+    rows = execute(session, _select_calendar_rows(since=since))
     return [CalendarRow(row.GroupMeeting, row.matters, row.has_notes) for row in rows]
 
 
-@db.prepared
-def _select_calendar_rows(*, since: date) -> db.Statement:
+@prepared
+def _select_calendar_rows(*, since: date) -> Statement:
     matters = select(func.count()).where(Preparation.meeting_id == GroupMeeting.id).scalar_subquery()
     statement = select(GroupMeeting, matters.label("matters"), _HAS_NOTES.label("has_notes"))
     return statement.options(joinedload(GroupMeeting.body)).where(GroupMeeting.held_on >= since)
@@ -493,8 +494,8 @@ def _count_ended_rounds() -> ColumnElement[int]:
     )
 
 
-@db.prepared
-def _select_ready_for_board() -> db.Statement:
+@prepared
+def _select_ready_for_board() -> Statement:
     proposed = exists().where(
         ApplicationDecision.application_id == Application.id,
         ApplicationDecision.stage == Stage.PROPOSAL,
@@ -516,7 +517,7 @@ def _select_ready_for_board() -> db.Statement:
 
 def list_ready_for_board(session: Session) -> list[ReadyRow]:
     """List applications ready for the board or with a group position, oldest first."""
-    rows = db.execute(session, _select_ready_for_board())
+    rows = execute(session, _select_ready_for_board())
     return [
         ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made)
         for row in rows
@@ -608,11 +609,11 @@ def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:
 
 
 def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeting]:
-    return db.execute(session, _select_summoned(today=today, since=today - NOTES_TASK_TERM)).scalars().all()
+    return execute(session, _select_summoned(today=today, since=today - NOTES_TASK_TERM)).scalars().all()
 
 
-@db.prepared
-def _select_summoned(*, today: date, since: date) -> db.Statement:
+@prepared
+def _select_summoned(*, today: date, since: date) -> Statement:
     return _select_meetings().where(may_need_sending(today, since))
 
 

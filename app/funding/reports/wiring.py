@@ -8,7 +8,7 @@ from app.funding.reports import domain, notifications, routes
 from app.funding.reports.routes import following, panels, results
 from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import annex_offers
 
 

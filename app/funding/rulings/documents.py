@@ -22,7 +22,7 @@ from app.funding.rulings import models, queries
 from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.kernel.text.notation import Block
 from app.kernel.text.swedish import format_day
 
@@ -66,7 +66,9 @@ _NEXT = {
 
 def get_office_signatory(session: Session) -> dict[str, str]:
     """Return the director's name and title, or "Kansliet" if there is no director."""
-    seats = db.memoize(session, "office today", lambda: organisation_queries.list_office_seats(session, clock.today()))
+    seats = memo.memoize(
+        session, "office today", lambda: organisation_queries.list_office_seats(session, clock.today())
+    )
     director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
     if director is None:
         return {"namn": "Kansliet", "roll": ""}

@@ -17,7 +17,7 @@ from app.imports.existing_data.domain.drafts import MoveState
 from app.imports.existing_data.domain.rows import Context
 from app.imports.existing_data.models import Move
 from app.kernel.core import clock
-from app.kernel.database import append_only, db
+from app.kernel.database import append_only, db, memo
 from app.kernel.database.audit_log import AuditEntry
 
 LOG = AuditEntry.__tablename__
@@ -143,6 +143,6 @@ def list_standing_applications(session: Session) -> Sequence[Application]:
     """List the applications that have come in here and are not withdrawn or dismissed; memoized."""
     ended = (ApplicationState.DRAFT, ApplicationState.WITHDRAWN, ApplicationState.DISMISSED)
     statement = select(Application).where(~Application.moved_in, Application.state.not_in(ended))
-    return db.memoize(
+    return memo.memoize(
         session, "standing applications", lambda: session.scalars(statement.order_by(Application.id)).all()
     )

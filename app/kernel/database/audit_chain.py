@@ -33,6 +33,7 @@ from app.kernel.database.db import Base, OccasionType
 from app.kernel.database.encryption import EmailBody
 from app.kernel.database.erasure_log import ErasedRow
 from app.kernel.database.holds import Stays
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.text.swedish import format_datetime, pluralize
 
@@ -455,11 +456,11 @@ def save_report(session: Session, report: AuditReport) -> AuditCheck:
 
 def get_last_check(session: Session) -> AuditCheck | None:
     """Return the most recently saved verification, or None."""
-    return db.execute(session, _select_last_check()).scalar()
+    return execute(session, _select_last_check()).scalar()
 
 
-@db.prepared
-def _select_last_check() -> db.Statement:
+@prepared
+def _select_last_check() -> Statement:
     return select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1)
 
 

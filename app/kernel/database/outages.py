@@ -13,7 +13,7 @@ from sqlalchemy.exc import TimeoutError as PoolTimeoutError
 
 from app.config import COMMAND, Settings
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, storage
+from app.kernel.database import engines, storage
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,5 +143,5 @@ def _is_wrong_path(error: BaseException, problem: storage.DiskProblem) -> bool:
 
 def _sqlite_paths(settings: Settings | None) -> list[Path]:
     """Return the paths SQLite writes to: the directory of its journals, and its file."""
-    file = db.sqlite_path(settings.database_url) if settings else None
+    file = engines.sqlite_path(settings.database_url) if settings else None
     return [file.parent, file] if file else []

@@ -19,7 +19,8 @@ from sqlalchemy.orm import QueryableAttribute, Session
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
-from app.kernel.database import db, secrecy_cache
+from app.kernel.database import db, memo, secrecy_cache
+from app.kernel.database.prepared import Statement, prepared
 
 CLOSED_DOORS = "stängda dörrar"
 """Stands in for the provision where the board has closed its doors without naming one."""
@@ -338,8 +339,8 @@ def is_secret(key: Column, kind: Kind = "") -> ColumnElement[bool]:
     return key.bool_op("IN")(_build_secret_rows(kind or _find_kind(key), "ids"))
 
 
-@db.prepared
-def _select_to_refresh(kind: str) -> db.Statement:
+@prepared
+def _select_to_refresh(kind: str) -> Statement:
     """Ask about an id that no row has, only to bring the cache up to date."""
     return select(is_secret(sa.literal_column("0"), kind))
 
@@ -350,7 +351,7 @@ def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None
         return {}
     session.flush()
     serial = secrecy_cache.get_cache(session.connection()).serial
-    grounds = db.memoize(session, f"secret {_name(kind)} {serial}", lambda: _load_grounds(session, _name(kind)))
+    grounds = memo.memoize(session, f"secret {_name(kind)} {serial}", lambda: _load_grounds(session, _name(kind)))
     return grounds if ids is None else {row_id: grounds[row_id] for row_id in ids if row_id in grounds}
 
 
@@ -380,8 +381,8 @@ def find_provision(session: Session, row: Any) -> str:
     return next((ground.provision for ground in list_grounds(session, row)), "")
 
 
-@db.prepared
-def _select_secret_files(*, checksums: Sequence[str]) -> db.Statement:
+@prepared
+def _select_secret_files(*, checksums: Sequence[str]) -> Statement:
     files = db.Base.metadata.tables[FILES]
     return select(files.c.id, files.c.sha256).where(files.c.sha256.in_(checksums), is_secret(files.c.id))
 

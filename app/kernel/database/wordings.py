@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, Connection, Index, and_, delete, event, se
 from sqlalchemy.orm import Mapped, Mapper, Session, mapped_column
 
 from app.kernel.core import clock
-from app.kernel.database import db, holds
+from app.kernel.database import db, holds, memo
 from app.kernel.database.audit_log import HasIdentity
 
 KEPT_DAYS = 30
@@ -78,7 +78,7 @@ def list_wordings(session: Session, owner: Owner) -> Sequence[EarlierWording]:
 def _find_owner_ids(session: Session, table: str) -> set[int]:
     """Return the rows that have wordings, so that a page with many forms asks only once."""
     statement = select(EarlierWording.owner_id).filter_by(owner_table=table)
-    return db.memoize(session, f"wordings of {table}", lambda: set(session.scalars(statement)))
+    return memo.memoize(session, f"wordings of {table}", lambda: set(session.scalars(statement)))
 
 
 def keep(session: Session, owner: Owner, texts: Iterable[Text], *, user_id: int | None) -> None:

@@ -24,7 +24,7 @@ from sqlalchemy.orm import Session
 from app import environment
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
-from app.kernel.database import db, outages, storage
+from app.kernel.database import db, engines, outages, storage
 from app.kernel.health import conditions
 from app.kernel.health.conditions import CheckResult, HealthState
 
@@ -35,7 +35,7 @@ _SQLITE_WAL_RESET_FIXED = (3, 51, 3)
 @conditions.component(DATABASE)
 def check_database() -> Iterator[CheckResult]:
     """Check that the database responds."""
-    if missing := db.missing_sqlite_path(settings().database_url):
+    if missing := engines.missing_sqlite_path(settings().database_url):
         advice = f"Rätta DATABASE_URL. Är det en ny installation? {outages.UPGRADE_ADVICE}"
         yield CheckResult(DATABASE, HealthState.STOPPED, f"Filen {missing} finns inte.", advice)
         return
@@ -59,7 +59,7 @@ def check_database() -> Iterator[CheckResult]:
 @contextmanager
 def read_only_session() -> Iterator[Session]:
     """Open a read-only session. Raises SQLAlchemyError if the database file does not exist."""
-    if missing := db.missing_sqlite_path(settings().database_url):
+    if missing := engines.missing_sqlite_path(settings().database_url):
         raise SQLAlchemyError(f"{missing} does not exist")
     with db.new_session(read_only=True) as session:
         yield session
@@ -135,7 +135,7 @@ def find_least_free_space() -> tuple[int, Path]:
 
 def _folders_written_to() -> Iterator[Path]:
     yield settings().storage_dir
-    if file := db.sqlite_path(settings().database_url):
+    if file := engines.sqlite_path(settings().database_url):
         yield file.parent
     try:
         yield Path(tempfile.gettempdir())

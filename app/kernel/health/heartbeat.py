@@ -20,6 +20,7 @@ from app.kernel.core import clock
 from app.kernel.database import db, holds, outages, time_limits
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState
@@ -50,12 +51,12 @@ def record(session: Session, source: HeartbeatSource, **payload: Any) -> None:
 
 def get_latest(session: Session) -> dict[HeartbeatSource, Heartbeat]:
     """The latest heartbeat of every process that has recorded one."""
-    beats = db.execute(session, _select_latest()).scalars()
+    beats = execute(session, _select_latest()).scalars()
     return {HeartbeatSource(beat.name): beat for beat in beats}
 
 
-@db.prepared
-def _select_latest() -> db.Statement:
+@prepared
+def _select_latest() -> Statement:
     return select(Heartbeat)
 
 

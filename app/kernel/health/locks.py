@@ -6,7 +6,7 @@ from sqlite3 import SQLITE_BUSY, OperationalError
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 
-from app.kernel.database import db, outages, time_limits
+from app.kernel.database import db, engines, outages, time_limits
 
 WAIT_MS = 3000  # far longer than a save holds a lock, and shorter than a monitor waits
 _COUNT_LONG_WAITERS = text(
@@ -18,7 +18,7 @@ _COUNT_LONG_WAITERS = text(
 
 def is_database_locked() -> bool:
     """Return whether a save would have to wait more than ``WAIT_MS`` for its locks."""
-    return _is_sqlite_locked() if db.sqlite_path(db.engine()) else _is_postgresql_locked()
+    return _is_sqlite_locked() if engines.sqlite_path(db.engine()) else _is_postgresql_locked()
 
 
 def _is_sqlite_locked() -> bool:

@@ -3,7 +3,7 @@
 from contextlib import suppress
 from pathlib import Path
 
-from app.kernel.database import db
+from app.kernel.database import db, engines
 from app.kernel.health.heartbeat import Heartbeat
 
 _ROWS_WRITTEN = """SELECT pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)
@@ -17,7 +17,7 @@ def read_change_mark() -> object:
     It is a hint: it may also differ for no reason, and never does with ``track_counts = off``.
     Heartbeats do not count on PostgreSQL.
     """
-    if file := db.sqlite_path(db.engine()):
+    if file := engines.sqlite_path(db.engine()):
         for path in (Path(f"{file}-wal"), file):
             with suppress(FileNotFoundError):
                 return path.stat().st_mtime_ns

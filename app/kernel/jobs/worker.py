@@ -21,7 +21,7 @@ from app.config import Settings
 from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings as current_settings
-from app.kernel.database import bell, db, outages, time_limits, write_lock
+from app.kernel.database import bell, db, engines, outages, time_limits, write_lock
 from app.kernel.mail import outbox
 from app.kernel.mail.delivery import deliver_next
 from app.kernel.mail.message import Mailer
@@ -175,7 +175,7 @@ def run_in_transaction(subscriber: Callable[[Session], None]) -> None:
         if not subscriber.claim_run():
             return
         subscriber = subscriber.work
-    if write_lock.is_worker() and db.sqlite_path(db.engine()) and _try_without_writing(subscriber):
+    if write_lock.is_worker() and engines.sqlite_path(db.engine()) and _try_without_writing(subscriber):
         return
     with db.new_transaction() as session:
         # Two workers would both find the same reminder due, and both queue it.

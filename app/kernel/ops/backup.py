@@ -25,7 +25,8 @@ from app.config import COMMAND
 from app.kernel.core import clock
 from app.kernel.core.settings import get_home, settings
 from app.kernel.database import storage
-from app.kernel.database.db import Base, make_engine, sqlite_path
+from app.kernel.database.db import Base
+from app.kernel.database.engines import make_engine, sqlite_path
 from app.kernel.database.erasure_log import PendingCleanup
 from app.kernel.database.storage import DiskStorage, Storage, StorageUnavailableError, get_storage
 from app.kernel.health.conditions import CheckResult, HealthState

@@ -17,7 +17,7 @@ from sqlalchemy import Connection, Engine, inspect, select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.kernel.database import outages, storage, time_limits
-from app.kernel.database.db import sqlite_path
+from app.kernel.database.engines import sqlite_path
 
 
 class BackupError(click.ClickException):

@@ -20,7 +20,7 @@ from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, Table, ins
 from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import ROOT
-from app.kernel.database import append_only, audit_chain, audit_log, counters, db, outages
+from app.kernel.database import append_only, audit_chain, audit_log, counters, db, engines, outages
 from app.kernel.health import heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState, component
 from app.kernel.mail import outbox
@@ -108,7 +108,7 @@ def migrate(engine: Engine, revision: str = "head", *, on_applied: Callable[[], 
 
 def find_problem(engine: Engine) -> SchemaProblem | None:
     """Return what keeps this program from using the database; never creates a SQLite file."""
-    if file := db.missing_sqlite_path(engine):
+    if file := engines.missing_sqlite_path(engine):
         return SchemaProblem(f"Databasen {file} finns inte.", outages.UPGRADE_ADVICE)
     with engine.connect() as connection:
         return compare_with_models(connection)
@@ -122,7 +122,7 @@ def check_health() -> Iterator[CheckResult]:
         SQLAlchemyError: the database is unreachable, which the database's own check reports.
     """
     engine = db.engine().execution_options(readonly=True)
-    if file := db.missing_sqlite_path(engine):
+    if file := engines.missing_sqlite_path(engine):
         raise SQLAlchemyError(f"{file} does not exist")
     if problem := find_problem(engine):
         yield CheckResult(PART, HealthState.STOPPED, problem.sentence, problem.advice)
@@ -139,7 +139,7 @@ def exit_on_mismatch(url: str) -> None:
         SystemExit: with what is wrong and what to do, in Swedish.
     """
     try:
-        with db.startup_engine(url) as engine:
+        with engines.startup_engine(url) as engine:
             problem = find_problem(engine)
     except SQLAlchemyError as error:
         log.warning("%s", outages.explain_error(error, None) or error)

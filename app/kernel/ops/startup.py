@@ -23,7 +23,7 @@ from app.config import COMMAND, Settings, SettingsError
 from app.kernel.core import errors
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
-from app.kernel.database import db
+from app.kernel.database import engines
 from app.kernel.health import conditions
 from app.kernel.health.conditions import CheckResult, HealthState
 
@@ -171,10 +171,10 @@ def _known_variables() -> frozenset[str]:
 
 def has_association(database_url: str) -> bool | None:
     """Say whether an association has been set up; None when the database is unreachable."""
-    if db.missing_sqlite_path(database_url):
+    if engines.missing_sqlite_path(database_url):
         return False
     try:
-        with db.startup_engine(database_url) as engine, engine.connect() as connection:
+        with engines.startup_engine(database_url) as engine, engine.connect() as connection:
             row = connection.execute(select(table("association", column("id")))).first()
             return row is not None
     except SQLAlchemyError as error:

@@ -21,7 +21,7 @@ from sqlalchemy.exc import DatabaseError
 from app.config import COMMAND
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, outages, storage
+from app.kernel.database import engines, outages, storage
 from app.kernel.ops import backup_database, schema
 from app.kernel.ops.progress import Progress
 
@@ -59,7 +59,7 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
         report(f"Databasen har redan schema {before}. Ingen uppgradering behövs.")
         return
     if before:
-        if file := db.sqlite_path(engine):
+        if file := engines.sqlite_path(engine):
             progress("Kopierar databasen")
             report(f"En kopia av databasen före uppgraderingen finns i {_copy_sqlite_file(engine, file)}")
         else:
@@ -112,7 +112,7 @@ def _run_follow_ups(progress: Progress) -> list[str]:
 
 
 def _read_revision(engine: Engine) -> str:
-    if db.missing_sqlite_path(engine):
+    if engines.missing_sqlite_path(engine):
         return ""
     with engine.execution_options(readonly=True).connect() as connection:
         return schema.current_revision(connection)
@@ -183,7 +183,7 @@ def _migrate(engine: Engine, revision: str, on_applied: Callable[[], None] | Non
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:
         message = "Databasen gick inte att uppgradera och är som den var"
-        file = db.sqlite_path(engine)
+        file = engines.sqlite_path(engine)
         paths = [file.parent, file] if file else []
         if problem := storage.diagnose_error(error, *paths):
             raise click.ClickException(f"{message}. {problem.sentence} {problem.advice}") from error

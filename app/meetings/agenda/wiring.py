@@ -16,7 +16,7 @@ from app.association.saved_mail.services import deeds
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
 from app.documents.secret_text.queries.files import printed_marks
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.jobs import worker
 from app.meetings.agenda import domain, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
@@ -89,9 +89,9 @@ def init_app(app: Flask) -> None:
     outgoing_files.subscribe(select_annex_file_ids)
     summoning.summons_sent.subscribe(inviting.on_summons_sent)
     seat_used.subscribe(sending.was_summoned_during_seat)
-    hooks.tasks.subscribe(tasks.list_summons_tasks)
-    hooks.tasks.subscribe(agenda.list_author_tasks)
-    hooks.tasks.subscribe(tasks.list_reply_tasks)
+    todo.tasks.subscribe(tasks.list_summons_tasks)
+    todo.tasks.subscribe(agenda.list_author_tasks)
+    todo.tasks.subscribe(tasks.list_reply_tasks)
     awaited.subscribe(reminders.list_awaited_replies)
     urgently_awaited.subscribe(reminders.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(replying.update_substitutes_after_lost_seats))

@@ -13,8 +13,9 @@ from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -77,11 +78,11 @@ class _KeyDays(NamedTuple):
 
 def _read_key_days(session: Session, today: date) -> _KeyDays:
     statement = _select_key_days(today=today)
-    return db.memoize(session, f"key days {today}", lambda: _KeyDays(*db.fetch_rows(session, statement).one()))
+    return memo.memoize(session, f"key days {today}", lambda: _KeyDays(*db.fetch_rows(session, statement).one()))
 
 
-@db.prepared
-def _select_key_days(*, today: date) -> db.Statement:
+@prepared
+def _select_key_days(*, today: date) -> Statement:
     is_proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
     planned = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
     unadopted = planned.where(is_proposed, PlannedMeeting.held_on >= today)
@@ -117,8 +118,8 @@ def list_duties(session: Session, *years: int) -> tuple[Duty, ...]:
     return tuple(duty for year in years for duty in build_duties(year, done[year], get_start_date(session)))
 
 
-@db.prepared
-def _select_duties_done(*, years: tuple[int, ...]) -> db.Statement:
+@prepared
+def _select_duties_done(*, years: tuple[int, ...]) -> Statement:
     columns = DutyDone.year, DutyDone.kind, DutyDone.done_on, DutyDone.reference
     return select(*columns).where(DutyDone.year.in_(years))
 

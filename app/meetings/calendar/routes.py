@@ -17,7 +17,7 @@ from app.association.personal_links.queries import is_hash_returned
 from app.documents.files.domain import DOCX
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import VersionForm

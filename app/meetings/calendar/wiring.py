@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.personal_links.services import link_kinds
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.meetings.calendar import domain, routes, services
 
 
@@ -11,5 +11,5 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(services.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    hooks.tasks.subscribe(routes.list_plan_tasks)
-    hooks.tasks.subscribe(routes.list_duty_tasks)
+    todo.tasks.subscribe(routes.list_plan_tasks)
+    todo.tasks.subscribe(routes.list_duty_tasks)

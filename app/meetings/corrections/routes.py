@@ -15,7 +15,8 @@ from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
 from app.kernel.core.actor import Actor, Role, has_meeting_seat, has_role, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires

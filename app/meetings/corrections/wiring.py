@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.register.exchange import FILES
 from app.association.register.services import case_panels
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.database.audit_chain import verifications
 from app.kernel.database.exchange import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels
@@ -20,7 +20,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     workspace_panels.subscribe(routes.build_meeting_panel)
     case_panels.subscribe(routes.build_case_panel)
-    hooks.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)
     verifications.subscribe(services.verify_corrections)
 
 

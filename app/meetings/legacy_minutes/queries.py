@@ -12,7 +12,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db, secrecy
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.prepared import BoundStatement, Statement, prepared
 from app.meetings.legacy_minutes.domain import MARKED_AS_READ, NO_HEADING, SEE_FILE, WITHHELD, format_decision_lines
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
@@ -179,12 +179,12 @@ def map_decisions_by_citation(session: Session, days: Collection[date]) -> dict[
     return {(row.held_on, row.number): row for row in reversed(rows)}
 
 
-@db.prepared
-def _select_decisions_on(*, days: list[date]) -> db.Statement:
+@prepared
+def _select_decisions_on(*, days: list[date]) -> Statement:
     return _select_decisions(EarlierMinutes.held_on.in_(days))
 
 
-def _select_decisions(*conditions: ColumnElement[bool]) -> db.Statement:
+def _select_decisions(*conditions: ColumnElement[bool]) -> Statement:
     paragraph = EarlierParagraph
     return (
         select(
@@ -207,7 +207,7 @@ def _select_decisions(*conditions: ColumnElement[bool]) -> db.Statement:
     )
 
 
-def _list_decisions(session: Session, statement: db.Statement | db.BoundStatement) -> list[EarlierDecisionRow]:
+def _list_decisions(session: Session, statement: Statement | BoundStatement) -> list[EarlierDecisionRow]:
     return [
         db.from_row(EarlierDecisionRow, row, clauses=format_decision_lines(row.clauses, plain=row.plain))
         for row in db.fetch_rows(session, statement)

@@ -12,7 +12,7 @@ from app.association.register import queries as register
 from app.association.register.domain import READ_REGISTER, CasePanel, DecisionCited
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db, secrecy
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires

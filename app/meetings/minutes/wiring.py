@@ -7,7 +7,7 @@ from app.association.organisation.services.duties import duties
 from app.association.register.services import case_panels, decisions_read
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.kernel.database import audit_chain
 from app.meetings.agenda.queries.earlier import paragraph_summary
 from app.meetings.agenda.services import previous_changed, workspace_panels

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.documents.files.domain import format_size
 from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.errors import DomainError, NotFound, format_error
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.state_machine import ACTIVE_JOB_STATES, JobState
 from app.kernel.database import db
 from app.kernel.http import ui

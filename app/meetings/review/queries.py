@@ -11,6 +11,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.queries import select_silenced_addresses
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
@@ -170,8 +171,8 @@ def list_waiting_signers(session: Session) -> list[WaitingSigner]:
     return db.fetch_all(session, WaitingSigner, _select_waiting())
 
 
-@db.prepared
-def _select_waiting() -> db.Statement:
+@prepared
+def _select_waiting() -> Statement:
     return (
         select_current_signers(
             MinutesVersion.id.label("version_id"),
@@ -192,8 +193,8 @@ def list_meetings_with_open_comments(session: Session) -> list[Commented]:
     return db.fetch_all(session, Commented, _select_unresolved())
 
 
-@db.prepared
-def _select_unresolved() -> db.Statement:
+@prepared
+def _select_unresolved() -> Statement:
     return (
         select(
             Meeting.day.label("held_on"),
@@ -215,8 +216,8 @@ def list_sent_back(session: Session) -> list[SentBack]:
     return db.fetch_all(session, SentBack, _select_sent_back())
 
 
-@db.prepared
-def _select_sent_back() -> db.Statement:
+@prepared
+def _select_sent_back() -> Statement:
     later = MinutesVersion.__table__.alias("later")
     newer = exists().where(
         later.c.meeting_id == MinutesVersion.meeting_id,

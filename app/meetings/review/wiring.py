@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.reminders.services import urgently_awaited
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.services.taking_back import minutes_dropped

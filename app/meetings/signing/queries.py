@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import AttestationMethod
@@ -45,12 +46,12 @@ def find_previous_if_attested(session: Session, meeting: Meeting) -> tuple[Meeti
     With it come the ids of their files: with the signatures filled in, and as frozen.
     """
     statement = _select_previous(body_id=meeting.body_id, held_on=meeting.held_on, starts_at=meeting.starts_at)
-    row = db.execute(session, statement).first()
+    row = execute(session, statement).first()
     return (row.Meeting, row.attested_id, row.frozen_id) if row else None
 
 
-@db.prepared
-def _select_previous(*, body_id: int, held_on: date, starts_at: time) -> db.Statement:
+@prepared
+def _select_previous(*, body_id: int, held_on: date, starts_at: time) -> Statement:
     is_earlier = or_(Meeting.held_on < held_on, and_(Meeting.held_on == held_on, Meeting.starts_at < starts_at))
     previous_id = (
         select(Meeting.id)

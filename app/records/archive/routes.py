@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_chain, db
 from app.kernel.http.authz import requires
 from app.kernel.http.web import ViewResponse

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.records.archive import cli, domain, routes
 
 
@@ -10,4 +10,4 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    hooks.tasks.subscribe(routes.list_verification_tasks)
+    todo.tasks.subscribe(routes.list_verification_tasks)

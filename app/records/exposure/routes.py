@@ -6,7 +6,7 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect

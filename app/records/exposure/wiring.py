@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.outgoing.queries import blanked_receipts
 from app.association.register.services import readers
 from app.kernel.cli import audit_commands
-from app.kernel.core import hooks
+from app.kernel.core import hooks, todo
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.records.exposure import cli, routes
@@ -19,6 +19,6 @@ def init_app(app: Flask) -> None:
     blanked_receipts.subscribe(blanked.list_receipts)
     readers.copies.subscribe(copies.map_rows_with_copies)
     readers.mark_set.subscribe(copies.unpublish_copies)
-    hooks.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)
     upgraded.subscribe(checking.check_after_upgrade)
     worker.long_jobs.subscribe(checking.run_check_if_due)

@@ -18,6 +18,7 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base, get_table
+from app.kernel.database.prepared import BoundStatement, Statement, prepared
 from app.kernel.database.storage import get_storage
 from app.kernel.database.text_search import contains
 from app.kernel.mail.outbox import OutboxMessage
@@ -39,7 +40,7 @@ def list_person_data(session: Session, person: Person, *, is_own_request: bool) 
     # A name may match a namesake, so only the office searches by name.
     contacts = _list_contact_facts(session, _list_person_emails(session, person), "" if is_own_request else person.name)
     email = person.email.lower()
-    statements: dict[PersonalDataSource, db.Statement | db.BoundStatement] = {
+    statements: dict[PersonalDataSource, Statement | BoundStatement] = {
         source: _select_person_rows(source, person_id=person.id, email=email)
         for source in _ALL_SOURCES
         if is_own_request or not source.private
@@ -75,8 +76,8 @@ def _list_eid_facts(session: Session, person: Person) -> Iterator[Facts]:
         yield (*facts, ("Uppgifter i beviset", mask_personal_numbers(words)))
 
 
-@db.prepared
-def _select_person_rows(source: PersonalDataSource, /, *, person_id: int, email: str) -> db.Statement:
+@prepared
+def _select_person_rows(source: PersonalDataSource, /, *, person_id: int, email: str) -> Statement:
     return _select_rows(source).where(_build_person_condition(_get_person_column(source), person_id, email))
 
 
@@ -110,7 +111,7 @@ def list_unregistered_person_data(session: Session, *, name: str, email: str) ->
 
 def _list_export_rows(
     session: Session,
-    statements: Mapping[PersonalDataSource, db.Statement | db.BoundStatement],
+    statements: Mapping[PersonalDataSource, Statement | BoundStatement],
     more: Mapping[str, Iterable[Facts]],
 ) -> Iterator[ExportRow]:
     """Yield the export rows section by section; ``more`` has further rows by heading."""
@@ -159,7 +160,7 @@ def _select_rows(source: PersonalDataSource) -> Select[*tuple[Any, ...]]:
 
 
 def _fetch_facts(
-    session: Session, source: PersonalDataSource, statement: db.Statement | db.BoundStatement
+    session: Session, source: PersonalDataSource, statement: Statement | BoundStatement
 ) -> Iterator[Facts]:
     """Run a source's query and yield each row's non-empty values with their labels."""
     rows = list(map(tuple, db.fetch_rows(session, statement).all()))

@@ -12,6 +12,7 @@ from app.decisions.delegated import queries as delegated
 from app.kernel.core import clock
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text import search_terms
 from app.meetings.minutes.models import Paragraph
 from app.records.record_requests.domain import Decision
@@ -55,11 +56,11 @@ def list_requests(session: Session) -> Sequence[RecordRequest]:
 
 
 def list_pending_requests(session: Session) -> Sequence[RecordRequest]:
-    return db.execute(session, _select_pending_requests()).scalars().all()
+    return execute(session, _select_pending_requests()).scalars().all()
 
 
-@db.prepared
-def _select_pending_requests() -> db.Statement:
+@prepared
+def _select_pending_requests() -> Statement:
     return select(RecordRequest).where(_IS_WAITING).order_by(RecordRequest.id)
 
 

@@ -14,7 +14,8 @@ from app.association.register.domain import DIRECTION_WORDS, CaseDeadline, CaseP
 from app.decisions.delegated.queries import map_deciders
 from app.documents.screening.queries import screen_uploads_ahead
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id

@@ -3,13 +3,13 @@
 from flask import Flask
 
 from app.association.register.services import case_deadlines, case_panels
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.records.record_requests import domain, routes
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    hooks.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)
     case_deadlines.subscribe(routes.list_deadlines)
     case_panels.subscribe(routes.build_case_panel)

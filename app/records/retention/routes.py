@@ -11,7 +11,7 @@ from app.documents.word import marks
 from app.funding.figures import services as figures
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to

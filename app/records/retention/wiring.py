@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.kernel.core import errors, hooks
+from app.kernel.core import errors, hooks, todo
 from app.kernel.database import wordings
 from app.kernel.jobs import worker
 from app.records.retention import domain, routes
@@ -12,6 +12,6 @@ from app.records.retention.services.unsent import delete_unused_logins
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    hooks.tasks.subscribe(routes.list_tasks)
+    todo.tasks.subscribe(routes.list_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, worker.SWEEP_INTERVAL))
     worker.periodic_tasks.subscribe(worker.throttle(wordings.delete_expired, worker.SWEEP_INTERVAL))

@@ -11,6 +11,7 @@ from app.funding.applications.models import Application
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, prepared
 from app.records.web_register.domain import PublicRow, RegisterRow, to_public_row
 
 
@@ -19,8 +20,8 @@ def list_years(session: Session) -> list[int]:
     return sorted(map(int, db.fetch_rows(session, _select_years()).scalars()), reverse=True)
 
 
-@db.prepared
-def _select_years() -> db.Statement:
+@prepared
+def _select_years() -> Statement:
     # The days first: there are fewer of them than records to take the year of.
     days = select(Record.dated).where(Record.struck_at.is_(None)).distinct().subquery()
     return select(extract("year", days.c.dated)).distinct()
@@ -32,8 +33,8 @@ def list_rows(session: Session, year: int) -> list[RegisterRow]:
     return db.fetch_all(session, RegisterRow, statement)
 
 
-@db.prepared
-def _select_rows(*, first: date, last: date) -> db.Statement:
+@prepared
+def _select_rows(*, first: date, last: date) -> Statement:
     applicant = select(Application.organisation).where(Application.case_id == Case.id)
     is_marked = secrecy.is_secret(Record.id)
     return (

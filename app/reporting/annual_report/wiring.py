@@ -10,7 +10,7 @@ from app.finance.books.services import book_users
 from app.finance.budget.services.consulting import plan_papers
 from app.finance.statements.queries import frozen_tables, signed_tables
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 from app.meetings.agenda.queries import budget_cases

@@ -26,7 +26,8 @@ from app.funding.ledger.domain import Measure, Stage
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import Schedule, list_unreported_names, map_reported_figures
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text.swedish import join_words
 from app.reporting.goals import models
 from app.reporting.goals.domain import DOCUMENT_LABELS, GoalDocument, equivalents, gender, goals
@@ -255,7 +256,7 @@ class Sources:
 
 
 def _get_sources(session: Session, goal_year: GoalYear) -> Sources:
-    return db.memoize(session, f"goal sources {goal_year.year}", lambda: Sources(session, goal_year))
+    return memo.memoize(session, f"goal sources {goal_year.year}", lambda: Sources(session, goal_year))
 
 
 def find_goal_year(session: Session, year: int) -> GoalYear | None:
@@ -473,11 +474,11 @@ def get_example(session: Session, year: int, example_id: int) -> GoodExample:
 
 def list_pending_examples(session: Session) -> Sequence[GoodExample]:
     """Return the examples that wait to be read or rewritten."""
-    return db.execute(session, _select_waiting_examples()).scalars().all()
+    return execute(session, _select_waiting_examples()).scalars().all()
 
 
-@db.prepared
-def _select_waiting_examples() -> db.Statement:
+@prepared
+def _select_waiting_examples() -> Statement:
     waiting = GoodExample.state.in_([ExampleState.ASKED, ExampleState.RETURNED])
     return select(GoodExample).where(waiting).order_by(GoodExample.id)
 

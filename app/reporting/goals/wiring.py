@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.reporting.goals import domain, routes
 from app.reporting.goals.routes import documents, examples, figures, pictures
 from app.reporting.indicators.services import public_offers

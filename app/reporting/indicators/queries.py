@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.initiatives import queries as initiatives
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.reporting.indicators.domain import MIN_ANSWERS, KeyFigure
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.indicators.domain.report import Report
@@ -50,10 +50,10 @@ def map_comments(session: Session, year: int) -> dict[str, IndicatorComment]:
 
 def compute_results(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Results:
     """Compute one year's results, memoized; see :func:`build_report` for the options."""
-    counted = db.memoize(session, f"counted {year}", lambda: surveys.load_counted_surveys(session, year))
+    counted = memo.memoize(session, f"counted {year}", lambda: surveys.load_counted_surveys(session, year))
     included = [survey for survey in counted if not public or survey.state is SurveyState.PUBLISHED]
     key = f"results {year} {exact} {[survey.id for survey in included]}"
-    return db.memoize(session, key, lambda: _aggregate_year(session, year, included, exact=exact))
+    return memo.memoize(session, key, lambda: _aggregate_year(session, year, included, exact=exact))
 
 
 def _aggregate_year(session: Session, year: int, counted: Sequence[Counted], *, exact: bool) -> Results:

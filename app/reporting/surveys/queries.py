@@ -12,6 +12,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import build_owned_filter
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.reporting.surveys.domain import COUNTED_STATES, Questionnaire, SurveyState, filter_group_questions
 from app.reporting.surveys.domain.counting import Answered, Counted, count_forms, max_web_answers, merge_counts
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
@@ -47,11 +48,11 @@ def find_last_year_asked(session: Session, key: str, before_year: int) -> int | 
 
 def list_overdue_surveys(session: Session) -> Sequence[Survey]:
     """Return the surveys that are open after their last day."""
-    return db.execute(session, _select_overdue(today=clock.today())).scalars().all()
+    return execute(session, _select_overdue(today=clock.today())).scalars().all()
 
 
-@db.prepared
-def _select_overdue(*, today: date) -> db.Statement:
+@prepared
+def _select_overdue(*, today: date) -> Statement:
     return select(Survey).where(Survey.state == SurveyState.OPEN, Survey.last_day < today)
 
 
@@ -75,8 +76,8 @@ def find_link_by_code(session: Session, code: str) -> Link | None:
     return db.fetch_first(session, Link, _select_link(code=code))
 
 
-@db.prepared
-def _select_link(*, code: str) -> db.Statement:
+@prepared
+def _select_link(*, code: str) -> Statement:
     invitation = SurveyInvitation
     link_columns = (
         invitation.id,
@@ -95,8 +96,8 @@ def _select_link(*, code: str) -> db.Statement:
     )
 
 
-@db.prepared
-def _select_counts(*, code: str) -> db.Statement:
+@prepared
+def _select_counts(*, code: str) -> Statement:
     return select(SurveyInvitation.counts, SurveyInvitation.asked_by_office).filter_by(code=code)
 
 

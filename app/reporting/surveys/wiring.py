@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.funding.initiatives.services import initiative_panels
 from app.kernel.core import errors
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.reporting.surveys import domain, routes
 from app.reporting.surveys.routes import answering, links, questions
 

@@ -23,6 +23,7 @@ from app.kernel.core.actor import BOARD_ROLES, Actor, ComingSeat, is_auditor, is
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -70,10 +71,10 @@ def list_upcoming_meetings(session: Session, actor: Actor, today: date) -> Seque
     statement = _select_coming_meetings(
         is_office_or_auditor(actor), actor.coming_seats, today=today, body_ids=list_own_body_ids(actor)
     )
-    return sorted(db.execute(session, statement).scalars(), key=lambda meeting: meeting.hours.get_next_day(today))
+    return sorted(execute(session, statement).scalars(), key=lambda meeting: meeting.hours.get_next_day(today))
 
 
-@db.prepared
+@prepared
 def _select_coming_meetings(
     everything: bool,  # noqa: FBT001 -- its shape
     coming_seats: frozenset[ComingSeat],
@@ -81,7 +82,7 @@ def _select_coming_meetings(
     *,
     today: date,
     body_ids: list[int],
-) -> db.Statement:
+) -> Statement:
     concerns = true() if everything else Meeting.body_id.in_(body_ids)
     within_coming_terms = (
         and_(
@@ -226,7 +227,7 @@ def list_recent_activities(session: Session, actor: Actor, *, limit: int) -> lis
     return db.fetch_all(session, Activity, statement)
 
 
-@db.prepared
+@prepared
 def _select_recent_activities(
     everything: bool,  # noqa: FBT001 -- its shape
     drafts_too: bool,  # noqa: FBT001 -- its shape
@@ -235,7 +236,7 @@ def _select_recent_activities(
     *,
     user_id: int,
     body_ids: list[int],
-) -> db.Statement:
+) -> Statement:
     is_visible = (
         AuditEntry.action.not_in((*_HIDDEN_ACTIONS, *_NOT_NEWS))
         if everything

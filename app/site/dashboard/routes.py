@@ -25,8 +25,8 @@ from app.funding.preparation.services import calendar
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature, filter_shown
-from app.kernel.core.hooks import Task, sort_tasks, tasks
 from app.kernel.core.settings import has_public_address, settings
+from app.kernel.core.todo import Task, sort_tasks, tasks
 from app.kernel.database import db
 from app.kernel.health import heartbeat
 from app.kernel.http import ui

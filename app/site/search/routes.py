@@ -12,7 +12,7 @@ from app.association.register.domain import KEEP_REGISTER
 from app.decisions.notice_board.domain import DecisionLine
 from app.funding.applications.policies import MANAGE_CALLS
 from app.kernel.core.errors import LimitReached, format_error
-from app.kernel.database import db
+from app.kernel.database import db, engines
 from app.kernel.health import locks
 from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, current_actor, requires
@@ -180,7 +180,7 @@ def _refresh_index() -> bool:
     """Reindex stale entries; return False if a full disk or busy database prevents it."""
     db.close_session()  # it would go on reading the index as it was
     try:
-        if db.sqlite_path(db.engine()) and locks.is_database_locked():  # answers sooner
+        if engines.sqlite_path(db.engine()) and locks.is_database_locked():  # answers sooner
             return False
         services.refresh_stale()
     except OperationalError:

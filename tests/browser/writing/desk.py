@@ -16,7 +16,7 @@ from playwright.sync_api import Error, Page
 
 from app.devtools import seed_minutes_play, seed_summons
 from app.devtools.demo.people import load_association
-from app.kernel.database import db
+from app.kernel.database import engines
 from app.meetings.minutes.services import session as session_services
 
 MINUTES, AGENDA = "/sammantraden/2016-11-18", "/sammantraden/2017-02-24"
@@ -77,7 +77,7 @@ class Desk:
     """The actions. Each takes plain values, so that a printed run can be replayed with ``do``."""
 
     def __init__(self, app, page: Page, log_in, colleague):
-        self.file, self.context = db.sqlite_path(app.extensions["engine"]), page.context
+        self.file, self.context = engines.sqlite_path(app.extensions["engine"]), page.context
         self.sign_in, self.colleague = log_in, colleague
         self.context.add_init_script(_COUNT_REQUESTS)
         self.tabs, self.page = [page], page

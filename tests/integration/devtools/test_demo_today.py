@@ -17,7 +17,7 @@ from app.finance.budget.models import Budget
 from app.funding.initiatives.models import Initiative
 from app.funding.preparation.models import GroupSending
 from app.funding.rulings.queries.frame import find_frame
-from app.kernel.core import hooks
+from app.kernel.core import todo
 from app.kernel.core.clock import local_date, now
 from app.kernel.core.days import is_day_off
 from app.kernel.core.money import format_kronor
@@ -50,7 +50,7 @@ def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(
     director = sign_in(client, find_user(db_session, "helena"))
 
     with current_app.test_request_context():
-        tasks = [task for listed in hooks.tasks(db_session, director, today) for task in listed]
+        tasks = [task for listed in todo.tasks(db_session, director, today) for task in listed]
     own_tasks = [task.text for task in tasks if not task.others]
     assert 6 <= len(own_tasks) <= 12, own_tasks
     assert [task.text for task in tasks if task.is_overdue(today)] == []

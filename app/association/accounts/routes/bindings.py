@@ -12,7 +12,7 @@ from app.association.accounts.routes import build_json_response, pages, visits
 from app.association.accounts.services import identities, link_binding, passkeys, providers
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import Form

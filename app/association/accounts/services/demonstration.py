@@ -11,7 +11,7 @@ from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
-from app.kernel.database import db
+from app.kernel.database import db, memo
 
 
 def is_open(session: Session) -> bool:
@@ -25,7 +25,9 @@ def is_open(session: Session) -> bool:
     head = organisation.find_page_head(session)
     if head is None or not head.is_demonstration:
         return False
-    return db.memoize(session, "open_demonstration", lambda: find_published_login(session, DIRECTOR.email) is not None)
+    return memo.memoize(
+        session, "open_demonstration", lambda: find_published_login(session, DIRECTOR.email) is not None
+    )
 
 
 def find_published_login(session: Session, email: str) -> User | None:

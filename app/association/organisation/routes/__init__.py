@@ -37,8 +37,9 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.features import Feature
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.settings import settings as kernel_settings
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form

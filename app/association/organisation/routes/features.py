@@ -14,7 +14,7 @@ from app.association.organisation.services.features import choose_features
 from app.association.reminders.services import awaited
 from app.kernel.core import clock
 from app.kernel.core.features import Feature, filter_shown, is_shown
-from app.kernel.core.hooks import sort_tasks, tasks
+from app.kernel.core.todo import sort_tasks, tasks
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, sanitize_redirect_url

@@ -13,7 +13,7 @@ from app.association.organisation.routes import pages
 from app.association.organisation.services import FIRST_YEAR, LAST_YEAR, duties, leaving
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id

@@ -15,7 +15,7 @@ from app.documents.files.services import branding
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import libreoffice, page_images
 from app.kernel.core.errors import format_error
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect
 
@@ -125,7 +125,9 @@ def _get_kind_or_404(name: str) -> DocumentKind:
 def _render_example(kind: DocumentKind) -> bytes:
     session = db.session()
     letterhead = domain.build_letterhead(queries.get_association(session))
-    return db.memoize(session, f"example {kind.name}", lambda: file_services.render_example(session, kind, letterhead))
+    return memo.memoize(
+        session, f"example {kind.name}", lambda: file_services.render_example(session, kind, letterhead)
+    )
 
 
 def _hash_example(kind: DocumentKind) -> str:

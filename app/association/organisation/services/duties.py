@@ -16,8 +16,10 @@ from app.association.organisation import queries
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.models import Departure, Handover, Seat
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.core.hooks import Hook
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 
 _NO_END = literal(date.max)
 HELD = "held"
@@ -112,8 +114,8 @@ def list_stranded(session: Session, today: date) -> list[Stranded]:
     return db.fetch_all(session, Stranded, _select_stranded(len(list_duties()), today=today))
 
 
-@db.prepared
-def _select_stranded(_kind_count: int, *, today: date) -> db.Statement:
+@prepared
+def _select_stranded(_kind_count: int, *, today: date) -> Statement:
     kinds = [duty for duty in list_duties() if duty.is_task]
     holder = union_all(*(_select_holders(duty, today) for duty in kinds)).subquery().c
 

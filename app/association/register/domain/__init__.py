@@ -15,7 +15,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core.actor import is_auditor, is_office, permission
 from app.kernel.core.days import count_working_days, next_working_day
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.cleaning import fold_for_search
 from app.kernel.text.table_writer import to_csv

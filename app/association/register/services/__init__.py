@@ -30,7 +30,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, counters, db, editing
+from app.kernel.database import audit_log, counters, editing, memo
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -91,7 +91,7 @@ funding_cases: Hook[[Session], list[FundingCase]] = Hook()
 
 
 def list_funding_cases(session: Session) -> list[FundingCase]:
-    return db.memoize(session, "funding cases", lambda: [case for cases in funding_cases(session) for case in cases])
+    return memo.memoize(session, "funding cases", lambda: [case for cases in funding_cases(session) for case in cases])
 
 
 def find_funding_case(session: Session, case_id: int) -> FundingCase | None:

@@ -8,7 +8,7 @@ from sqlalchemy import Select, select
 from app.association.organisation.services.duties import Duty, SoleHolder
 from app.association.register.domain import CaseState
 from app.association.register.models import Case
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 
 
 def _select_open_cases(_after: date) -> Select[*tuple[Any, ...]]:

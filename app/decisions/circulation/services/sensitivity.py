@@ -11,7 +11,7 @@ from app.decisions.circulation import queries
 from app.decisions.notice_board.queries import list_attested_versions
 from app.decisions.public_minutes import services as publishing
 from app.decisions.public_minutes.domain import Kind, Verdict, attendees
-from app.kernel.database import db, secrecy
+from app.kernel.database import memo, secrecy
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.meetings.signing import queries as signing
 
@@ -27,7 +27,7 @@ def list_sensitive_findings(
 ) -> list[SensitiveFinding]:
     """List what may be too sensitive to e-mail on the first page and in these §§, or in all of them."""
     key = f"findings of minutes {version.id}"
-    by_number = db.memoize_in_batch(session, key, lambda: _map_findings(session, version))
+    by_number = memo.memoize_in_batch(session, key, lambda: _map_findings(session, version))
     findings = [
         finding
         for number, paragraph_findings in by_number.items()

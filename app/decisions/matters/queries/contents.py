@@ -9,7 +9,8 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.models import Appeal, RecusalRelease
 from app.decisions.matters.queries.recusals import select_entries
 from app.decisions.per_capsulam.models import PerCapsulamDecision
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, prepared
 
 
 class Contents(NamedTuple):
@@ -20,13 +21,13 @@ class Contents(NamedTuple):
 
 
 def get_contents(session: Session, case_id: int) -> Contents:
-    return db.memoize(
+    return memo.memoize(
         session, f"contents of case {case_id}", lambda: db.fetch_all(session, Contents, _select(case_id=case_id))[0]
     )
 
 
-@db.prepared
-def _select(*, case_id: int) -> db.Statement:
+@prepared
+def _select(*, case_id: int) -> Statement:
     has_release = exists().where(RecusalRelease.case_id == case_id)
     return select(
         exists().where(DelegatedDecision.case_id == case_id).label("has_delegated"),

@@ -10,8 +10,9 @@ from sqlalchemy.orm import Session
 from app.decisions.assignments.models import Commission
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes import queries as minutes
@@ -33,11 +34,11 @@ class Pending(NamedTuple):
 
 def find_pending(session: Session) -> Pending:
     """Check in one query for open findings, unconfirmed rulings, appeals and rättelser; usually there are none."""
-    return db.memoize(session, "pending rulings", lambda: Pending(*db.fetch_rows(session, _select_pending()).one()))
+    return memo.memoize(session, "pending rulings", lambda: Pending(*db.fetch_rows(session, _select_pending()).one()))
 
 
-@db.prepared
-def _select_pending() -> db.Statement:
+@prepared
+def _select_pending() -> Statement:
     return select(
         exists().where(IS_OPEN),
         exists().where(SignedRuling.applied_at.is_(None)),

@@ -13,6 +13,7 @@ from app.decisions.per_capsulam.domain import FormAnswer
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
@@ -73,8 +74,8 @@ def list_releases(session: Session, case_ids: Collection[int]) -> Sequence[Recus
     return session.scalars(statement.order_by(RecusalRelease.id)).all()
 
 
-@db.prepared
-def _select_entries(*, case_ids: Sequence[int]) -> db.Statement:
+@prepared
+def _select_entries(*, case_ids: Sequence[int]) -> Statement:
     return select_entries(case_ids)
 
 

@@ -23,7 +23,8 @@ from app.decisions.matters.queries.findings import find_pending
 from app.decisions.matters.services import appeals as services
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form, VersionForm

@@ -19,7 +19,7 @@ from app.decisions.matters.services.matter import find_matter
 from app.decisions.notice_board.services import last_day
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect

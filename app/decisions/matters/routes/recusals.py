@@ -16,7 +16,7 @@ from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.queries.recusals import list_recusals, list_releases
 from app.decisions.matters.services import recusals
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect

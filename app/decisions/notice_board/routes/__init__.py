@@ -25,8 +25,8 @@ from app.decisions.notice_board.services.last_day import describe_early_notices
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Permission, has_meeting_seat, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
 from app.kernel.core.settings import has_public_address, settings
+from app.kernel.core.todo import Task
 from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires

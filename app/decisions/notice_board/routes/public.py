@@ -20,7 +20,7 @@ from app.decisions.notice_board import domain, queries, services
 from app.decisions.notice_board.services import proving
 from app.decisions.notice_board.services.proving import Window
 from app.kernel.core import clock, settings
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db, outages, time_limits
 from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, requires

@@ -24,9 +24,10 @@ from app.documents.files import services as files
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.core.hooks import Hook
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.settings import has_public_address
-from app.kernel.database import audit_log, db, write_lock
+from app.kernel.database import audit_log, db, memo, write_lock
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -286,7 +287,7 @@ def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
     if version_id is None:
         return None
     key = f"last day to appeal {version_id}"
-    return db.memoize(session, key, lambda: queries.get_appeal_period(session, version_id).last_day)
+    return memo.memoize(session, key, lambda: queries.get_appeal_period(session, version_id).last_day)
 
 
 def _check_posting_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:

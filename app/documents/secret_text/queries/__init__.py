@@ -14,7 +14,7 @@ from app.documents.secret_text.domain import Index, Match, Passage, PassageKind
 from app.documents.secret_text.domain.words import is_distinctive, iter_strings, list_keys
 from app.documents.secret_text.queries import fields
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, secrecy
+from app.kernel.database import memo, secrecy
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.templating import case_numbers
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_personal_numbers
@@ -71,7 +71,7 @@ def load_check(session: Session) -> Check:
             passages += answer
         return Check(session, passages)
 
-    return db.memoize_in_batch(session, "secret text", load)
+    return memo.memoize_in_batch(session, "secret text", load)
 
 
 def list_marks(session: Session, passage: Passage) -> list[secrecy.Ground]:

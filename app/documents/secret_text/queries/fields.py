@@ -18,6 +18,7 @@ from app.documents.secret_text.domain import Passage, PassageKind
 from app.documents.secret_text.domain.letters import list_long_sentences, list_own_sentences
 from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences
 from app.kernel.database import db, erasure_log, secrecy
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4
@@ -70,8 +71,8 @@ def _select_fields(table: str) -> Select[*tuple[Any, ...]]:
     return select(literal(table), _get_column(table, fields.key), *texts)
 
 
-@db.prepared
-def _select_secret_fields() -> db.Statement:
+@prepared
+def _select_secret_fields() -> Statement:
     selects = []
     for table, fields in FIELDS.items():
         selects.append(_select_fields(table).where(secrecy.is_secret(_get_column(table, fields.key), fields.kind)))

@@ -15,6 +15,7 @@ from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook
 from app.kernel.core.read_ahead import reusable
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import SensitiveFinding
 
@@ -102,8 +103,8 @@ def list_marked_files(session: Session, checksums: Collection[str]) -> set[str]:
     return marked
 
 
-@db.prepared
-def _select_files(*, checksums: Sequence[str]) -> db.Statement:
+@prepared
+def _select_files(*, checksums: Sequence[str]) -> Statement:
     is_export = select(PdfExport.id).where(PdfExport.file_version_id == FileVersion.id).exists()
     is_own = (FileVersion.data.cast(Text) != "null") | is_export
     columns = (FileVersion.sha256, secrecy.is_secret(FileVersion.id).label("is_secret"), is_own.label("is_own"))

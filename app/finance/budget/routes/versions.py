@@ -30,9 +30,10 @@ from app.funding.ledger.queries import build_initiative_activity, read_initiativ
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.money import format_kronor
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.read_ahead import reusable
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.fields import MAX_TEXT_LENGTH

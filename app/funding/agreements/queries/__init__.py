@@ -14,7 +14,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
 from app.kernel.core.money import sum_by_key
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.kernel.database.audit_log import StateChange
 
 
@@ -28,25 +28,25 @@ def get_last_signatory(session: Session) -> str:
     """Return the association's signatory on the latest signed agreement, or ""."""
     signed = select(Agreement.our_signatory).where(Agreement.signed_on.is_not(None), Agreement.our_signatory != "")
     latest = signed.order_by(Agreement.signed_on.desc(), Agreement.id.desc()).limit(1)
-    return db.memoize(session, "last signatory", lambda: session.scalar(latest) or "")
+    return memo.memoize(session, "last signatory", lambda: session.scalar(latest) or "")
 
 
 def list_accepted_signatories(session: Session) -> Sequence[str]:
     """List the association's signatories that the office has chosen, or has sent an agreement with."""
     is_sent = Agreement.state.in_((AgreementState.OFFERED, AgreementState.SIGNED))
     query = select(Agreement.our_signatory).where(or_(is_sent, Agreement.signatory_chosen.is_(True))).distinct()
-    return db.memoize(session, "accepted signatories", lambda: session.scalars(query).all())
+    return memo.memoize(session, "accepted signatories", lambda: session.scalars(query).all())
 
 
 def find_agreement(session: Session, application_id: int) -> Agreement | None:
     """Return the application's agreement, unless there is none or it was given up."""
     key = f"agreement of {application_id}"
-    return db.memoize(session, key, lambda: session.scalar(_select_agreements([application_id])))
+    return memo.memoize(session, key, lambda: session.scalar(_select_agreements([application_id])))
 
 
 def preload_agreements(session: Session, application_ids: Sequence[int]) -> None:
     by_application = {row.application_id: row for row in session.scalars(_select_agreements(application_ids))}
-    db.preload(session, "agreement of", {key: by_application.get(key) for key in application_ids})
+    memo.preload(session, "agreement of", {key: by_application.get(key) for key in application_ids})
 
 
 def _select_agreements(application_ids: Sequence[int]) -> Select[Agreement]:

@@ -11,7 +11,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import CarryOver
 from app.funding.rulings import queries as ruling_queries
-from app.kernel.database import db
+from app.kernel.database import memo
 
 
 def _map_signed_changes(initiative: Initiative) -> dict[Application, Change]:
@@ -33,7 +33,7 @@ def list_carry_overs(session: Session, initiative: Initiative) -> Sequence[Carry
     if not _map_signed_changes(initiative):
         return ()
     query = select(CarryOver).where(CarryOver.application_id.in_(initiative.application_ids)).order_by(CarryOver.id)
-    return db.memoize(session, f"carry-overs {initiative.id}", lambda: session.scalars(query).all())
+    return memo.memoize(session, f"carry-overs {initiative.id}", lambda: session.scalars(query).all())
 
 
 def sum_carried_by_line(session: Session, initiative: Initiative) -> dict[Line, int]:

@@ -22,7 +22,7 @@ from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db
+from app.kernel.database import memo
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,7 @@ def find_in_force(session: Session, application_id: int) -> InForce | None:
     initiative = initiatives.find_initiative_for_application(session, application_id)
     if initiative is None:
         return None
-    return db.memoize(session, f"in force {initiative.id}", lambda: _build_in_force(session, initiative))
+    return memo.memoize(session, f"in force {initiative.id}", lambda: _build_in_force(session, initiative))
 
 
 def _build_in_force(session: Session, initiative: Initiative) -> InForce:

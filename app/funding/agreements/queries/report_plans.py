@@ -19,7 +19,7 @@ from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import memo
 
 QUESTION_KEY = "report_dates"
 
@@ -32,7 +32,7 @@ def get_rules(session: Session) -> ReportRules:
 def has_association_chosen(session: Session) -> bool:
     if get_rules(session).dates != USUAL_RULES.dates:
         return True
-    return db.memoize(session, "report dates confirmed", lambda: is_confirmed(session, ASSOCIATION, QUESTION_KEY, ""))
+    return memo.memoize(session, "report dates confirmed", lambda: is_confirmed(session, ASSOCIATION, QUESTION_KEY, ""))
 
 
 def build_plan(session: Session, application: Application, rules: ReportRules) -> tuple[PlannedReport, ...]:

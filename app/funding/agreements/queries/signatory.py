@@ -13,7 +13,7 @@ from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db
+from app.kernel.database import memo
 from app.kernel.text.swedish import mentions_name
 
 _SIGNING_ROLES = (Role.CHAIR, Role.VICE_CHAIR, Role.DIRECTOR)
@@ -23,7 +23,7 @@ def list_application_recusals(session: Session, application: Application) -> lis
     """List the recusals in the case of an application, and in that of the grant that it changes or continues."""
     earlier = application.extends
     case_ids = [application.case_id, earlier.case_id if earlier else None]
-    return db.memoize(session, f"recusals in application {application.id}", lambda: list_recusals(session, case_ids))
+    return memo.memoize(session, f"recusals in application {application.id}", lambda: list_recusals(session, case_ids))
 
 
 def propose_signatory(session: Session, application: Application, earlier: str = "") -> str:
@@ -71,7 +71,7 @@ def describe_recused_signatory(session: Session, application: Application, text:
 
 def _list_signing_seats(session: Session) -> list[SeatRow]:
     """List the seats, at any time, of chairs, vice chairs and directors, in that order."""
-    return db.memoize(session, "signing seats", lambda: _load_signing_seats(session))
+    return memo.memoize(session, "signing seats", lambda: _load_signing_seats(session))
 
 
 def _load_signing_seats(session: Session) -> list[SeatRow]:

@@ -15,7 +15,8 @@ from app.funding.applications.domain.differences import FieldChange, compare_wit
 from app.funding.applications.domain.in_short import end_sentence
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, FormerCollaborator, Submission
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
@@ -42,7 +43,7 @@ def get_application(session: Session, application_id: int) -> Application:
 def find_application_for_case(session: Session, case_id: int) -> Application | None:
     """Return the case's application, ignoring imported grants; memoized."""
     query = select(Application).filter_by(case_id=case_id, moved_in=False)
-    return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(query))
+    return memo.memoize(session, f"application of case {case_id}", lambda: session.scalar(query))
 
 
 def list_applications_for_cases(session: Session, case_ids: Collection[int]) -> Sequence[Application]:
@@ -82,11 +83,13 @@ def map_section_rows_by_key(session: Session, application_id: int) -> dict[str, 
 def get_answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
     """Return all of an application's answers, by section key."""
     key = f"answers of {application_id}"
-    return dict(db.memoize(session, key, lambda: map_answers_by_application(session, [application_id])[application_id]))
+    return dict(
+        memo.memoize(session, key, lambda: map_answers_by_application(session, [application_id])[application_id])
+    )
 
 
 def preload_answers(session: Session, application_ids: Sequence[int]) -> None:
-    db.preload(session, "answers of", map_answers_by_application(session, application_ids))
+    memo.preload(session, "answers of", map_answers_by_application(session, application_ids))
 
 
 def map_answers_by_application(
@@ -117,17 +120,17 @@ def list_collaborators(session: Session, application_id: int) -> Sequence[Collab
 
 def list_remaining_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
     """List the collaborators, less those who have left."""
-    return db.execute(session, _select_remaining_collaborators(application_id=application_id)).scalars().all()
+    return execute(session, _select_remaining_collaborators(application_id=application_id)).scalars().all()
 
 
 def recall_remaining_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
     """Return :func:`list_remaining_collaborators`, memoized."""
     key = f"remaining collaborators of {application_id}"
-    return db.memoize(session, key, lambda: list_remaining_collaborators(session, application_id))
+    return memo.memoize(session, key, lambda: list_remaining_collaborators(session, application_id))
 
 
-@db.prepared
-def _select_remaining_collaborators(*, application_id: int) -> db.Statement:
+@prepared
+def _select_remaining_collaborators(*, application_id: int) -> Statement:
     return (
         select(Collaborator)
         .where(Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
@@ -169,11 +172,11 @@ def list_submissions(session: Session, application_id: int) -> Sequence[Submissi
 def find_last_submission(session: Session, application_id: int) -> SubmissionRow | None:
     """Return the version of the application that was sent last; an imported grant has none."""
     key = f"last submission of {application_id}"
-    return db.memoize(session, key, lambda: _map_last_submissions(session, [application_id])[application_id])
+    return memo.memoize(session, key, lambda: _map_last_submissions(session, [application_id])[application_id])
 
 
 def preload_last_submissions(session: Session, application_ids: Sequence[int]) -> None:
-    db.preload(session, "last submission of", _map_last_submissions(session, application_ids))
+    memo.preload(session, "last submission of", _map_last_submissions(session, application_ids))
 
 
 def _map_last_submissions(session: Session, application_ids: Sequence[int]) -> dict[int, SubmissionRow | None]:

@@ -14,7 +14,7 @@ from app.funding.applying.services.collaborators import notify_added_collaborato
 from app.funding.initiatives.queries import select_live_collaborations
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 
 
 def _find(session: Session, application_id: int, person_id: int) -> Collaborator | None:

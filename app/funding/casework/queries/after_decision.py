@@ -16,7 +16,8 @@ from app.funding.applications.models import Application
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 
@@ -51,7 +52,7 @@ class WaitingAfterRow:
 
 
 def _fetch_waiting_rows(session: Session, step: int) -> list[WaitingAfterRow]:
-    rows = db.memoize(session, "waiting after decision", lambda: db.fetch_rows(session, _select_all_waiting()).all())
+    rows = memo.memoize(session, "waiting after decision", lambda: db.fetch_rows(session, _select_all_waiting()).all())
     return [
         WaitingAfterRow(
             row.id,
@@ -66,8 +67,8 @@ def _fetch_waiting_rows(session: Session, step: int) -> list[WaitingAfterRow]:
     ]
 
 
-@db.prepared
-def _select_all_waiting() -> db.Statement:
+@prepared
+def _select_all_waiting() -> Statement:
     """Select for all three steps at once, since a page that asks for one asks for the others."""
     selects = {
         _RULING: _select_awaiting_stated_decision(),

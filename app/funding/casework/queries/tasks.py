@@ -21,7 +21,8 @@ from app.funding.applications.models import (
 from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
 from app.funding.preparation.queries import NOTES_TASK_TERM, may_need_sending
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def list_case_ids(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
@@ -46,11 +47,11 @@ class RareTasks(NamedTuple):
 
 def check_rare_tasks(session: Session, today: date) -> RareTasks:
     statement = _select_rare_tasks(today=today, since=today - NOTES_TASK_TERM)
-    return db.memoize(session, f"rare tasks {today}", lambda: RareTasks(*db.fetch_rows(session, statement).one()))
+    return memo.memoize(session, f"rare tasks {today}", lambda: RareTasks(*db.fetch_rows(session, statement).one()))
 
 
-@db.prepared
-def _select_rare_tasks(*, today: date, since: date) -> db.Statement:
+@prepared
+def _select_rare_tasks(*, today: date, since: date) -> Statement:
     questions = select(Question.id).where(Question.answered_at.is_(None))
     unsettled = (
         select(EarlierCall.id)
@@ -64,11 +65,11 @@ def _select_rare_tasks(*, today: date, since: date) -> db.Statement:
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:
     """Return the questions that wait for the office, the oldest first."""
-    return db.execute(session, _select_unanswered()).scalars().all()
+    return execute(session, _select_unanswered()).scalars().all()
 
 
-@db.prepared
-def _select_unanswered() -> db.Statement:
+@prepared
+def _select_unanswered() -> Statement:
     return (
         select(Question)
         .where(Question.answered_at.is_(None))
@@ -136,8 +137,8 @@ def list_waiting_applications(session: Session) -> list[WaitingRow]:
     return db.fetch_all(session, WaitingRow, _select_waiting())
 
 
-@db.prepared
-def _select_waiting() -> db.Statement:
+@prepared
+def _select_waiting() -> Statement:
     return _select_waiting_rows()
 
 

@@ -30,7 +30,7 @@ from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import format_error
-from app.kernel.database import db, editing
+from app.kernel.database import db, editing, memo
 from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
@@ -54,9 +54,9 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
     if not decisions:
         return []
     application_ids = [decision.application_id for decision in decisions]
-    with db.memoizing(session):
+    with memo.memoizing(session):
         # The session forgets a row that nobody holds, and each document would read this one again.
-        db.memoize(session, "association", lambda: get_association(session))
+        memo.memoize(session, "association", lambda: get_association(session))
         ruling_queries.preload_rulings(session, application_ids)
         application_queries.preload_answers(session, application_ids)
         application_queries.preload_last_submissions(session, application_ids)

@@ -33,7 +33,7 @@ from app.funding.rulings.routes import differences
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
 from app.kernel.core.days import next_working_day
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.text.swedish import format_day, pluralize
 
 if TYPE_CHECKING:

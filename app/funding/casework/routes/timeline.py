@@ -23,8 +23,8 @@ from app.funding.preparation.queries import list_rounds
 from app.funding.reports.domain import ReportState
 from app.funding.reports.queries import get_schedule
 from app.kernel.core import clock
-from app.kernel.core.hooks import Task
 from app.kernel.core.money import format_kronor
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 

@@ -52,8 +52,8 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink
 from app.kernel.core.money import format_kronor
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires, url_if_allowed

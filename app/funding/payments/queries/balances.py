@@ -25,7 +25,7 @@ from app.funding.reports.domain.acceptance import ClaimedCost, ReportedCosts, co
 from app.funding.reports.queries import acceptance
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import memo
 
 
 def lock_initiative(session: Session, initiative: Initiative) -> None:
@@ -37,7 +37,7 @@ def lock_initiative(session: Session, initiative: Initiative) -> None:
 
 def get_account(session: Session, initiative: Initiative) -> Account:
     """Return an initiative's balances per budget line; memoized."""
-    return db.memoize(session, f"account {initiative.id}", lambda: _compute_account(session, initiative))
+    return memo.memoize(session, f"account {initiative.id}", lambda: _compute_account(session, initiative))
 
 
 def _compute_account(session: Session, initiative: Initiative) -> Account:

@@ -20,6 +20,7 @@ from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.funding.rulings.queries import IN_EFFECT
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 
 
 def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
@@ -82,8 +83,8 @@ def list_lowered_initiatives(session: Session, case_id: int | None = None) -> li
     return list(filter(None, lowered_initiatives))
 
 
-@db.prepared
-def _select_cuts() -> db.Statement:
+@prepared
+def _select_cuts() -> Statement:
     """Select the application continued by each unsigned cut, one row per lowered line."""
     return (
         select(Application.extends_id)

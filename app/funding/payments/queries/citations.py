@@ -15,7 +15,8 @@ from app.funding.rulings.domain import OUTCOMES
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.queries import list_budget_decisions
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 class Citation(NamedTuple):
@@ -47,7 +48,7 @@ def cite_budgets(session: Session, application: Application, years: Iterable[int
 
 def map_citations(session: Session, payments: Iterable[Payment]) -> dict[int, list[Citation]]:
     """Map each payment's id to the decisions in effect at its approval, or else on the day it was paid."""
-    replaced = db.memoize(session, "replaced decisions", lambda: _list_replaced(session))
+    replaced = memo.memoize(session, "replaced decisions", lambda: _list_replaced(session))
     citations: dict[int, list[Citation]] = {}
     for payment in payments:
         cited = citations[payment.id] = []
@@ -82,12 +83,12 @@ def _list_replaced(session: Session) -> list[_Replaced]:
             ),
             clock.local_date(row.replaced_at),
         )
-        for row in db.execute(session, _select_replaced())
+        for row in execute(session, _select_replaced())
     ]
 
 
-@db.prepared
-def _select_replaced() -> db.Statement:
+@prepared
+def _select_replaced() -> Statement:
     decision = ApplicationDecision
     later = aliased(ApplicationDecision)
     columns = decision.application_id, RecordedDecision.record_id, RecordedDecision.paragraph_label

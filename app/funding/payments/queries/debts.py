@@ -16,7 +16,8 @@ from app.funding.reports.domain import ReportState
 from app.funding.reports.models import CorrectedYear, DisallowedCost, ProgressReport, ReportVersion
 from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def list_open_claims(session: Session, initiative: Initiative) -> list[OpenClaim]:
@@ -97,15 +98,15 @@ def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key
 
 def map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
     """Map each such grant to the number of its final report, if that is waived."""
-    return db.memoize(
+    return memo.memoize(
         session,
         "possibly owing",
-        lambda: {row.Initiative: row.waived_number for row in db.execute(session, _select_possibly_owing())},
+        lambda: {row.Initiative: row.waived_number for row in execute(session, _select_possibly_owing())},
     )
 
 
-@db.prepared
-def _select_possibly_owing() -> db.Statement:
+@prepared
+def _select_possibly_owing() -> Statement:
     """Select the grants whose accounts are worth computing, so that twenty years of settled ones cost nothing."""
     signed = initiatives.select_signed_applications()
     revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)

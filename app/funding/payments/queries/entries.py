@@ -14,7 +14,8 @@ from app.funding.initiatives.models import Initiative
 from app.funding.payments import models
 from app.funding.payments.domain import WITH_ASSOCIATION, PaymentKind, RequestState
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 
 _IS_TO_BE_VOIDED = Payment.doubted_by_id.is_not(None) & Payment.struck_on.is_(None)
 HAS_DOUBTFUL_ACCOUNT = PaymentRequest.is_account_in_doubt & PaymentRequest.sent_on.is_not(None)
@@ -31,11 +32,13 @@ class RareWork(NamedTuple):
 
 
 def check_rare_work(session: Session) -> RareWork:
-    return db.memoize(session, "rare money work", lambda: RareWork(*db.fetch_rows(session, _select_rare_work()).one()))
+    return memo.memoize(
+        session, "rare money work", lambda: RareWork(*db.fetch_rows(session, _select_rare_work()).one())
+    )
 
 
-@db.prepared
-def _select_rare_work() -> db.Statement:
+@prepared
+def _select_rare_work() -> Statement:
     return select(
         exists().where(PaymentRequest.state.in_(sorted({*WITH_ASSOCIATION, RequestState.APPROVED}))),
         exists().where(_IS_TO_BE_VOIDED),
@@ -47,11 +50,11 @@ def _select_rare_work() -> db.Statement:
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
     """List initiatives whose earlier payments are not entered, except finished imports."""
-    return db.execute(session, _select_payments_missing()).scalars().all()
+    return execute(session, _select_payments_missing()).scalars().all()
 
 
-@db.prepared
-def _select_payments_missing() -> db.Statement:
+@prepared
+def _select_payments_missing() -> Statement:
     is_finished_import = Initiative.moved_in & Initiative.state.in_(FINISHED_STATES)  # its own page still says so
     return (
         select(Initiative)
@@ -62,11 +65,11 @@ def _select_payments_missing() -> db.Statement:
 
 def list_payments_to_void(session: Session) -> Sequence[Payment]:
     """List the entered payments that somebody has asked to have voided."""
-    return db.execute(session, _select_doubted()).scalars().unique().all()
+    return execute(session, _select_doubted()).scalars().unique().all()
 
 
-@db.prepared
-def _select_doubted() -> db.Statement:
+@prepared
+def _select_doubted() -> Statement:
     return _select_payments(_IS_TO_BE_VOIDED)
 
 
@@ -79,7 +82,7 @@ def list_line_changes(session: Session, initiative: Initiative) -> Sequence[Line
 def list_waivers(session: Session, initiative: Initiative) -> list[models.Waiver]:
     """List an initiative's waivers, oldest first, including voided ones. They are rare, so all are read at once."""
     query = select(models.Waiver).order_by(models.Waiver.id)
-    waivers = db.memoize(session, "waivers", lambda: session.scalars(query).all())
+    waivers = memo.memoize(session, "waivers", lambda: session.scalars(query).all())
     return [waiver for waiver in waivers if waiver.initiative_id == initiative.id]
 
 
@@ -115,11 +118,11 @@ def list_paid_in_year(session: Session, year: int) -> Sequence[Payment]:
 def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
     """List the payments made during a year, or at another time from that year's grants, with what a list shows."""
     statement = _select_paid_in_or_for(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.execute(session, statement).unique().scalars().all()
+    return execute(session, statement).unique().scalars().all()
 
 
-@db.prepared
-def _select_paid_in_or_for(*, year: int, first: date, last: date) -> db.Statement:
+@prepared
+def _select_paid_in_or_for(*, year: int, first: date, last: date) -> Statement:
     during = Payment.paid_on.between(first, last)
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
     citation = Application.decision_record_id, Application.paragraph_label, Application.decided_on, Application.moved_in
@@ -159,12 +162,12 @@ def list_outstanding_claims(session: Session, initiative: Initiative | None = No
     if initiative:
         statement = statement.where(models.RepaymentClaim.initiative_id == initiative.id)
     key = f"claims {initiative and initiative.id}"
-    claims = db.memoize(session, key, lambda: db.execute(session, statement).scalars().all())
+    claims = memo.memoize(session, key, lambda: execute(session, statement).scalars().all())
     return [claim for claim in claims if claim.outstanding]
 
 
-@db.prepared
-def _select_claims() -> db.Statement:
+@prepared
+def _select_claims() -> Statement:
     return select(models.RepaymentClaim).filter_by(struck_on=None).order_by(models.RepaymentClaim.id)
 
 

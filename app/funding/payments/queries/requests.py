@@ -23,6 +23,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text.swedish import format_day
 
 
@@ -102,11 +103,11 @@ def check_amounts(
 
 def list_requests_in_states(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
     """Return all requests in some states, the one that has waited longest first."""
-    return db.execute(session, _select_requests_in(states=list(states))).scalars().all()
+    return execute(session, _select_requests_in(states=list(states))).scalars().all()
 
 
-@db.prepared
-def _select_requests_in(*, states: list[RequestState]) -> db.Statement:
+@prepared
+def _select_requests_in(*, states: list[RequestState]) -> Statement:
     return (
         select(PaymentRequest)
         .where(PaymentRequest.state.in_(states))

@@ -9,7 +9,7 @@ from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import models
 from app.funding.reports.models import ProgressReport, ReportVersion
-from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def is_settled_against(session: Session, version: ReportVersion) -> bool:
@@ -30,12 +30,12 @@ def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, boo
 
     Each comes with that report's version id, and whether it is settled.
     """
-    rows = db.execute(session, _select_ending())
+    rows = execute(session, _select_ending())
     return [(initiative, version, bool(is_settled)) for initiative, version, is_settled in rows]
 
 
-@db.prepared
-def _select_ending() -> db.Statement:
+@prepared
+def _select_ending() -> Statement:
     """Select grants with an accepted final report that are unsettled or unfinished."""
     later = aliased(ReportVersion)
     settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)

@@ -18,7 +18,7 @@ from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.services import requesting, reviewing
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect, redirect_to

@@ -21,7 +21,7 @@ from app.funding.preparation.routes.group_meetings import get_meeting_or_404
 from app.funding.preparation.services import planning, recipients, summoning
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db, editing, secrecy
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id

@@ -2,7 +2,7 @@
 
 from app.association.organisation.services.duties import Duty
 from app.funding.preparation import queries
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 
 
 def list_duties() -> list[Duty]:

@@ -16,7 +16,7 @@ from app.funding.rulings.domain import normalise_ruling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db
+from app.kernel.database import memo
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -28,7 +28,7 @@ def list_next_groups(session: Session, latest: Preparation | None) -> list[Body]
     """List the groups that can be next: the others, and the same one if the application has changed."""
     if latest is None or latest.position is None or latest.application.state not in _PASSABLE:
         return []
-    groups = db.memoize(session, "preparatory groups", lambda: queries.list_groups(session))
+    groups = memo.memoize(session, "preparatory groups", lambda: queries.list_groups(session))
     return [group for group in groups if group.id != latest.body_id or latest.is_outdated]
 
 

@@ -30,7 +30,8 @@ from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db, secrecy
+from app.kernel.database import db, memo, secrecy
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text.swedish import format_day, join_words, pluralize
 
 
@@ -96,15 +97,15 @@ def load_schedules(
 ) -> list[Schedule]:
     """Load the report schedule of each initiative. Its periods alone need no versions."""
     rows: dict[int, dict[int, ProgressReport]] = {initiative.id: {} for initiative in initiatives}
-    for row in db.execute(session, _select_reports(with_versions, initiative_ids=list(rows))).unique().scalars():
+    for row in execute(session, _select_reports(with_versions, initiative_ids=list(rows))).unique().scalars():
         rows[row.initiative_id][row.number] = row
     running = [initiative for initiative in initiatives if initiative.state is not InitiativeState.CANCELLED]
     days = list_report_days(session, running)
     return [_build_schedule(initiative, rows[initiative.id], days.get(initiative.id, [])) for initiative in initiatives]
 
 
-@db.prepared
-def _select_reports(with_versions: bool, /, *, initiative_ids: list[int]) -> db.Statement:  # noqa: FBT001 -- its shape
+@prepared
+def _select_reports(with_versions: bool, /, *, initiative_ids: list[int]) -> Statement:  # noqa: FBT001 -- its shape
     reports = (
         select(ProgressReport).where(ProgressReport.initiative_id.in_(initiative_ids)).order_by(ProgressReport.number)
     )
@@ -136,7 +137,7 @@ def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], day
 
 def get_schedule(session: Session, initiative: Initiative) -> Schedule:
     """Return one initiative's report schedule; memoized."""
-    return db.memoize(session, f"schedule {initiative.id}", lambda: load_schedules(session, [initiative])[0])
+    return memo.memoize(session, f"schedule {initiative.id}", lambda: load_schedules(session, [initiative])[0])
 
 
 def list_all_schedules(session: Session) -> list[Schedule]:
@@ -150,7 +151,7 @@ def list_schedules_since(session: Session, year: int) -> list[Schedule]:
     The last three years are always included, so that most pages read one list.
     """
     year = min(year, clock.today().year - 2)
-    return db.memoize(
+    return memo.memoize(
         session,
         f"schedules since {year}",
         lambda: list_schedules(session, Initiative.id.not_in(_select_finished_ids(before=year))),
@@ -217,12 +218,12 @@ def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedu
 
 def list_possibly_late_schedules(session: Session, today: date) -> list[Schedule]:
     """List the schedules that may have a late report, without loading all the others."""
-    candidates = db.execute(session, _select_possibly_late(today=today)).unique().scalars().all()
+    candidates = execute(session, _select_possibly_late(today=today)).unique().scalars().all()
     return load_schedules(session, candidates, with_versions=False) if candidates else []
 
 
-@db.prepared
-def _select_possibly_late(*, today: date) -> db.Statement:
+@prepared
+def _select_possibly_late(*, today: date) -> Statement:
     settled = select(ProgressReport.id).where(
         ProgressReport.initiative_id == Initiative.id,
         ProgressReport.due_on >= AgreementReport.due_on,
@@ -276,7 +277,7 @@ def map_corrected_costs(session: Session, corrections: Mapping[int, ReportVersio
 
 def map_stated_costs(session: Session, version: ReportVersion) -> dict[tuple[str, int], int]:
     batch_id = version.batch_id
-    counts = db.memoize(session, f"stated costs {batch_id}", lambda: figures.map_counts_by_batch(session, [batch_id]))
+    counts = memo.memoize(session, f"stated costs {batch_id}", lambda: figures.map_counts_by_batch(session, [batch_id]))
     return map_used_by_line(counts[batch_id])
 
 
@@ -334,11 +335,11 @@ def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> 
 
 def list_reports_to_review(session: Session) -> list[tuple[ProgressReport, str]]:
     """List the sent reports that await the office, each with its initiative's name."""
-    return [(row, name) for row, name in db.execute(session, _select_to_review())]
+    return [(row, name) for row, name in execute(session, _select_to_review())]
 
 
-@db.prepared
-def _select_to_review() -> db.Statement:
+@prepared
+def _select_to_review() -> Statement:
     return (
         select(ProgressReport, Initiative.name)
         .join(Initiative)
@@ -354,8 +355,8 @@ def is_confidential(session: Session, initiative: Initiative, versions: Sequence
     return db.fetch_rows(session, statement).scalar() is not None
 
 
-@db.prepared
-def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> db.Statement:
+@prepared
+def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> Statement:
     marked = (
         select(Record.id).join(RecordFile).where(RecordFile.file_version_id.in_(file_ids), secrecy.is_secret(Record.id))
     )
@@ -630,7 +631,7 @@ def _compute_year_table(session: Session, year: int, least: int) -> ParticipantR
         counts = map_reported_figures(session, list_schedules_since(session, year), year)
         return compute_participant_results(counts, figures.list_breakdown_choices(session), year=year, least=least)
 
-    return db.memoize(session, f"participants {year} {least}", compute)
+    return memo.memoize(session, f"participants {year} {least}", compute)
 
 
 def compute_public_results(session: Session, report_schedule: Schedule, *, least: int) -> InitiativeResults | None:

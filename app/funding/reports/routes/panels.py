@@ -20,7 +20,7 @@ from app.funding.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState
 from app.funding.reports.queries import InitiativeResults, Schedule, compute_initiative_results, compute_public_results
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.text import sensitive
 
 if TYPE_CHECKING:

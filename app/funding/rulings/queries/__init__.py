@@ -23,7 +23,7 @@ from app.funding.rulings import domain, models
 from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after, terms
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
@@ -64,7 +64,7 @@ def list_rulings(session: Session, application_id: int) -> Sequence[ApplicationD
     A round's proposal comes before its decision. Memoized for pages that only read.
     """
     key = f"rulings of {application_id}"
-    return db.memoize(session, key, lambda: session.scalars(_select_rulings([application_id])).all())
+    return memo.memoize(session, key, lambda: session.scalars(_select_rulings([application_id])).all())
 
 
 def list_budget_decisions(session: Session, application_id: int) -> list[ApplicationDecision]:
@@ -86,17 +86,17 @@ def preload_rulings(session: Session, application_ids: Sequence[int]) -> None:
     """Read the rulings of many applications at once, with their §§ and letters."""
     rulings = session.scalars(_select_rulings(application_ids)).all()
     by_application = {key: [row for row in rulings if row.application_id == key] for key in application_ids}
-    db.preload(session, "rulings of", by_application)
+    memo.preload(session, "rulings of", by_application)
     is_carrying = RecordedDecision.record_id.in_([row.record_id for row in rulings if row.record_id])
     paragraphs = session.execute(
         select(RecordedDecision, is_by_delegate(RecordedDecision.record_id)).where(is_carrying)
     ).all()
-    db.preload(session, "paragraph of record", {row.record_id: row for row, _ in paragraphs})
+    memo.preload(session, "paragraph of record", {row.record_id: row for row, _ in paragraphs})
     delegates = {row.record_id: row.body_name if is_delegated else None for row, is_delegated in paragraphs}
-    db.preload(session, "delegate of record", delegates)
+    memo.preload(session, "delegate of record", delegates)
     letters: dict[int, models.DecisionLetter | None] = dict.fromkeys(row.id for row in rulings)
     letters |= {letter.decision_id: letter for letter in session.scalars(_select_letters(list(letters)))}
-    db.preload(session, "letter of decision", letters)
+    memo.preload(session, "letter of decision", letters)
 
 
 def find_ruling_row(session: Session, application_id: int, stage: Stage, number: int = 0) -> ApplicationDecision | None:
@@ -147,7 +147,7 @@ def find_decision_with_paragraph(
         return None
     query = select(RecordedDecision).where(RecordedDecision.record_id == decision_row.record_id)
     key = f"paragraph of record {decision_row.record_id}"
-    return decision_row, db.memoize(session, key, lambda: session.scalars(query).one())
+    return decision_row, memo.memoize(session, key, lambda: session.scalars(query).one())
 
 
 def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
@@ -245,7 +245,7 @@ def build_matter_ruling(session: Session, application: Application, ruling: Ruli
 
 def list_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     """Return the lines applied for, with öre by year; memoized."""
-    return db.memoize(session, f"lines of {application_id}", lambda: _load_applied_lines(session, application_id))
+    return memo.memoize(session, f"lines of {application_id}", lambda: _load_applied_lines(session, application_id))
 
 
 def _load_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
@@ -290,7 +290,7 @@ def find_delegate(session: Session, record_id: int | None) -> str | None:
     """Return who made a decision for the board: "Förbundschef Maj Ek". None if a body made it."""
     query = select(RecordedDecision.body_name).filter_by(record_id=record_id)
     key = f"delegate of record {record_id}"
-    return db.memoize(session, key, lambda: session.scalar(query.where(is_by_delegate(RecordedDecision.record_id))))
+    return memo.memoize(session, key, lambda: session.scalar(query.where(is_by_delegate(RecordedDecision.record_id))))
 
 
 def find_paragraph_awaiting_ruling(session: Session, application: Application) -> RecordedDecision | None:
@@ -310,7 +310,7 @@ def find_paragraph_awaiting_ruling(session: Session, application: Application) -
 def find_letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
     """Return the letter about a decision, or None."""
     key = f"letter of decision {decision_id}"
-    return db.memoize(session, key, lambda: session.scalar(_select_letters([decision_id])))
+    return memo.memoize(session, key, lambda: session.scalar(_select_letters([decision_id])))
 
 
 def _select_letters(decision_ids: Sequence[int]) -> Select[models.DecisionLetter]:
@@ -356,7 +356,7 @@ def sum_granted_by_year(session: Session, application_ids: Sequence[int]) -> dic
 
 def sum_application_grant(session: Session, application_id: int) -> dict[int, int]:
     """Return :func:`sum_granted_by_year` for one application; memoized."""
-    return db.memoize(session, f"granted to {application_id}", lambda: sum_granted_by_year(session, [application_id]))
+    return memo.memoize(session, f"granted to {application_id}", lambda: sum_granted_by_year(session, [application_id]))
 
 
 def build_comparison(

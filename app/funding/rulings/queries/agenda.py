@@ -16,7 +16,8 @@ from app.funding.applications.models import Application
 from app.funding.rulings import queries
 from app.funding.rulings.domain import GRANTING, Amounts, Cell, Ruling, Stage, get_full_amounts, terms
 from app.funding.rulings.models import ApplicationDecision, GrantLine
-from app.kernel.database import db
+from app.kernel.database import memo
+from app.kernel.database.prepared import BoundStatement, Statement, execute, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 
@@ -117,13 +118,13 @@ def list_placements(session: Session, meeting_id: int | None = None) -> list[Pla
     return _fetch_placements(session, statement)
 
 
-@db.prepared
-def _select_placements_at(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_placements_at(*, meeting_id: int) -> Statement:
     return _select_placements().where(Meeting.id == meeting_id)
 
 
-def _fetch_placements(session: Session, statement: db.Statement | db.BoundStatement) -> list[Placement]:
-    return [Placement(item, proposal) for item, proposal in db.execute(session, statement).unique()]
+def _fetch_placements(session: Session, statement: Statement | BoundStatement) -> list[Placement]:
+    return [Placement(item, proposal) for item, proposal in execute(session, statement).unique()]
 
 
 def find_placement(session: Session, application: Application) -> Placement | None:
@@ -131,7 +132,7 @@ def find_placement(session: Session, application: Application) -> Placement | No
     if application.state is not ApplicationState.ON_AGENDA:
         return None
     statement = _select_placements().where(Application.id == application.id)
-    placements = db.memoize(session, f"placement of {application.id}", lambda: _fetch_placements(session, statement))
+    placements = memo.memoize(session, f"placement of {application.id}", lambda: _fetch_placements(session, statement))
     return placements[-1] if placements else None
 
 
@@ -201,7 +202,7 @@ def find_sent_item(session: Session, item: AgendaItem) -> Mapping[str, Any] | No
         .order_by(Summons.version.desc())
         .limit(1)
     )
-    sent = db.memoize(session, f"newest summons of {item.meeting_id}", lambda: session.scalar(newest))
+    sent = memo.memoize(session, f"newest summons of {item.meeting_id}", lambda: session.scalar(newest))
     return next((each for each in (sent or {}).get("arenden", ()) if each["id"] == item.id), None)
 
 

@@ -23,7 +23,7 @@ from app.funding.rulings.queries.agenda import map_placed_amounts
 from app.kernel.core import clock, money
 from app.kernel.core.features import Feature
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import memo
 
 budgeted: Hook[[Session, int], str] = Hook()
 """Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
@@ -121,7 +121,7 @@ def map_agenda_usage(session: Session) -> dict[int, dict[int, int]]:
     def load() -> dict[int, dict[int, int]]:
         return {key: compute_usage(key, amounts) for key, amounts in map_placed_amounts(session).items()}
 
-    return db.memoize(session, "frame usage of agendas", load)
+    return memo.memoize(session, "frame usage of agendas", load)
 
 
 def _sum_proposals_on_agendas(session: Session) -> dict[int, int]:

@@ -16,7 +16,7 @@ from app.funding.applications.models import Application, Submission
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.rulings.domain.open_data import PublicGrant, is_amount_in_text
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
-from app.kernel.database import db, secrecy
+from app.kernel.database import db, memo, secrecy
 from app.kernel.text import sensitive
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
@@ -103,7 +103,7 @@ def _map_masked_texts(session: Session) -> dict[Application, str]:
 
     What was masked in a § stays masked when a later § replaces its decision.
     """
-    return db.memoize(session, "masked decisions", lambda: _load_masked(session))
+    return memo.memoize(session, "masked decisions", lambda: _load_masked(session))
 
 
 def _load_masked(session: Session) -> dict[Application, str]:

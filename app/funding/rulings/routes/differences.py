@@ -16,7 +16,7 @@ from app.funding.rulings import queries
 from app.funding.rulings.queries.agenda import Placement, list_placements
 from app.funding.rulings.services import following, proposals
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor

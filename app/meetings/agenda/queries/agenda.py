@@ -14,10 +14,10 @@ from app.association.organisation.queries import has_given_up
 from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.kernel.database import audit_log, db, secrecy
+from app.kernel.database import audit_log, db, memo, secrecy
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, NOT_OVER, ItemDetails, ItemKind, MeetingState, StandingPart
 from app.meetings.agenda.domain.agenda import Origin, compute_item_labels
 from app.meetings.agenda.domain.references import parse_references
@@ -42,7 +42,7 @@ MAX_ITEM_EVENTS = 50
 
 def list_annexes(session: Session, meeting_id: int) -> tuple[AnnexRow, ...]:
     """Return the meeting's annexes by number."""
-    return db.memoize(
+    return memo.memoize(
         session,
         f"annexes {meeting_id}",
         lambda: tuple(db.fetch_all(session, AnnexRow, _select_annexes(meeting_id=meeting_id))),
@@ -142,7 +142,7 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
 
 def _load_item_rows(session: Session, meeting_id: int) -> Sequence[Any]:
     statement = _select_item_rows(meeting_id=meeting_id)
-    return db.memoize(session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all())
+    return memo.memoize(session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all())
 
 
 def list_budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
@@ -430,7 +430,7 @@ def get_remaining_author_ids(session: Session, item_id: int) -> frozenset[int]:
 def list_items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:
     """Return a co-author's items on open agendas from a day on, the nearest first."""
     statement = _select_items_written_by(person_id=person_id, day=day)
-    return db.execute(session, statement).scalars().all()
+    return execute(session, statement).scalars().all()
 
 
 @prepared

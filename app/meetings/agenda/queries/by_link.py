@@ -19,6 +19,7 @@ from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.queries.files import list_marked_files
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, list_summons_annexes
@@ -142,8 +143,8 @@ def _list_secret_item_ids(session: Session, meeting: Meeting, sent_ids: set[int]
     return sent_ids if marks.is_registered else removed_ids | {item.id for item in items if item.secrecy}
 
 
-@db.prepared
-def _select_summons_marks(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_summons_marks(*, meeting_id: int) -> Statement:
     newest = select(func.max(Summons.file_version_id)).where(Summons.meeting_id == meeting_id).scalar_subquery()
     registered = select(RecordFile.id).where(RecordFile.file_version_id == newest)
     is_registered = registered.where(secrecy.is_secret(RecordFile.record_id)).exists()

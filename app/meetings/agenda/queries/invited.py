@@ -10,7 +10,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Body, Seat
 from app.association.register.models import Case
 from app.kernel.core.actor import OFFICE_ROLES, Role
-from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart
 from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting, UninvitedOfficial
 
@@ -102,11 +102,11 @@ def find_convener(session: Session, meeting: Meeting) -> Person | None:
     """Return who convenes the meeting; None stands for the association."""
     if meeting.convener_id is None:
         return None
-    return db.execute(session, _select_convener(meeting_id=meeting.id)).scalar()
+    return execute(session, _select_convener(meeting_id=meeting.id)).scalar()
 
 
-@db.prepared
-def _select_convener(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_convener(*, meeting_id: int) -> Statement:
     return select(Person).join(Meeting, Meeting.id == meeting_id).where(Person.id == _select_convener_id())
 
 

@@ -17,8 +17,8 @@ from app.documents.files.domain import format_size
 from app.documents.word import parse_prose
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db
-from app.kernel.database.db import Statement, execute, prepared
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.statuses import DeliveryStatus, derive_status
 from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
@@ -319,7 +319,7 @@ def get_meeting_on(session: Session, day: date, body_id: int | None = None, *, l
                     raise MovedMeeting(moved_meeting)
         raise NotFound
     day_meeting: Meeting = row[0]
-    db.memoize(session, f"outline of {day_meeting.id}", lambda: MeetingOutline(*row[1:]))
+    memo.memoize(session, f"outline of {day_meeting.id}", lambda: MeetingOutline(*row[1:]))
     return day_meeting
 
 
@@ -338,7 +338,7 @@ def get_outline(session: Session, meeting_id: int) -> MeetingOutline:
         statement = select(*_list_outline_columns()).select_from(Meeting).where(Meeting.id == meeting_id)
         return MeetingOutline(*session.execute(statement).one())
 
-    return db.memoize(session, f"outline of {meeting_id}", load)
+    return memo.memoize(session, f"outline of {meeting_id}", load)
 
 
 def _list_outline_columns() -> list[ColumnElement[Any]]:

@@ -15,6 +15,7 @@ from app.association.organisation.models import Body, Seat
 from app.association.organisation.queries import SeatRow
 from app.kernel.core.actor import Role
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import InviteePart, MeetingState, ReplyAnswer
 from app.meetings.agenda.domain.replying import SummonedPerson
@@ -147,11 +148,11 @@ def is_still_summoned(session: Session, reply: Reply) -> bool:
 
 def list_meetings_with_lapsed_substitutions(session: Session, today: date) -> Sequence[Meeting]:
     """Return the coming meetings where an asked substitute, or the regular, has lost the seat."""
-    return db.execute(session, _select_meetings_with_lapsed_substitutions(today=today)).scalars().all()
+    return execute(session, _select_meetings_with_lapsed_substitutions(today=today)).scalars().all()
 
 
-@db.prepared
-def _select_meetings_with_lapsed_substitutions(*, today: date) -> db.Statement:
+@prepared
+def _select_meetings_with_lapsed_substitutions(*, today: date) -> Statement:
     has_lost_seat = exists().where(
         Reply.meeting_id == Meeting.id,
         _IS_CURRENT,
@@ -233,8 +234,8 @@ def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
     return db.fetch_all(session, AheadRow, _select_upcoming_replies(today=today))
 
 
-@db.prepared
-def _select_upcoming_replies(*, today: date) -> db.Statement:
+@prepared
+def _select_upcoming_replies(*, today: date) -> Statement:
     regular = aliased(Person)
     return (
         select(

@@ -15,9 +15,9 @@ from app.association.organisation.models import Seat
 from app.association.organisation.queries import SeatRow
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import UNSENT, InviteePart, MeetingState, SummonsKind
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting, Summons, SummonsOpening, SummonsRecipient
@@ -62,7 +62,7 @@ class InvitedRow(NamedTuple):
 
 def load_convened(session: Session, meeting: Meeting) -> Convened:
     """Return who is called to the meeting: the body's seats of that day and the invited."""
-    return db.memoize(
+    return memo.memoize(
         session, f"convened to {meeting.id} on {meeting.held_on}", lambda: _load_convened(session, meeting)
     )
 
@@ -129,8 +129,8 @@ def list_invitee_entities(session: Session, meeting_id: int) -> Sequence[Invitee
     return session.scalars(select(Invitee).where(Invitee.meeting_id == meeting_id).order_by(Invitee.id)).all()
 
 
-@db.prepared
-def _select_summonses(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_summonses(*, meeting_id: int) -> Statement:
     newest_first = (Summons.version.desc(), SummonsRecipient.id)
     is_first_row = func.row_number().over(order_by=newest_first) == 1  # it is large, and each row has a recipient
     return (

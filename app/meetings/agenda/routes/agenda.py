@@ -11,7 +11,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.register.services import readers
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http import ui, web
 from app.kernel.http.authz import authorize, require_actor, requires

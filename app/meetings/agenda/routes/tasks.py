@@ -11,7 +11,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_mid_sentence
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.http import ui
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries

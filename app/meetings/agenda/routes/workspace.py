@@ -13,7 +13,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.register.domain import READ_REGISTER, CasePanel
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.services.duties import HELD, Duty, SoleHolder
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart
 from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting
 from app.meetings.agenda.queries import invited

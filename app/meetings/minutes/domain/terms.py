@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.association.organisation.domain import fill_pattern
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.meetings.agenda.domain import MeetingState
 
 

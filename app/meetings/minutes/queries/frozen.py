@@ -16,10 +16,10 @@ from app.association.register.models import Case, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, prepared
 from app.kernel.database.erasure_log import ErasedRow
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.domain.agenda import PROCEDURAL_PARTS, StandingPart
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
@@ -113,7 +113,7 @@ def meeting_end_date() -> ColumnElement[date]:
 
 def get_attestation_dates(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
-    day = db.execute(session, _select_end_date(meeting_id=meeting_id)).scalar_one()
+    day = execute(session, _select_end_date(meeting_id=meeting_id)).scalar_one()
     return attestation_dates(day, organisation.get_charter(session))
 
 
@@ -166,7 +166,7 @@ def find_current_version(session: Session, meeting_id: int, paragraph_id: int | 
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
     not_voided = MinutesVersion.voided_at.is_(None)
-    return db.memoize(
+    return memo.memoize(
         session,
         f"current version {meeting_id} {paragraph_id}",
         lambda: session.scalar(

@@ -18,6 +18,7 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import counters, db
 from app.kernel.database.audit_log import StateChange
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import ItemKind, MeetingEvent
 from app.meetings.agenda.domain.agenda import compute_item_labels
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
@@ -45,8 +46,8 @@ _EAGER_LOADS: dict[str, list[Any]] = {
 }
 
 
-@db.prepared
-def _select_kinds(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_kinds(*, meeting_id: int) -> Statement:
     """Select the names of the kinds of act (motions, ballots, ...) that a meeting has."""
     paragraph_ids = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
     selects = [select(literal(kind)).where(table.paragraph_id.in_(paragraph_ids)) for kind, table in _TABLES.items()]
@@ -58,7 +59,7 @@ def load_deliberations(session: Session, meeting_id: int) -> dict[int, facts.Del
 
     One statement for an ordinary meeting; one to three more for each kind of act that occurs.
     """
-    kinds = db.execute(session, _select_kinds(meeting_id=meeting_id)).scalars().all()
+    kinds = execute(session, _select_kinds(meeting_id=meeting_id)).scalars().all()
     acts_by_paragraph: dict[int, dict[str, tuple[Any, ...]]] = {}
     for kind in kinds:
         for paragraph_id, acts in _load_acts_of_kind(session, meeting_id, kind).items():
@@ -66,8 +67,8 @@ def load_deliberations(session: Session, meeting_id: int) -> dict[int, facts.Del
     return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in acts_by_paragraph.items()}
 
 
-@db.prepared
-def _select_of_kind(kind: str, *, meeting_id: int) -> db.Statement:
+@prepared
+def _select_of_kind(kind: str, *, meeting_id: int) -> Statement:
     """Select a meeting's acts of one kind, in their order."""
     table = _TABLES[kind]
     order = [table.attendance_id] if table is models.NonParticipation else [table.id]
@@ -85,7 +86,7 @@ def _select_of_kind(kind: str, *, meeting_id: int) -> db.Statement:
 
 
 def _load_acts_of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
-    rows = db.execute(session, _select_of_kind(kind, meeting_id=meeting_id)).scalars()
+    rows = execute(session, _select_of_kind(kind, meeting_id=meeting_id)).scalars()
     return _group_pairs((row.paragraph_id, _CONVERTERS[kind](row)) for row in rows)
 
 
@@ -160,8 +161,8 @@ def find_minutes(session: Session, meeting_id: int) -> models.Minutes | None:
     return session.scalar(select(models.Minutes).where(models.Minutes.meeting_id == meeting_id))
 
 
-@db.prepared
-def _select_minutes(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_minutes(*, meeting_id: int) -> Statement:
     load_meeting = joinedload(models.Minutes.meeting).options(joinedload(Meeting.body), joinedload(Meeting.case))
     return select(models.Minutes).where(models.Minutes.meeting_id == meeting_id).options(load_meeting)
 
@@ -173,7 +174,7 @@ def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     items were taken out of order, one if a § is attested at once, some if there were motions,
     ballots, dissents or statements.
     """
-    minutes = db.or_404(db.execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
+    minutes = db.or_404(execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
     charter, size = _load_charter_and_size(session, minutes.meeting)
     paragraphs = _load_paragraphs(session, minutes.meeting, charter)
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
@@ -185,8 +186,8 @@ def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     return _build_minutes(minutes, charter, size, paragraphs, attendees, breaks)
 
 
-@db.prepared
-def _select_paragraph_surroundings(*, paragraph_id: int) -> db.Statement:
+@prepared
+def _select_paragraph_surroundings(*, paragraph_id: int) -> Statement:
     """Select a §'s minutes and proposal: a row per proposed att-sats, and one if none."""
     paragraph, version = models.Paragraph, models.MinutesVersion
     is_frozen = exists().where(version.paragraph_id == paragraph.id, version.voided_at.is_(None))
@@ -214,7 +215,7 @@ def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.Minu
     is no roster. Motions, votes and the like depend on who was there, so they need the whole
     minutes.
     """
-    rows = db.execute(session, _select_paragraph_surroundings(paragraph_id=row.id)).all()
+    rows = execute(session, _select_paragraph_surroundings(paragraph_id=row.id)).all()
     if not rows or rows[0].needs_whole:
         return None
     paragraph = db.from_row(
@@ -286,8 +287,8 @@ def _move_out_of_room(person: Attendee) -> Attendee:
     return replace(person, mode=Mode.VIDEO) if person.mode is Mode.IN_ROOM else person
 
 
-@db.prepared
-def _select_attendees(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_attendees(*, meeting_id: int) -> Statement:
     return (
         select(
             models.Attendance, Person.name.label("person_name"), MemberOrganisation.name.label("member_organisation")
@@ -301,7 +302,7 @@ def _select_attendees(*, meeting_id: int) -> db.Statement:
 
 def _load_attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
     changes = _load_changes(session, meeting_id, places)
-    rows = db.execute(session, _select_attendees(meeting_id=meeting_id))
+    rows = execute(session, _select_attendees(meeting_id=meeting_id))
     return tuple(
         db.from_row(
             Attendee,
@@ -323,8 +324,8 @@ def _load_changes(session: Session, meeting_id: int, places: dict[int, int]) -> 
     return changes_by_attendee
 
 
-@db.prepared
-def _select_paragraphs(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_paragraphs(*, meeting_id: int) -> Statement:
     return (
         select(
             models.Paragraph,
@@ -354,7 +355,7 @@ def _select_paragraphs(*, meeting_id: int) -> db.Statement:
 
 def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tuple[facts.ParagraphFacts, ...]:
     series = series_of(meeting.body_id, meeting.held_on.year)
-    rows = db.execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
+    rows = execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
     paragraphs = [row.Paragraph for row in rows]
     decisions, proposals = _load_clause_texts(session, meeting.id)
     annexes = _load_annexes(session, meeting.id)
@@ -471,8 +472,8 @@ def _map_agenda_labels(session: Session, meeting_id: int, positions: Iterable[in
     return {row.id: item_label for row, item_label in zip(items, labels, strict=True)}
 
 
-@db.prepared
-def _select_clauses(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_clauses(*, meeting_id: int) -> Statement:
     """Select the att-satser of the §§, and those proposed in the agenda's items."""
     clause = models.DecisionClause
     decided = (
@@ -491,12 +492,12 @@ def _select_clauses(*, meeting_id: int) -> db.Statement:
 
 def _load_clause_texts(session: Session, meeting_id: int) -> list[dict[int | None, list[str]]]:
     """Return the decided att-satser by §, and the proposed ones by item."""
-    rows = db.execute(session, _select_clauses(meeting_id=meeting_id)).all()
+    rows = execute(session, _select_clauses(meeting_id=meeting_id)).all()
     return [_group_pairs((row.owner_id, row.text) for row in rows if row.is_proposed == kind) for kind in (0, 1)]
 
 
-@db.prepared
-def _select_annexes(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_annexes(*, meeting_id: int) -> Statement:
     return (
         select(Annex, FileVersion.filename)
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
@@ -511,7 +512,7 @@ def _build_annex_key(item_id: int | None, paragraph_id: int | None) -> tuple[str
 
 def _load_annexes(session: Session, meeting_id: int) -> dict[tuple[str, int | None], list[facts.AnnexFacts]]:
     """Group the annexes by their agenda item, or by their § if that has none."""
-    rows = db.execute(session, _select_annexes(meeting_id=meeting_id))
+    rows = execute(session, _select_annexes(meeting_id=meeting_id))
     return _group_pairs(
         (_build_annex_key(row.agenda_item_id, row.paragraph_id), db.from_row(facts.AnnexFacts, row, filename=filename))
         for row, filename in rows

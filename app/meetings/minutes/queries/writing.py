@@ -12,7 +12,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Seat
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries.invited import select_invited, select_part
@@ -91,11 +91,11 @@ def get_paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
 
 def list_attendance_changes(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:
     """Return the rows of every exception in the meeting's attendance."""
-    return db.execute(session, _select_changes(meeting_id=meeting_id)).scalars().all()
+    return execute(session, _select_changes(meeting_id=meeting_id)).scalars().all()
 
 
-@db.prepared
-def _select_changes(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_changes(*, meeting_id: int) -> Statement:
     return (
         select(models.AttendanceChange)
         .join(models.Attendance, models.Attendance.id == models.AttendanceChange.attendance_id)
@@ -115,11 +115,11 @@ def list_attendances(session: Session, meeting_id: int) -> Sequence[models.Atten
 
 def list_adjournments(session: Session, meeting_id: int) -> Sequence[models.Adjournment]:
     """Return the rows of the meeting's adjournments by time."""
-    return db.execute(session, _select_adjournments(meeting_id=meeting_id)).scalars().all()
+    return execute(session, _select_adjournments(meeting_id=meeting_id)).scalars().all()
 
 
-@db.prepared
-def _select_adjournments(*, meeting_id: int) -> db.Statement:
+@prepared
+def _select_adjournments(*, meeting_id: int) -> Statement:
     return (
         select(models.Adjournment)
         .where(models.Adjournment.meeting_id == meeting_id)

@@ -14,7 +14,8 @@ from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form

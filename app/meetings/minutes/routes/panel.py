@@ -14,7 +14,7 @@ from app.association.organisation.domain import Charter
 from app.association.register.domain import CasePanel, DecisionCited
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.http import ui
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.agenda.domain.not_held import NOT_HELD_WORD, describe_comers

@@ -14,7 +14,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from app.association.register.domain.rulings import ruling_to_json
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import Decision, compute_decision
@@ -68,8 +68,8 @@ class LockedMinutes:
     is_alone: bool = False  # the facts are those of ``queries.load_single_paragraph``
 
 
-@db.prepared
-def _lock_paragraph(*, paragraph_id: int, meeting_id: int) -> db.Statement:
+@prepared
+def _lock_paragraph(*, paragraph_id: int, meeting_id: int) -> Statement:
     statement = select(Paragraph).filter_by(id=paragraph_id, meeting_id=meeting_id)
     return statement.with_for_update(of=Paragraph).execution_options(populate_existing=True)
 
@@ -84,7 +84,7 @@ def lock_and_read(session: Session, meeting: Meeting, paragraph_id: int, *, alon
     if 0 < paragraph_id <= _LARGEST_ID:
         # No joins: after waiting for a lock, PostgreSQL re-reads only the locked row.
         lock_statement = _lock_paragraph(paragraph_id=paragraph_id, meeting_id=meeting.id)
-        row = db.execute(session, lock_statement).scalar()
+        row = execute(session, lock_statement).scalar()
     if alone and row and (facts := queries.load_single_paragraph(session, row)):
         return LockedMinutes(facts, row, is_alone=True)
     return LockedMinutes(queries.load_minutes(session, meeting.id), row)

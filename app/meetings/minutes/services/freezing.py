@@ -21,7 +21,7 @@ from app.documents.word import Rendered
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters, db
+from app.kernel.database import audit_log, counters, memo
 from app.kernel.database.audit_log import HasIdentity
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -90,7 +90,7 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
 
 
 def _list_seats(session: Session, body_id: int) -> list[organisation.SeatRow]:
-    return db.memoize(session, f"seats:{body_id}", lambda: organisation.list_body_seats(session, body_id=body_id))
+    return memo.memoize(session, f"seats:{body_id}", lambda: organisation.list_body_seats(session, body_id=body_id))
 
 
 def _check_seats(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:

@@ -5,7 +5,7 @@ from typing import Any
 from sqlalchemy import Row
 
 from app.association.organisation.services.duties import Duty
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.meetings.minutes.models import Signer
 from app.meetings.minutes.queries.frozen import select_awaited_by_person
 from app.meetings.minutes.queries.served import select_served_after

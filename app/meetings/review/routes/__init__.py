@@ -15,7 +15,8 @@ from app.association.organisation.domain import Charter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_office, is_signed_in, permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires

@@ -11,7 +11,7 @@ from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamPa
 from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.minutes.models import MinutesVersion
@@ -91,7 +91,7 @@ def _find_referring_tables(session: Session, model: type[db.Base], ids: Select[i
 
 def find_file_protection(session: Session, file: FileVersion) -> Protection | None:
     """Return why a file must stay. What protects one version protects the whole document."""
-    return db.memoize(session, f"file protection {file.id}", lambda: _load_file_protection(session, file))
+    return memo.memoize(session, f"file protection {file.id}", lambda: _load_file_protection(session, file))
 
 
 def _load_file_protection(session: Session, file: FileVersion) -> Protection | None:

@@ -11,8 +11,8 @@ from app.documents.files.models import Document, FileVersion
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Submission
 from app.kernel.core import clock
-from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.agenda import ITEM_REMOVED
 from app.records.erasure.queries.protection import list_referring_columns
@@ -30,7 +30,7 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
     a file that was dropped less than a day ago.
     """
     if among is None:
-        files = db.execute(session, _select_swept(dropped_since=clock.now() - _DROPPED_FOR)).scalars().all()
+        files = execute(session, _select_swept(dropped_since=clock.now() - _DROPPED_FOR)).scalars().all()
         restorable = _list_restorable_annexes(session) if files else []
         files = [file for file in files if file.id not in restorable]
     else:
@@ -38,8 +38,8 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
     return [file for file in files if not _was_submitted(session, file)]
 
 
-@db.prepared
-def _select_swept(*, dropped_since: datetime) -> db.Statement:
+@prepared
+def _select_swept(*, dropped_since: datetime) -> Statement:
     is_waiting = Document.kind.in_(_DROPPED_KINDS) & (FileVersion.created_at > dropped_since)
     return _select_unreferenced().where(~is_waiting)
 

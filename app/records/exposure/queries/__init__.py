@@ -13,6 +13,7 @@ from app.decisions.public_minutes.models import Masking, PublishedVersion
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.records.exposure.models import Exposure, ExposureEmail
 
@@ -37,8 +38,8 @@ class Sending:
     receipts: list[Receipt]
 
 
-@db.prepared
-def _select_summaries() -> db.Statement:
+@prepared
+def _select_summaries() -> Statement:
     name = (
         select(func.min(Person.given_name + " " + Person.family_name))
         .where(func.lower(Person.email) == func.lower(OutboxMessage.recipient))
@@ -80,8 +81,8 @@ def summarize_marks(session: Session) -> tuple[int | None, ...]:
     return tuple(db.fetch_rows(session, _select_mark_summary()).one())
 
 
-@db.prepared
-def _select_mark_summary() -> db.Statement:
+@prepared
+def _select_mark_summary() -> Statement:
     parts = [select(func.count(PublishedVersion.unpublished_at)), select(func.count(Masking.id))]
     parts += [select(func.sum(mark.own_id)).where(*mark.conditions) for mark in secrecy.MARKS]
     return select(*(part.scalar_subquery() for part in parts))

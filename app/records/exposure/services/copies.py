@@ -16,7 +16,7 @@ from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
 from app.documents.secret_text.queries.fields import iter_passages_of
-from app.kernel.database import db, secrecy
+from app.kernel.database import memo, secrecy
 from app.kernel.mail.outbox import Clearance, OutboxMessage
 from app.kernel.text.swedish import format_day, join_words
 from app.records.exposure.domain import Finding
@@ -56,7 +56,7 @@ def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[Publi
 
 def unpublish_copies(session: Session) -> None:
     """Take those minutes off the web in the transaction that sets a mark. The worker then reports them."""
-    with db.memoizing(session):
+    with memo.memoizing(session):
         versions = list(map_unreviewed_copies(session))
     publishing.unpublish_as_secret(session, versions)
 

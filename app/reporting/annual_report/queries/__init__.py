@@ -24,7 +24,8 @@ from app.funding.figures.domain import exhibits, snapshots
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log, db, editing
+from app.kernel.database import audit_log, db, editing, memo
+from app.kernel.database.prepared import execute, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
@@ -47,7 +48,7 @@ def _select_current() -> Select[YearDocument]:
     return select(YearDocument).where(YearDocument.replaced_on.is_(None))
 
 
-@db.prepared
+@prepared
 def _select_for_year(*, year: int) -> Select[YearDocument]:
     return _select_current().where(YearDocument.year == year)
 
@@ -76,9 +77,9 @@ def map_documents_by_kind(session: Session, year: int) -> dict[PaperKind, YearDo
     """Return a year's existing documents by kind."""
 
     def load() -> dict[PaperKind, YearDocument]:
-        return {document.kind: document for document in db.execute(session, _select_for_year(year=year)).scalars()}
+        return {document.kind: document for document in execute(session, _select_for_year(year=year)).scalars()}
 
-    return db.memoize(session, f"documents of {year}", load)
+    return memo.memoize(session, f"documents of {year}", load)
 
 
 def list_documents(session: Session) -> Sequence[YearDocument]:
@@ -195,7 +196,7 @@ def load_progress(session: Session, document: YearDocument) -> progress.Document
     )
 
 
-@db.prepared
+@prepared
 def _select_in_progress() -> Select[YearDocument]:
     """Select once-frozen documents: annual ones until closed, others until sent."""
     return (
@@ -211,7 +212,7 @@ def _select_in_progress() -> Select[YearDocument]:
 
 def list_documents_in_progress(session: Session) -> Sequence[YearDocument]:
     """Return the documents that have been frozen but whose workflow is not finished."""
-    return db.execute(session, _select_in_progress()).scalars().all()
+    return execute(session, _select_in_progress()).scalars().all()
 
 
 def list_final_documents(session: Session, year: int) -> Sequence[YearDocument]:

@@ -21,7 +21,8 @@ from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_word, render_workbook
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_auditor
-from app.kernel.core.hooks import PanelLink, Task
+from app.kernel.core.panels import PanelLink
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui, web
 from app.kernel.http.authz import authorize, require_actor, requires

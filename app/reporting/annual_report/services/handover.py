@@ -1,7 +1,7 @@
 """The årsredovisning that somebody who leaves has not signed."""
 
 from app.association.organisation.services.duties import Duty
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.reporting.annual_report import domain, queries
 
 

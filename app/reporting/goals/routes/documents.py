@@ -12,7 +12,7 @@ from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, download_xlsx

@@ -6,7 +6,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form

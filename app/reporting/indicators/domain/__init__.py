@@ -7,7 +7,7 @@ from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Chapter
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 
 SEE_RESULTS = permission("indicators.see", is_office, is_board, is_auditor)
 EDIT_RESULTS = permission("indicators.edit", is_office)

@@ -5,7 +5,7 @@ from flask import Blueprint, render_template, url_for
 from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import iter_tables
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect

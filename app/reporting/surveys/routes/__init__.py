@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Task
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import VersionForm

@@ -17,6 +17,7 @@ from app.finance.statements.domain import PaperKind
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar import queries as calendar
@@ -84,8 +85,8 @@ def load_year(session: Session, year: int) -> Year:
     return Year(facts, documents, budgets, consultation)
 
 
-@db.prepared
-def _select_years() -> db.Statement:
+@prepared
+def _select_years() -> Statement:
     booked = select(extract("year", Book.ends_on)).where(Book.ends_on.is_not(None))
     return union(select(YearDocument.year), select(Budget.year), booked)
 
@@ -101,11 +102,11 @@ def list_audit_entries(session: Session, year: int) -> Sequence[AuditEntry]:
     """Return the 100 latest log entries on a year's budget, books, documents and duties."""
     days = {"first": date(year, 1, 1), "last": date(year, 12, 31)}
     statement = _select_audit_entries(year=year, before=year - 1, after=year + 1, **days)
-    return db.execute(session, statement).scalars().all()
+    return execute(session, statement).scalars().all()
 
 
-@db.prepared
-def _select_audit_entries(*, year: int, before: int, after: int, first: date, last: date) -> db.Statement:
+@prepared
+def _select_audit_entries(*, year: int, before: int, after: int, first: date, last: date) -> Statement:
     duties = (
         and_(DutyDone.kind == kind, DutyDone.year == (after if duty_year(0, kind) > 0 else before)) for kind in DutyKind
     )
@@ -127,11 +128,11 @@ def _select_audit_entries(*, year: int, before: int, after: int, first: date, la
 
 def list_held_meetings(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
     """Return the meetings that have been held in a year, and those of one more day."""
-    return db.execute(session, _select_held_meetings(year, also=also, today=clock.today())).scalars().all()
+    return execute(session, _select_held_meetings(year, also=also, today=clock.today())).scalars().all()
 
 
-@db.prepared
-def _select_held_meetings(year: int, /, *, also: date | None, today: date) -> db.Statement:
+@prepared
+def _select_held_meetings(year: int, /, *, also: date | None, today: date) -> Statement:
     return (
         select(Meeting)
         .where(_is_in_year(Meeting.held_on, year) | (Meeting.held_on == also))
@@ -143,10 +144,10 @@ def _select_held_meetings(year: int, /, *, also: date | None, today: date) -> db
 
 def list_earlier_minutes(session: Session, year: int) -> Sequence[EarlierMinutes]:
     """Return a year's minutes from before the association had its meetings here."""
-    return db.execute(session, _select_earlier_minutes(year)).scalars().all()
+    return execute(session, _select_earlier_minutes(year)).scalars().all()
 
 
-@db.prepared
-def _select_earlier_minutes(year: int, /) -> db.Statement:
+@prepared
+def _select_earlier_minutes(year: int, /) -> Statement:
     statement = select(EarlierMinutes).where(_is_in_year(EarlierMinutes.held_on, year))
     return statement.options(joinedload(EarlierMinutes.body))

@@ -18,7 +18,7 @@ from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, Statements, checks
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to, year_tabs

@@ -9,8 +9,8 @@ from itertools import takewhile
 
 from app.kernel.core.actor import is_auditor, is_board, is_office, is_signed_in, permission
 from app.kernel.core.days import date_slug
-from app.kernel.core.hooks import Task
 from app.kernel.core.money import NBSP
+from app.kernel.core.todo import Task
 from app.kernel.text import link_acts
 
 _WHOLE, _BEGINNING = 8, 5  # Up to 8 similar tasks are all shown; of more, only 5

@@ -16,7 +16,7 @@ from app.documents.secrecy import queries as secret_files
 from app.documents.secret_text import queries as secret_text
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db, secrecy
+from app.kernel.database import memo, secrecy
 from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
 from app.kernel.text.sensitive import SensitiveFinding
 from app.site.messages import queries
@@ -82,7 +82,7 @@ def screen_message(
     names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
     words = [*texts, *(file.filename for file in enclosed)]
     place = "\n".join(words)  # so that the same name in another message is asked about anew
-    with db.memoizing(session):
+    with memo.memoizing(session):
         findings = secret_text.list_text_findings(secret_text.load_check(session), words, place=place, where="Texten")
         findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")
         findings += screening_queries.list_file_findings(session, names, scan_all=True)

@@ -19,7 +19,7 @@ from app.decisions.public_minutes.queries import NewestRow, PublishedDecision
 from app.funding.rulings.domain.open_data import PublicGrant
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, current_actor, requires

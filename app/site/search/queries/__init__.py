@@ -20,7 +20,7 @@ from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
-from app.kernel.database.db import Statement, prepared
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.lemmas import MIN_PART_LENGTH, WordToken, list_inner_forms
 from app.site.search.domain import HitKey, Kind, SearchDocument, find_match_spans, list_phrases, tokenize_query
 from app.site.search.models import SearchEntry, SearchFileWord, SearchFilling, SearchWord

@@ -14,6 +14,7 @@ from app.documents.file_text.domain.uploads import MAX_PASSAGES, Passage, Scanne
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.models import Annex
 from app.site.search.domain import FileState
@@ -124,8 +125,8 @@ def list_incomplete(session: Session) -> list[UnreadFile]:
     ]
 
 
-@db.prepared
-def _select_scanned_texts(*, file_ids: Sequence[int]) -> db.Statement:
+@prepared
+def _select_scanned_texts(*, file_ids: Sequence[int]) -> Statement:
     position = func.row_number().over(partition_by=SearchPassage.file_id, order_by=SearchPassage.id)
     passages = (
         select(SearchPassage.file_id, SearchPassage.page, SearchPassage.text)

@@ -11,6 +11,7 @@ from app.funding.applications.queries import build_visibility_filter
 from app.funding.initiatives.models import Initiative
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
+from app.kernel.database.prepared import Statement, prepared
 from app.site.search.domain import HitKey, Kind
 from app.site.search.queries.readable import build_initiative_condition
 from app.site.search.queries.terms import build_parameter, select_keys
@@ -34,8 +35,8 @@ def map_homes(session: Session, actor: Actor, parts: Collection[HitKey]) -> dict
     return {part: home for part, home in homes.items() if part in parts}
 
 
-@db.prepared
-def _select_grants(actor: Actor, *, application_ids: Any, case_ids: Any) -> db.Statement:
+@prepared
+def _select_grants(actor: Actor, *, application_ids: Any, case_ids: Any) -> Statement:
     applications, cases = select_keys(application_ids, as_numbers=True), select_keys(case_ids, as_numbers=True)
     grants: CompoundSelect[*tuple[Any, ...]] = union_all(
         select(Initiative.id, Initiative.application_id, Initiative.case_id).where(

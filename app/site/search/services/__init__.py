@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.database import db, write_lock
 from app.kernel.database.db import Base
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text import lemmas
 from app.site.search import queries
 from app.site.search.domain import Kind, SearchDocument, Weight
@@ -30,8 +31,8 @@ _MARK_STALE = update(SearchEntry).where(
 )
 
 
-@db.prepared
-def _lock_entries(kind: Kind, *, ids: list[int]) -> db.Statement:
+@prepared
+def _lock_entries(kind: Kind, *, ids: list[int]) -> Statement:
     return (
         select(SearchEntry)
         .where(SearchEntry.kind == kind, SearchEntry.subject_id.in_(ids))
@@ -41,8 +42,8 @@ def _lock_entries(kind: Kind, *, ids: list[int]) -> db.Statement:
     )
 
 
-@db.prepared
-def _select_words(*, entry_ids: list[int]) -> db.Statement:
+@prepared
+def _select_words(*, entry_ids: list[int]) -> Statement:
     columns = SearchWord.entry_id, SearchWord.word, SearchWord.weight
     return select(*columns).where(SearchWord.entry_id.in_(entry_ids))
 
@@ -50,7 +51,7 @@ def _select_words(*, entry_ids: list[int]) -> db.Statement:
 def reindex(session: Session, kind: Kind, ids: Collection[int]) -> None:
     """Update the index entries of these rows, and remove those of deleted rows."""
     # Locked before anything is read: of two that change the same thing, the later one sees both.
-    locked = db.execute(session, _lock_entries(kind, ids=list(ids))).scalars()
+    locked = execute(session, _lock_entries(kind, ids=list(ids))).scalars()
     entries = {entry.subject_id: entry for entry in locked}
     documents = sources.load_documents(session, kind, ids)
     removed_entry_ids = [entry.id for subject_id, entry in entries.items() if subject_id not in documents]
@@ -95,7 +96,7 @@ def _tokenize_line(text: str) -> tuple[lemmas.WordToken, ...]:
 
 def _write_word_changes(session: Session, words_by_entry: dict[int, dict[str, int]]) -> None:
     """Write only the words that differ from those stored for each entry."""
-    before = {tuple(row) for row in db.execute(session, _select_words(entry_ids=list(words_by_entry)))}
+    before = {tuple(row) for row in execute(session, _select_words(entry_ids=list(words_by_entry)))}
     after = {(key, word, weight) for key, words in words_by_entry.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
     for keys in _split_batches([(key, word) for key, word, _ in old]):

@@ -20,7 +20,7 @@ from app.documents.pdf.covered import list_covered_pages
 from app.documents.pdf.overlays import may_cover_text
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
-from app.kernel.database import db
+from app.kernel.database import db, engines
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile
@@ -67,7 +67,7 @@ def read_next_file() -> bool:
             text = page_text.FileText([], [], format_error(error))
     pages = ((page.label, page.text) for page in text.pages)
     indexed = prepare_text(pages, "" if claim.is_skipped else claim.filename)
-    batches = indexed.split() if db.sqlite_path(db.engine()) else [indexed]
+    batches = indexed.split() if engines.sqlite_path(db.engine()) else [indexed]
     with suppress(_SupersededError):
         for batch in batches:
             with _lock_for_writing(claim) as (session, row):

@@ -12,7 +12,7 @@ from app.decisions.extracts.models import Dispatch
 from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from tests.factories import cycle
 from tests.factories.cycle import sign_all
 from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press

@@ -12,7 +12,7 @@ from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.routes.public import get_window
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core import clock_jumps
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.kernel.database import audit_log
 from app.kernel.jobs import worker
 from app.kernel.mail.outbox import messages_about

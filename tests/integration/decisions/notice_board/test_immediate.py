@@ -9,7 +9,7 @@ import pytest
 from app.decisions.notice_board import queries, services
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle, immediately

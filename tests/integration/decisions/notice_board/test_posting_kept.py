@@ -10,7 +10,7 @@ from sqlalchemy.exc import DBAPIError
 from app.decisions.notice_board import queries, services
 from app.decisions.notice_board.models import BoardWatch, Posting
 from app.kernel.core import clock as kernel_clock
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.kernel.jobs import worker
 from app.kernel.mail.transport import FolderMailer
 from app.meetings.agenda.domain import MeetingState

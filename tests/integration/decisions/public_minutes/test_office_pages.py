@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.decisions.public_minutes import queries, services
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from tests.factories import cycle
 from tests.integration.decisions.public_minutes.minutes import SECRET, SENSITIVE_TEXT
 

@@ -11,12 +11,12 @@ from sqlalchemy.dialects import sqlite
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
-from app.kernel.database import db
+from app.kernel.database.prepared import execute, prepared
 
 NAMES = ["lsg", "o'brien", "100%", ":id", "lsg') OR ('a' = 'a"]
 
 
-@db.prepared
+@prepared
 def select_groups(names, /, *, other):
     is_group = Body.kind.not_in([BodyKind.BOARD])
     return select(Body.name).where(is_group, Body.name.in_(names) | (Body.name == other))
@@ -27,7 +27,7 @@ def test_only_plain_names_are_written_out_and_the_rows_are_the_same(db_session, 
     db_session.add_all(Body(name=name, kind=BodyKind.PREPARATORY) for name in (*NAMES, "annan"))
 
     with counting() as statements:
-        found = db.execute(db_session, select_groups(names, other="annan")).scalars().all()
+        found = execute(db_session, select_groups(names, other="annan")).scalars().all()
 
     assert sorted(found) == sorted([*names, "annan"])
     assert statements[-1].split("'")[1::2] == (["board", "lsg"] if names == ("lsg",) else ["board"])
@@ -50,14 +50,14 @@ def test_the_copy_of_each_statement_has_the_same_sql(app):
     modules = [module for name, module in list(sys.modules.items()) if name.startswith("app.")]
     functions = {each for module in modules for each in vars(module).values() if type(each) is type(select_groups)}
     compared = 0
-    for prepared in (each for each in functions if each.__code__ is select_groups.__code__):
-        parameters = inspect.signature(prepared).parameters.values()
+    for builder in (each for each in functions if each.__code__ is select_groups.__code__):
+        parameters = inspect.signature(builder).parameters.values()
         values = {each.name: bindparam(each.name) for each in parameters if each.kind is each.KEYWORD_ONLY}
         shape = [each.annotation for each in parameters if each.name not in values]
         if all(kind in {bool, "bool"} for kind in shape):
             for flags in product((False, True), repeat=len(shape)):
-                original = prepared.__wrapped__(*flags, **values)
-                assert spell_out(prepared(*flags, **values).statement) == spell_out(original), prepared
+                original = builder.__wrapped__(*flags, **values)
+                assert spell_out(builder(*flags, **values).statement) == spell_out(original), builder
                 compared += 1
 
     assert compared > 100

@@ -12,7 +12,7 @@ from sqlalchemy.orm import joinedload
 
 from app.association.accounts.models import Person, User
 from app.association.organisation.models import Body
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.counters import Counter
 from tests.support import people
 
@@ -104,7 +104,7 @@ def test_memoize_caches_only_in_read_only_sessions(app, read_only, expected_call
         return calls[-1]
 
     with app.app_context(), db.new_session(read_only=read_only) as session:
-        returned = [db.memoize(session, "x", ask), db.memoize(session, "x", ask)]
+        returned = [memo.memoize(session, "x", ask), memo.memoize(session, "x", ask)]
 
     assert calls == expected_calls
     assert returned == [expected_calls[0], expected_calls[-1]]

@@ -13,7 +13,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import OperationalError, SQLAlchemyError
 
 from app.kernel.core.actor import Role
-from app.kernel.database import db, outages
+from app.kernel.database import db, engines, outages
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import PUBLIC, SIGNED_IN, requires
 from app.kernel.jobs import worker
@@ -134,7 +134,7 @@ def test_denied_connection_is_not_reported_as_unreachable(make_app):
 
 
 def test_a_database_that_another_program_holds_is_busy(make_app, tmp_path, monkeypatch):
-    monkeypatch.setattr(db, "PRAGMAS", ("busy_timeout=1",))
+    monkeypatch.setattr(engines, "PRAGMAS", ("busy_timeout=1",))
     file = tmp_path / "k.sqlite3"
     app = make_app(database_url=f"sqlite:///{file}")
     with closing(sqlite3.connect(file, isolation_level=None)) as other:
@@ -157,7 +157,7 @@ def test_what_people_wrote_does_not_follow_a_fault_into_the_log(app_with_test_vi
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
 def test_database_with_unsuitable_encoding_is_refused_on_connect(encoding):
     name = f"klubba_{encoding}_{os.environ.get('PYTEST_XDIST_WORKER', 'main')}".lower()
-    engine = db.make_engine(create_postgresql(name, f"ENCODING '{encoding}' LOCALE 'C' TEMPLATE template0"))
+    engine = engines.make_engine(create_postgresql(name, f"ENCODING '{encoding}' LOCALE 'C' TEMPLATE template0"))
     with pytest.raises(OperationalError) as refused:
         engine.connect()
     engine.dispose()

@@ -7,7 +7,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeoutError
 
-from app.kernel.database import db, outages, time_limits
+from app.kernel.database import db, engines, outages, time_limits
 from app.kernel.database.time_limits import TimeLimits
 from app.kernel.http.authz import PUBLIC, requires
 from tests.support import postgres
@@ -93,7 +93,7 @@ def test_a_request_that_passes_a_limit_gets_503(make_site, monkeypatch, limits, 
 
 
 def test_a_pool_without_a_free_connection_is_an_outage(tmp_path):
-    assert db.make_engine(f"sqlite:///{tmp_path}/k.sqlite3").pool.timeout() == 10
+    assert engines.make_engine(f"sqlite:///{tmp_path}/k.sqlite3").pool.timeout() == 10
     assert outages.diagnose_error(PoolTimeoutError(), None) is outages.DATABASE_LOCKED
 
 

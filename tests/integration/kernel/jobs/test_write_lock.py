@@ -16,7 +16,7 @@ from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import Posting
 from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
-from app.kernel.database import audit_chain, db, time_limits, write_lock
+from app.kernel.database import audit_chain, db, engines, time_limits, write_lock
 from app.kernel.jobs import worker
 from app.site.public import services as public
 from app.site.search import services as search
@@ -49,7 +49,7 @@ def as_worker(app, db_session, monkeypatch):
 
 def count_as_other_writer(table):
     """Count rows under the write lock; None if the lock is taken."""
-    with closing(sqlite3.connect(db.sqlite_path(db.engine()), timeout=0)) as connection:
+    with closing(sqlite3.connect(engines.sqlite_path(db.engine()), timeout=0)) as connection:
         try:
             connection.execute("BEGIN IMMEDIATE")
         except sqlite3.OperationalError:

@@ -9,7 +9,7 @@ from contextlib import closing, suppress
 
 import pytest
 
-from app.kernel.database import db
+from app.kernel.database import engines
 from app.kernel.ops import schema
 from app.kernel.ops.progress import show_progress
 from tests.support.installations import empty_app, run
@@ -84,9 +84,9 @@ def test_an_upgrade_shows_the_copy_and_counts_the_migrations(installation):
 
 def test_an_upgrade_that_fills_the_disk_says_so_and_changes_nothing(installation, monkeypatch):
     engine = installation.extensions["engine"]
-    with closing(sqlite3.connect(db.sqlite_path(engine))) as connection:
+    with closing(sqlite3.connect(engines.sqlite_path(engine))) as connection:
         pages = connection.execute("PRAGMA page_count").fetchone()[0]
-    monkeypatch.setattr(db, "PRAGMAS", (*db.PRAGMAS, f"max_page_count={pages}"))
+    monkeypatch.setattr(engines, "PRAGMAS", (*engines.PRAGMAS, f"max_page_count={pages}"))
 
     refused = run(installation, "db", "upgrade")
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.health.conditions import HealthState
 from app.kernel.ops import schema
 from tests.support import processes

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import agenda, annexes
 from tests.factories import cycle
 from tests.factories import meetings as make

@@ -9,7 +9,7 @@ import pytest
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.models import Seat
 from app.kernel.core.actor import Role
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.services import agenda, replying, summoning

@@ -12,7 +12,7 @@ from sqlalchemy import select
 
 from app.association.organisation.models import Seat
 from app.documents.files import services as files
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.services import freezing, writing

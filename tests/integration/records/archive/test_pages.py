@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
-from app.kernel.core.hooks import tasks
+from app.kernel.core.todo import tasks
 from app.kernel.database import audit_chain
 from app.records.archive import services
 from app.records.archive.services.papers import list_bundles

@@ -13,7 +13,7 @@ from app.documents.files import services as files
 from app.documents.pdf import libreoffice
 from app.funding.figures.documents import list_contents
 from app.funding.figures.services import paging
-from app.kernel.database import db
+from app.kernel.database import db, engines
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
 
@@ -59,7 +59,7 @@ def test_others_can_write_during_the_conversion_and_a_failed_one_gives_no_number
     conversions = []
 
     def write_meanwhile(probe):
-        with closing(sqlite3.connect(db.sqlite_path(db.engine()), timeout=0)) as other:
+        with closing(sqlite3.connect(engines.sqlite_path(db.engine()), timeout=0)) as other:
             other.execute("BEGIN IMMEDIATE")
         conversions.append(probe)
         return []

@@ -10,7 +10,7 @@ from sqlalchemy import MetaData, select
 
 from app.funding.figures.domain import Gender
 from app.kernel.core.actor import Role
-from app.kernel.database import db
+from app.kernel.database import engines
 from app.reporting.surveys import queries, services
 from tests.factories import surveys
 from tests.factories.surveys import FIRST, YES_OR_NO
@@ -188,6 +188,6 @@ def test_rule_anon_the_closing_leaves_no_earlier_counts_in_sqlites_files(app, db
 
     assert client.post(f"{surveys.build_survey_path(link)}/steg/stang").status_code == 303
 
-    if file := db.sqlite_path(app.extensions["engine"]):
+    if file := engines.sqlite_path(app.extensions["engine"]):
         raw_bytes = b"".join(path.read_bytes() for path in file.parent.glob(f"{file.name}*"))
         assert (b'"sheets": [2]' in raw_bytes, b'"sheets": [1]' in raw_bytes) == (True, False)

@@ -16,7 +16,8 @@ from app.association.register.models import Case
 from app.funding.applications.models import GroupMeeting
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
-from app.kernel.core.hooks import Hook, Task
+from app.kernel.core.hooks import Hook
+from app.kernel.core.todo import Task
 from app.kernel.database import audit_log
 from app.kernel.health import heartbeat
 from app.kernel.health.heartbeat import HeartbeatSource

@@ -6,7 +6,7 @@ import pytest
 
 from app.decisions.after_meeting import domain
 from app.decisions.after_meeting.domain import Row, Topic, build_task, describe_mail, plan_press
-from app.kernel.core.hooks import Task, sort_tasks
+from app.kernel.core.todo import Task, sort_tasks
 from app.kernel.mail.statuses import DeliveryStatus, MailState
 
 DAY = date(2027, 2, 24)

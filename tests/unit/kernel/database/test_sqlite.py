@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 
-from app.kernel.database import db
-from app.kernel.database.db import make_engine
+from app.kernel.database import engines
+from app.kernel.database.engines import make_engine
 
 
 def test_foreign_keys_and_wal_are_on_in_every_connection_of_the_pool(tmp_path):
@@ -22,7 +22,7 @@ def test_foreign_keys_and_wal_are_on_in_every_connection_of_the_pool(tmp_path):
 
 
 def test_a_commit_has_reached_the_disk(tmp_path, monkeypatch):
-    monkeypatch.setattr(db, "PRAGMAS", db.PRAGMAS[:-1])  # as outside the tests
+    monkeypatch.setattr(engines, "PRAGMAS", engines.PRAGMAS[:-1])  # as outside the tests
     engine = make_engine(f"sqlite:///{tmp_path / 'x.sqlite3'}")
     with engine.connect() as connection:
         assert connection.exec_driver_sql("PRAGMA synchronous").scalar() == 2

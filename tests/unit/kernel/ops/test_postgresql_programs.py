@@ -6,7 +6,7 @@ from io import BytesIO
 
 import pytest
 
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops.backup_database import build_conninfo, filter_script
 
 

@@ -7,7 +7,7 @@ from contextlib import closing
 
 import pytest
 
-from app.kernel.database.db import make_engine
+from app.kernel.database.engines import make_engine
 from app.kernel.ops import backup_database
 from app.kernel.ops.backup_database import BackupError
 

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from app.kernel.core.hooks import Task, sort_tasks
+from app.kernel.core.todo import Task, sort_tasks
 from app.site.dashboard.domain import (
     Activity,
     OmittedTasks,

@@ -8,7 +8,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.queries import find_open_completion_request
 from app.funding.applying.services import completions
 from app.kernel.core.actor import Role
-from app.kernel.core.hooks import sort_tasks, tasks
+from app.kernel.core.todo import sort_tasks, tasks
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.funding.applications.handling import DUE, application_url
 

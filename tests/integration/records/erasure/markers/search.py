@@ -20,7 +20,7 @@ from sqlalchemy.orm import Session
 from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.settings import settings
-from app.kernel.database import db, holds
+from app.kernel.database import db, engines, holds
 from app.kernel.ops import backup, backup_database
 from app.meetings.minutes.models import MinutesVersion
 from app.records.erasure.queries.links import Ref, map_owners, to_ref
@@ -125,7 +125,7 @@ def map_stored_files() -> dict[str, set[str]]:
 
 
 def find_in_sqlite_files() -> set[str]:
-    file = db.sqlite_path(db.engine())
+    file = engines.sqlite_path(db.engine())
     # Closing a database file in this process would drop SQLite's locks on it.
     return find_markers(subprocess.check_output(["/bin/cat", *file.parent.glob(f"{file.name}*")])) if file else set()
 

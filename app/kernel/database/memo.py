@@ -1,0 +1,67 @@
+"""Caches the result of a query in its session, so that one page does not ask the same question twice."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from typing import TypeVar, cast
+
+from sqlalchemy.orm import Session
+
+R = TypeVar("R")
+
+
+def is_memoizing(session: Session) -> bool:
+    return session.info.get("remembered") is not None
+
+
+def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
+    """Call ``load`` once per read-only session and cache its result under ``key``.
+
+    A writable session calls it every time, because its own writes may have changed the result.
+    """
+    cache = session.info.get("remembered")
+    if cache is None:
+        return load()
+    if key not in cache:
+        cache[key] = load()
+    return cast("R", cache[key])
+
+
+def preload(session: Session, name: str, values_by_id: Mapping[int, object]) -> None:
+    """Give :func:`memoize` what one statement has read for many rows, under the keys "<name> <id>"."""
+    session.info.get("remembered", {}).update({f"{name} {key}": value for key, value in values_by_id.items()})
+
+
+@contextmanager
+def memoizing(session: Session) -> Iterator[None]:
+    """Let :func:`memoize` cache in a writable session too, during a block that writes nothing."""
+    if "remembered" in session.info:
+        yield
+        return
+    session.flush()
+    session.info["remembered"] = {}
+    try:
+        yield
+    finally:
+        del session.info["remembered"]
+
+
+@contextmanager
+def batch(session: Session) -> Iterator[None]:
+    """Mark a series of like writes within one transaction, for ``memoize_in_batch``."""
+    session.info["batch"] = {}
+    try:
+        yield
+    finally:
+        del session.info["batch"]
+
+
+def memoize_in_batch(session: Session, key: str, load: Callable[[], R]) -> R:
+    """As ``memoize``, but also once for a whole ``batch``. Only for what no batch's writes can change."""
+    cache = session.info.get("batch")
+    if cache is None:
+        return memoize(session, key, load)
+    if key not in cache:
+        cache[key] = load()
+    return cast("R", cache[key])
