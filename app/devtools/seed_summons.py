@@ -12,7 +12,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.devtools.seed_minutes import SeedAnnex
 from app.devtools.seed_minutes_play import one_page_pdf
@@ -77,7 +77,7 @@ def plan_meeting(
     for item in (seed_item for seed_item in ITEMS if not seed_item.fixed):
         case_id = cases.get(item.case)
         if item.case and case_id is None:
-            case = register.open_case(session, actor=actor, heading=item.case, counterpart=item.counterpart)
+            case = register_cases.open_case(session, actor=actor, heading=item.case, counterpart=item.counterpart)
             case_id = case.id
         agenda.add_item(**meeting_args, **_get_item_fields(item), case_id=case_id)
     rows = {row.heading: row for row in item_queries.load_agenda(session, meeting.id)}

@@ -12,7 +12,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.documents.files import services as files
 from app.funding.applications.domain import (
@@ -124,7 +125,7 @@ def _add_collaborator(session: Session, application: Application, person: Person
 def _submit(
     session: Session, application: Application, section_answers: dict[str, dict[str, Any]], actor: Actor | None
 ) -> None:
-    case = register.open_case(
+    case = register_cases.open_case(
         session,
         actor=actor,
         heading=f"Ansökan om medfinansiering, {application.name}",
@@ -180,7 +181,7 @@ def _decide(
     }[outcome]
     assert application.case_id is not None
     today = clock.today()
-    record = register.register_decision(
+    record = register_records.register_decision(
         session,
         actor=actor,
         case_id=application.case_id,

@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime, time
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
 from app.kernel.core import clock
@@ -49,7 +49,7 @@ def create_summoned_meeting(session: Session, world: World, held_on: date = HELD
         ends_at=time(14),
         place="Norrsele kommunhus, lokal Björnen",
     )
-    case = register.open_case(session, actor=actor, heading="Förlängning av tre insatser")
+    case = register_cases.open_case(session, actor=actor, heading="Förlängning av tre insatser")
     agenda.add_item(
         session,
         actor=actor,

@@ -1,7 +1,7 @@
 """A planned meeting taken to its signed minutes, and what waits for it."""
 
-from app.association.register import services as register
 from app.association.register.domain import PROVISION_EXAMPLE, Confidentiality
+from app.association.register.services import marks as register_marks
 from app.kernel.core.clock import today
 from app.meetings.agenda.services import summoning
 from app.meetings.minutes.models import Paragraph
@@ -50,4 +50,4 @@ def decide(session, world, clock, meeting, heading, outcome=None):
 
 def mark_secret(session, case_id, serial=None):
     mark = Confidentiality(provision=PROVISION_EXAMPLE, authority="Förbundet", marked_on=today())
-    register.mark_case(session, actor=None, case_id=case_id, serial=serial, mark=mark)
+    register_marks.mark_case(session, actor=None, case_id=case_id, serial=serial, mark=mark)

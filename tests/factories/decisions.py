@@ -9,9 +9,10 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import Body
-from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.association.register.services import hooks as register_hooks
+from app.association.register.services import records as register_records
 from app.decisions.matters.services import find_matter, stating
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -47,7 +48,7 @@ def record_paragraph(
 ) -> DecisionRecorded:
     """Announce an attested §. Without a ruling it is by default one of an earlier release."""
     body, day = body or organisation.get_board(session), day or clock.today()
-    record = register.register_decision(
+    record = register_records.register_decision(
         session, actor=None, case_id=case_id, meeting_on=day, body_name=body.name, paragraph_label=label
     )
     signed = DecisionRecorded(
@@ -61,7 +62,7 @@ def record_paragraph(
         ruling=ruling,
         text_only=text_only and ruling is None,
     )
-    register.decision_recorded(session, None, signed)
+    register_hooks.decision_recorded(session, None, signed)
     return signed
 
 

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.outgoing import queries
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.association.register.services.readers import Exposure, Rows
 from app.documents.files import services as files
 from app.documents.screening import queries as screening
@@ -100,7 +100,7 @@ def register_typed_text(
         content=f"{text}\n".encode(),
         sources=sources,
     )
-    return register.register_record(
+    return register_records.register_record(
         session,
         actor=actor,
         case_id=case_id,

@@ -14,8 +14,9 @@ from sqlalchemy import inspect, select
 from app.association.accounts import services as accounts
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
-from app.association.register import queries, services
+from app.association.register import queries
 from app.association.register.models import Case, Record
+from app.association.register.services import cases as register_cases
 from app.documents.files import queries as file_queries
 from app.documents.files import services as files
 from app.documents.files.domain import clean_filename
@@ -243,7 +244,7 @@ class InlineCase(Reference):
         case = queries.find_case(file.session, reference["number"])
         if case is None:
             facts = deserialize_row(CASE, reference)
-            case = services.adopt_case(file.session, actor=file.actor, **facts)
+            case = register_cases.adopt_case(file.session, actor=file.actor, **facts)
             file.session.flush()
         return case.id
 

@@ -6,7 +6,7 @@ from app.association.organisation.services import number_series
 from app.association.organisation.services.duties import duties
 from app.association.register import domain, exchange, routes, services
 from app.association.register.routes import moving
-from app.association.register.services import handover
+from app.association.register.services import cases, handover
 from app.kernel.core import errors
 
 
@@ -14,5 +14,5 @@ def init_app(app: Flask) -> None:
     duties.subscribe(handover.list_duties)
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(exchange.SENTENCES)
-    number_series.subscribe(services.list_case_series)
+    number_series.subscribe(cases.list_case_series)
     app.register_blueprint(routes.pages)

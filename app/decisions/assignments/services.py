@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation.services.duties import Duty, SoleHolder
-from app.association.register import services as register_services
+from app.association.register.services import records as register_records
 from app.decisions.assignments import domain, queries
 from app.decisions.assignments.domain import CommissionRow
 from app.decisions.assignments.models import Commission
@@ -171,7 +171,7 @@ def report_commission(
     commission.person_id = row.person_id  # she may have it by her office
     if register and row.case_id is not None:
         content = f"Redovisning av uppdraget i {row.given_at}: {row.what}"
-        commission.record_id = register_services.register_record(
+        commission.record_id = register_records.register_record(
             session, actor=actor, case_id=row.case_id, dated=reported_on, content=content
         ).id
     _record_audit(session, actor, commission, "reported", f"redovisade uppdraget att {row.what}")

@@ -21,10 +21,11 @@ from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import may_email
 from app.association.organisation.services import get_association_name
 from app.association.register import queries as register
-from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import DelegateCorrection, Delegation, UrgentDecision
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.association.register.services.readers import Exposure, Rows
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
@@ -142,7 +143,7 @@ def register_decision(
     case = (
         register.get_case(session, case_id)
         if case_id
-        else register_services.open_case(session, actor=actor, heading=heading)
+        else register_cases.open_case(session, actor=actor, heading=heading)
     )
     decision.case_id = case.id
     decision.number = counters.allocate(session, domain.build_counter_name(kind, decision.year))
@@ -274,7 +275,7 @@ def register_and_queue(
 ) -> int:
     """Register a decision in its case and queue its notification; return the record's id."""
     content = f"{decision.label}, {decision.heading}"
-    record = register_services.register_record(
+    record = register_records.register_record(
         session,
         actor=actor,
         case_id=decision.case_id,

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries
 from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail
@@ -304,7 +304,7 @@ class _Sending:
         for line in lines:
             by_case.setdefault(line.paragraph.case_id or self.meeting.case_id, []).append(line)
         for case_id, case_lines in by_case.items():
-            register.register_record(
+            register_records.register_record(
                 self.session,
                 actor=self.actor,
                 case_id=case_id,

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.bounces import services as bounces
-from app.association.register.services import case_panels
+from app.association.register.services.hooks import case_panels
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.extracts import domain, routes, services
 from app.kernel.core import errors, hooks, todo

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.register.domain import CasePanel, DecisionCited
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.decisions.governing import forms, queries
 from app.decisions.governing.domain import KEEP_GOVERNING, READ_GOVERNING
 from app.decisions.governing.models import GoverningDocument

@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.decisions.governing import domain, queries, routes
 from app.decisions.governing.services import keeping, matter, wording
@@ -15,9 +16,9 @@ from app.meetings.agenda.services.annexes import annex_leaving
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    register.matter_of_case.subscribe(matter.find_governing_matter)
-    register.matters_waiting.subscribe(matter.list_waiting_matters)
-    register.case_panels.subscribe(routes.build_case_panel)
+    register_hooks.matter_of_case.subscribe(matter.find_governing_matter)
+    register_hooks.matters_waiting.subscribe(matter.list_waiting_matters)
+    register_hooks.case_panels.subscribe(routes.build_case_panel)
     annex_leaving.subscribe(wording.refuse_removal)
     exposures.subscribe(keeping.list_exposures)
     outgoing_files.subscribe(queries.select_public_file_ids)

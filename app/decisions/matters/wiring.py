@@ -5,6 +5,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import authority
+from app.association.register.services import hooks as register_hooks
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.matters import cli, domain, routes
 from app.decisions.matters.queries import between
@@ -34,14 +35,14 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(appeals.pages)
     app.add_template_filter(appeals.build_doubt_url, "doubt_url")
     after_meeting.sections.subscribe(appeals.render_section)
-    register.case_panels.subscribe(appeals.build_case_panel)
+    register_hooks.case_panels.subscribe(appeals.build_case_panel)
     todo.tasks.subscribe(appeals.list_tasks)
-    register.case_panels.subscribe(recusals.build_case_panel)
-    register.recusal_hints.subscribe(map_hints)
+    register_hooks.case_panels.subscribe(recusals.build_case_panel)
+    register_hooks.recusal_hints.subscribe(map_hints)
     audit_commands.add_command(cli.audit_decisions)
-    register.decision_recorded.subscribe(signed.on_decision_recorded)
-    register.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
-    register.matter_called.subscribe(lifecycle.call_up_matter)
+    register_hooks.decision_recorded.subscribe(signed.on_decision_recorded)
+    register_hooks.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
+    register_hooks.matter_called.subscribe(lifecycle.call_up_matter)
     settled_between_meetings.subscribe(between.map_settled)
     ruling_correction_proposed.subscribe(signed.check_correction)
     ruling_corrected.subscribe(signed.on_corrected)

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.organisation.services.duties import duties
-from app.association.register.services import case_panels
+from app.association.register.services.hooks import case_panels
 from app.decisions.own_duties import domain, queries, routes, services
 from app.kernel.core import errors, hooks, todo
 from app.kernel.jobs import worker

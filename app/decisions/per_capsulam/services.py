@@ -14,10 +14,10 @@ from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.services.duties import Duty
 from app.association.outgoing.services import require_review
 from app.association.register import queries as register
-from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import PerCapsulam
 from app.association.register.domain.rulings import MatterRuling, ruling_to_json
+from app.association.register.services import cases as register_cases
 from app.association.register.services.readers import Exposure, Rows
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
@@ -216,7 +216,7 @@ def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_re
         raise DomainError("transition.blocked", reasons=reasons)
     require_review(session, question.heading, about=question)
     if question.case_id is None:
-        question.case = register_services.open_case(session, actor=actor, heading=question.heading)
+        question.case = register_cases.open_case(session, actor=actor, heading=question.heading)
         session.flush()
     seats = queries.list_regulars(session, question.body_id)
     led_by = queries.find_tie_breaker(seats)

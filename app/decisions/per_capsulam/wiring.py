@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services import number_series
 from app.association.organisation.services.duties import duties
-from app.association.register.services import case_panels
+from app.association.register.services.hooks import case_panels
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited
 from app.decisions.per_capsulam import domain, queries, routes, services

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import (
+from app.association.register.services.hooks import (
     case_panels,
     decisions_published,
     keep_minutes_published,

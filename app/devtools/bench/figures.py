@@ -9,7 +9,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.devtools.demo import bookkeeping
 from app.devtools.outside_days import find_day_without_meeting
 from app.finance.budget import queries as budgets
@@ -62,7 +62,7 @@ def _create_paid_initiative(session: Session, actor: Actor, year: int, number: i
         decided_on=date(year - 1, 11, 25),
         paragraph=40 + number,
     )
-    case = register.open_case(session, actor=actor, heading=name)
+    case = register_cases.open_case(session, actor=actor, heading=name)
     initiative = initiatives.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
     amounts = {line.key: line.granted for line in payments.get_account(session, initiative).lines}
     entry = adjusting.Adjustment(actor, initiative, payments.get_account_version(session, initiative), "")

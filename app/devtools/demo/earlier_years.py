@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.devtools.demo import frozen_on, office_day
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
@@ -73,7 +73,7 @@ def _import_initiative(session: Session, office: Actor, seed: PastInitiative, pa
     ore = {year: 100 * kronor for year, kronor in zip(YEARS, seed.granted, strict=True)}
     days = date(YEARS[0], 1, 1), date(YEARS[-1], 12, 31)
     grant = EarlierGrant(seed.name, seed.owner, ore, *days, decided_on=_GRANTED, paragraph=paragraph)
-    case = register.open_case(
+    case = register_cases.open_case(
         session,
         actor=office,
         heading=f"Medfinansiering av {seed.name}",

@@ -7,8 +7,9 @@ from functools import partial
 from sqlalchemy import update
 
 from app.association.accounts.models import Person
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.decisions.notice_board import queries as notice_board_queries
 from app.decisions.notice_board import services as notice_board
 from app.devtools.demo import between, budgeting, frozen_on, governing, meeting_events, office_day, workday_on_or_before
@@ -147,14 +148,14 @@ class Player:
     def _open_case(self, item: DemoItem) -> int | None:
         if not item.case:
             return None
-        case = register.open_case(
+        case = register_cases.open_case(
             **self.cast.office,
             heading=item.case,
             counterpart=item.counterpart,
             responsible_id=self.cast.director.person_id,
         )
         if item.counterpart:
-            register.register_record(
+            register_records.register_record(
                 **self.cast.office,
                 case_id=case.id,
                 direction=RecordDirection.IN,

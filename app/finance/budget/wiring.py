@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.bounces.services import addressed_at
 from app.association.personal_links.services import link_kinds
-from app.association.register.services import case_panels, matter_of_case, matters_waiting
+from app.association.register.services.hooks import case_panels, matter_of_case, matters_waiting
 from app.finance.budget import domain, queries, routes
 from app.finance.budget.routes import consulting, contributions, versions
 from app.finance.budget.services import matter, offers, returned_links, standing

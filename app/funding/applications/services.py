@@ -15,8 +15,8 @@ from app.association.accounts import services as people
 from app.association.accounts.services import matching
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import SeatValues, add_seat
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
@@ -97,7 +97,7 @@ def register_in_case(
     dated: date | None = None,
 ) -> None:
     """Register a record to or from the applicant in the case, with its files (rule O2)."""
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=get_case_id(application),

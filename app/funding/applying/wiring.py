@@ -5,6 +5,7 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.services import deeds
@@ -42,8 +43,8 @@ def init_app(app: Flask) -> None:
     errors.register_messages(invitation_rules.SENTENCES)
     app.register_blueprint(invitations.pages)
     worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations, worker.SWEEP_INTERVAL))
-    register.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
-    register.matter_called.subscribe(declines.put_decline_on_agenda)
+    register_hooks.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
+    register_hooks.matter_called.subscribe(declines.put_decline_on_agenda)
     other_recipients.subscribe(board_day.list_holders)
     others_notified.subscribe(board_day.on_told)
     withdrawn_cases.subscribe(queries.map_withdrawn_cases)

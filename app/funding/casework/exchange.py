@@ -17,9 +17,9 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register import queries as register_queries
-from app.association.register import services
 from app.association.register.exchange import BODY, MEMBER, ONE_CASE, RECORD, SINGLE_FILES, SOMEBODY, deserialize_row
 from app.association.register.models import Case, Record
+from app.association.register.services import records as register_records
 from app.association.reminders.domain import Key
 from app.association.reminders.models import Reminder
 from app.documents.files.models import FileVersion
@@ -150,7 +150,7 @@ class _RecordReference(exchange.InlineReference):
         for record in register_queries.list_records(file.session, case):
             if (record.content, record.dated) == (facts["content"], facts["dated"]):
                 return record.id
-        new_record = services.register_record(file.session, actor=file.actor, case_id=case, **facts)
+        new_record = register_records.register_record(file.session, actor=file.actor, case_id=case, **facts)
         file.session.flush()
         return new_record.id
 

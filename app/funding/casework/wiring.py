@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.reminders import services as reminders
 from app.decisions.after_meeting.services import rows as after_meeting_rows
@@ -37,9 +38,9 @@ def init_app(app: Flask) -> None:
     app.add_template_global(home.find_case_home)
     app.add_template_global(timeline.list_upcoming, "list_grant_upcoming")
     app.add_template_global(timeline.list_history, "list_grant_history")
-    register.matter_panels.subscribe(workspace.build_matter_panel)
-    register.case_deadlines.subscribe(tasks.map_case_deadlines)
-    register.unregistered_cases.subscribe(select_unregistered_case_ids)
+    register_hooks.matter_panels.subscribe(workspace.build_matter_panel)
+    register_hooks.case_deadlines.subscribe(tasks.map_case_deadlines)
+    register_hooks.unregistered_cases.subscribe(select_unregistered_case_ids)
     todo.tasks.subscribe(tasks.list_preparation_tasks)
     todo.tasks.subscribe(tasks.list_handling_tasks)
     todo.tasks.subscribe(tasks.list_post_decision_tasks)

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
 from app.association.register.domain import DecisionCited
-from app.association.register.services import decisions_published
+from app.association.register.services.hooks import decisions_published
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries

@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.funding.agreements import exchange as agreement_exchange
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import SignedAgreement
@@ -327,7 +327,9 @@ def describe_own_project(
         _rename_own_project(session, actor, initiative, description.name)
     if not initiative.is_described:
         heading = _CASE_HEADING.format(initiative.name)
-        initiative.case = register.open_case(session, actor=actor, heading=heading, responsible_id=actor.person_id)
+        initiative.case = register_cases.open_case(
+            session, actor=actor, heading=heading, responsible_id=actor.person_id
+        )
     initiative.owner = organisation.get_association(session).name
     initiative.direction, initiative.first_report_year = description.direction, description.first_report_year
     initiative.starts_on, initiative.ends_on = description.starts_on, description.ends_on
@@ -347,7 +349,7 @@ def _rename_own_project(session: Session, actor: Actor, project: Initiative, nam
     """Rename a project and, unless the office has reworded it, its case. Budgets tell rows apart by name."""
     _require_free_name(session, name, Initiative.id != project.id)
     if (case := project.case) and case.heading == _CASE_HEADING.format(project.name):
-        register.edit_case(
+        register_cases.edit_case(
             session,
             actor=actor,
             case_id=case.id,

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels
+from app.association.register.services.hooks import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives.services import ending_warnings, initiative_panels, last_day_changed, settled, unclaimed

@@ -7,6 +7,7 @@ from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.association.saved_mail.services import deeds
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
@@ -55,9 +56,9 @@ def init_app(app: Flask) -> None:
         application_mark=domain.choose_application_mark,
     )
     app.register_blueprint(by_link.pages)
-    register.matter_of_case.subscribe(find_application_matter)
-    register.matters_waiting.subscribe(agenda_services.list_waiting_matters)
-    register.recusal_hints.subscribe(round_services.map_board_recusal_hints)
+    register_hooks.matter_of_case.subscribe(find_application_matter)
+    register_hooks.matters_waiting.subscribe(agenda_services.list_waiting_matters)
+    register_hooks.recusal_hints.subscribe(round_services.map_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
     outdated_annexes.subscribe(list_outdated_briefs)

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import funding_cases
+from app.association.register.services.hooks import funding_cases
 from app.decisions.extracts.queries import applicant_contacts, applicant_letters
 from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules

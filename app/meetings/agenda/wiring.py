@@ -9,6 +9,7 @@ from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services import followers
+from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import awaited, urgently_awaited
 from app.association.saved_mail import services as saved_mail
@@ -77,8 +78,8 @@ def init_app(app: Flask) -> None:
     app.add_template_global(parts.append_open_item, "open_agenda_item")
     app.register_error_handler(MovedMeeting, routes.redirect_moved_meeting)
     register_renderer("kallelse", summoning.render_summons)
-    register.case_panels.subscribe(workspace.build_case_panel)
-    register.meeting_cases.subscribe(select_meeting_case_ids)
+    register_hooks.case_panels.subscribe(workspace.build_case_panel)
+    register_hooks.meeting_cases.subscribe(select_meeting_case_ids)
     addressed_at.subscribe(find_stopped_summons_url)
     outdated.subscribe(is_email_outdated)
     written_anew.subscribe(is_summons)

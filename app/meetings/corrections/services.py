@@ -12,9 +12,10 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
-from app.association.register import services as register
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection, list_missing_correctors
 from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
+from app.association.register.services import hooks as register_hooks
+from app.association.register.services import records as register_records
 from app.documents import kinds
 from app.documents.files import domain
 from app.documents.files import services as files
@@ -136,7 +137,7 @@ def read_proposal(proposal: CorrectionProposal) -> CorrectionRequest:
 
 def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, MatterRuling] | None:
     """Return the matter of a § and its ruling, if that ruling is in effect."""
-    matter = register.find_matter(session, paragraph.case_id) if paragraph.record_id else None
+    matter = register_hooks.find_matter(session, paragraph.case_id) if paragraph.record_id else None
     ruling = matter.find_ruling_in_effect(paragraph.record_id or 0) if matter else None
     return (matter, ruling) if matter and ruling else None
 
@@ -512,7 +513,7 @@ def _register_correction(
     """Register a rättelse in the cases of the minutes and of the §, and log it (rule O4)."""
     label_text = prepared.context["paragraf"]
     for case_id in sorted(filter(None, {meeting.case_id, prepared.paragraph.case_id})):
-        register.register_record(
+        register_records.register_record(
             session,
             actor=actor,
             case_id=case_id,

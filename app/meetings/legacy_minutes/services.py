@@ -9,8 +9,10 @@ from sqlalchemy.orm import Session
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register
-from app.association.register import services as register_services
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -76,14 +78,14 @@ def _create_minutes(session: Session, actor: Actor | None, body_id: int, facts: 
     base_number = f"{OWN_CASE}{facts.held_on}"
     case_numbers = (f"{base_number} ({number})" if number > 1 else base_number for number in count(1))
     body = organisation.get_body(session, body_id)
-    case = register_services.adopt_case(
+    case = register_cases.adopt_case(
         session,
         actor=actor,
         number=next(case_number for case_number in case_numbers if register.find_case(session, case_number) is None),
         heading=capfirst(f"{domain.format_genitive(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
-    register_services.close_case(session, actor=actor, case_id=case.id)
+    register_cases.close_case(session, actor=actor, case_id=case.id)
     minutes = EarlierMinutes(
         body_id=body_id,
         case_id=case.id,
@@ -117,7 +119,7 @@ def _register_file(
         media_type=files.detect_incoming_type(filename, content),
         content=content,
     )
-    record = register_services.register_record(
+    record = register_records.register_record(
         session,
         actor=actor,
         case_id=minutes.case_id,
@@ -132,7 +134,7 @@ def _register_file(
         numbers = f", § {', '.join(map(str, sorted(secret_numbers)))}" if secret_numbers else ""
         provision = MARKED_AS_READ + numbers
         mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
-        register_services.mark_case(session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark)
+        register_marks.mark_case(session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark)
 
 
 def _create_paragraph(facts: EarlierParagraphFacts) -> EarlierParagraph:

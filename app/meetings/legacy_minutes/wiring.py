@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels, decisions_read, meeting_cases
+from app.association.register.services.hooks import case_panels, decisions_read, meeting_cases
 from app.kernel.core import errors
 from app.meetings.legacy_minutes import domain, queries, routes
 

@@ -17,10 +17,10 @@ from sqlalchemy.orm.attributes import set_committed_value
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, check_duplicates
 from app.association.register.models import Case
+from app.association.register.services import records as register_records
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
@@ -549,7 +549,7 @@ def _check_conflicts(session: Session, document: Json) -> Iterator[JsonProblem]:
 def _record_import(importer: transfer.Importer, meeting: Meeting) -> None:
     """Register the imported files, and write the import to the audit log (rules O1, O4)."""
     day, versions = meeting.day.text, list(importer.cache[FILES].values())
-    register.register_record(
+    register_records.register_record(
         importer.session,
         actor=importer.actor,
         case_id=meeting.case_id,

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import signed_copies
+from app.association.register.services.hooks import signed_copies
 from app.config import Settings
 from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors

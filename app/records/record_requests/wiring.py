@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import case_deadlines, case_panels
+from app.association.register.services.hooks import case_deadlines, case_panels
 from app.kernel.core import errors, hooks, todo
 from app.records.record_requests import domain, routes
 

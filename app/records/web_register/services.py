@@ -5,7 +5,7 @@ from collections.abc import Collection
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register.services import set_record_public
+from app.association.register.services.records import set_record_public
 from app.kernel.core.actor import Actor
 from app.records.web_register import queries
 

@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services.duties import duties
 from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.association.reminders.services import awaited
 from app.documents.sealing.services import may_read_pdf
 from app.finance.books.services import book_users
@@ -24,10 +25,10 @@ def init_app(app: Flask) -> None:
     duties.subscribe(handover.list_duties)
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
-    register.matter_of_case.subscribe(matter.find_document_matter)
-    register.matters_waiting.subscribe(adopting.list_waiting_matters)
-    register.case_panels.subscribe(routes.build_case_panel)
-    register.case_panels.subscribe(routes.build_withheld_panel)
+    register_hooks.matter_of_case.subscribe(matter.find_document_matter)
+    register_hooks.matters_waiting.subscribe(adopting.list_waiting_matters)
+    register_hooks.case_panels.subscribe(routes.build_case_panel)
+    register_hooks.case_panels.subscribe(routes.build_withheld_panel)
     plan_papers.subscribe(services.find_plan_for_consultation)
     budget_cases.subscribe(queries.select_budget_cases)
     book_users.subscribe(queries.find_locked_document_title)

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.personal_links.services import link_kinds
-from app.association.register.services import decisions_published
+from app.association.register.services.hooks import decisions_published
 from app.decisions.notice_board.services import decided_at, read_at
 from app.decisions.public_minutes.services import decided_in
 from app.kernel.core import errors

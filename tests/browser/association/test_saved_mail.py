@@ -2,8 +2,8 @@
 
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.meetings.agenda.models import Annex
@@ -26,7 +26,7 @@ def load_remiss(session):
     world = create_world(session)
     director = meetings.director(world)
     meeting = meetings.create_meeting(session, world)
-    case = register.open_case(session, actor=director, heading="Remiss om en ny plan")
+    case = register_cases.open_case(session, actor=director, heading="Remiss om en ny plan")
     agenda.add_item(session, actor=director, meeting=meeting, heading="Remiss om en ny plan").case = case
 
 

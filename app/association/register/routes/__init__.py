@@ -9,12 +9,13 @@ from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register import domain, queries, services
+from app.association.register import domain, queries
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
 from app.association.register.forms import CaseForm, CorrectRecordForm, FilingForm, FilterForm, MarkForm, RecordForm
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
-from app.association.register.services import readers
+from app.association.register.services import cases, hooks, marks, readers
+from app.association.register.services import records as register_records
 from app.association.register.services.followers import map_report_notes
 from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
@@ -47,7 +48,7 @@ def index() -> ViewResponse:
 def ongoing() -> ViewResponse:
     """List the open cases, without those of the meetings themselves."""
     deadlines = {
-        case_id: deadline for answer in services.case_deadlines(db.session()) for case_id, deadline in answer.items()
+        case_id: deadline for answer in hooks.case_deadlines(db.session()) for case_id, deadline in answer.items()
     }
     return _render_case_list(CaseFilter(), "Pågående", deadlines, empty="Inga ärenden pågår")
 
@@ -79,12 +80,12 @@ _COUNTED = ("Pågående", "Nya ansökningar")  # what there is to do; the other 
 @cache
 def _build_tab_conditions() -> dict[str, ColumnElement[bool]]:
     """Return which cases each tab has, by its label."""
-    meetings = queries.case_in_any(services.meeting_cases())
+    meetings = queries.case_in_any(hooks.meeting_cases())
     return {
         "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
         "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
         "Mötesärenden": meetings,
-        "Nya ansökningar": queries.case_in_any(services.unregistered_cases()),
+        "Nya ansökningar": queries.case_in_any(hooks.unregistered_cases()),
     }
 
 
@@ -96,7 +97,7 @@ def _render_case_list(
     page = max(1, request.args.get("sida", 1, type=int))
     rows = queries.list_cases(session, case_filter, *conditions, page=min(page, 10_000))
     ongoing_count, unregistered_count = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
-    waiting_post = sum(services.waiting_post(session, require_actor()))
+    waiting_post = sum(hooks.waiting_post(session, require_actor()))
     return render_template(
         "association/register/index.html",
         heading=tab or "Alla ärenden",
@@ -123,7 +124,7 @@ def new_case() -> ViewResponse:
     form.prevent_double_submit = True
     if form.validate_on_submit() and (
         opened_case := form.run_for_result(
-            services.open_case, actor=require_actor(), **form.service_kwargs_except("version")
+            cases.open_case, actor=require_actor(), **form.service_kwargs_except("version")
         )
     ):
         return flash_and_redirect(
@@ -148,7 +149,7 @@ def case(case_id: int) -> ViewResponse:
         numbers=sensitive.list_numbers_and_masks(stored_case.heading),
         case=stored_case,
         panels=sorted(  # what warns comes first
-            (panel for panel in services.case_panels(session, stored_case, actor) if panel.links),
+            (panel for panel in hooks.case_panels(session, stored_case, actor) if panel.links),
             key=lambda panel: panel.links[0].kind != "warning",
         ),
         state_word=domain.STATE_WORDS[stored_case.state],
@@ -159,7 +160,7 @@ def case(case_id: int) -> ViewResponse:
         linked_cases=queries.list_linked_cases(session, case_id) if is_tied else [],
         upload_limit=settings().max_upload,
         screenings=screen_messages(session, messages),
-        signed=services.map_signed_copies(session, files),
+        signed=hooks.map_signed_copies(session, files),
         directions=domain.DIRECTION_WORDS,
         counterparts=domain.COUNTERPART_WORDS,
         entries=entries,
@@ -182,7 +183,7 @@ def edit_case(case_id: int) -> ViewResponse:
     """Change a case's facts."""
     stored_case = queries.get_case(db.session(), case_id)
     form = CaseForm.for_case(stored_case, _map_office_names())
-    if form.run_on_submit(services.edit_case, case_id=case_id):
+    if form.run_on_submit(cases.edit_case, case_id=case_id):
         return flash_and_redirect("Ärendet är sparat.", "registry.case", case_id=case_id)
     return form.render("association/register/case_form.html", case=stored_case)
 
@@ -192,7 +193,7 @@ def edit_case(case_id: int) -> ViewResponse:
 def close_case(case_id: int) -> ViewResponse:
     """Close a case."""
     with db.transaction() as session:
-        services.close_case(session, actor=require_actor(), case_id=case_id)
+        cases.close_case(session, actor=require_actor(), case_id=case_id)
     return flash_and_redirect(
         "Ärendet är avslutat. Det kan öppnas igen om det behövs.", "registry.case", case_id=case_id
     )
@@ -203,7 +204,7 @@ def close_case(case_id: int) -> ViewResponse:
 def reopen_case(case_id: int) -> ViewResponse:
     """Open a closed case again."""
     with db.transaction() as session:
-        services.reopen_case(session, actor=require_actor(), case_id=case_id)
+        cases.reopen_case(session, actor=require_actor(), case_id=case_id)
     return flash_and_redirect("Ärendet är öppet igen.", "registry.case", case_id=case_id)
 
 
@@ -234,7 +235,7 @@ def _store_and_register(
         else:
             names = {"kind": "handling", "title": form.content.data or name, "filename": name, "media_type": media_type}
             stored.append(files.store(session, actor=actor, content=content, data=None, after=None, **names))
-    record = services.register_record(
+    record = register_records.register_record(
         session,
         actor=actor,
         case_id=case_id,
@@ -264,7 +265,7 @@ def correct_record(case_id: int, serial: int) -> ViewResponse:
         raise NotFound
     form = CorrectRecordForm.for_record(record)
     if form.validate_on_submit() and form.run_service(
-        services.correct_record, actor=require_actor(), case_id=case_id, serial=serial, facts=form.to_facts()
+        register_records.correct_record, actor=require_actor(), case_id=case_id, serial=serial, facts=form.to_facts()
     ):
         message = f"Handling {record.number} är sparad."
         return flash_and_redirect(message, "registry.case", case_id=case_id)
@@ -292,14 +293,14 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
     target: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
     if request.form.get("do") == "unmark":
         with db.transaction() as session:
-            services.unmark_case(session, actor=require_actor(), **target)
+            marks.unmark_case(session, actor=require_actor(), **target)
         message = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
         message += " Ett protokoll som har avpublicerats kommer inte tillbaka förrän du publicerar det igen."
         return flash_and_redirect(message, "registry.case", case_id=case.id)
-    answers = () if record else services.published_minutes(db.session(), case)
+    answers = () if record else hooks.published_minutes(db.session(), case)
     published = [title for titles in answers for title in titles]
     if form.validate_on_submit() and form.run_service(
-        services.mark_case,
+        marks.mark_case,
         actor=require_actor(),
         mark=form.to_dataclass(domain.Confidentiality),
         unpublish=form.unpublish.data,
@@ -336,7 +337,7 @@ def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse
     """Download the copy of a signed file that includes the signatures."""
     session = db.session()
     queries.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
-    copies = services.map_signed_copies(session, [file_version_id])
+    copies = hooks.map_signed_copies(session, [file_version_id])
     return download_stored(db.or_404(copies.get(file_version_id)))
 
 

@@ -10,8 +10,9 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import queries
 from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
-from app.association.register.services import allocate_serial, readers
+from app.association.register.services import readers
 from app.association.register.services.followers import FormerRecord, record_changed
+from app.association.register.services.records import allocate_serial
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

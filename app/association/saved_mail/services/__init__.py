@@ -13,8 +13,10 @@ from app.association.bounces import services as bounces
 from app.association.organisation import queries as organisation
 from app.association.personal_links.services import replace_returned_links
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.association.saved_mail import domain, queries
 from app.association.saved_mail.domain import proposals
 from app.association.saved_mail.domain.pictures import is_signature
@@ -122,12 +124,12 @@ def register_facts(
         counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
         responsible_id = actor.person_id if actor else None
         heading = domain.propose_heading(facts)
-        case = register.open_case(
+        case = register_cases.open_case(
             session, actor=actor, heading=heading, counterpart=counterpart, responsible_id=responsible_id
         )
         session.flush()
         case_id = case.id
-    record = register.register_record(
+    record = register_records.register_record(
         session,
         actor=actor,
         case_id=case_id,
@@ -162,7 +164,7 @@ def pass_on_mark(
 def _mark(session: Session, actor: Actor | None, record: Record, mark: Confidentiality, *, with_case: bool) -> None:
     session.flush()
     for serial in (record.serial, None) if with_case else (record.serial,):
-        register.mark_case(session, actor=actor, case_id=record.case_id, serial=serial, mark=mark)
+        register_marks.mark_case(session, actor=actor, case_id=record.case_id, serial=serial, mark=mark)
 
 
 def unpack(session: Session, actor: Actor | None, original: FileVersion) -> tuple[list[FileVersion], Kinship]:
@@ -196,7 +198,7 @@ def unpack_letter(
     if text and hashlib.sha256(content).hexdigest() not in {file.sha256 for file in attachments}:
         text_file = _store_attachment(session, actor, emails.Attachment(f"E-post {record.dated}.txt", content))
         files.link_attachments(session, original, [text_file])
-        register.add_file(record, text_file)
+        register_records.add_file(record, text_file)
         session.flush()
         attachments.insert(0, text_file)
     usable = list(filter(_is_usable, attachments))

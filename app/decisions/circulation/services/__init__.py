@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services import entry_links
 from app.association.organisation.domain import format_mid_sentence
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.decisions.circulation import domain, queries
 from app.decisions.circulation.domain import Audience, Delivery, Recipient
 from app.decisions.circulation.models import Circulation
@@ -141,7 +141,7 @@ def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: A
         )
     is_to_members = audience is Audience.MEMBERS
     what = "Justerat protokoll med rättelse" if minutes.corrections else "Justerat protokoll"
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=meeting.case_id,

@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.association.register.services.readers import Exposure, Rows
 from app.decisions.governing import domain, queries
 from app.decisions.governing.domain import GoverningKind
@@ -60,7 +61,7 @@ def add_document(
     session: Session, *, actor: Actor, facts: DocumentFacts, decided: DecidedVersion, review_on: date | None = None
 ) -> GoverningDocument:
     """Add a document with a case of its own. One that is yet to be adopted has no version."""
-    case = register.open_case(session, actor=actor, heading=facts.name)
+    case = register_cases.open_case(session, actor=actor, heading=facts.name)
     document = GoverningDocument(name=facts.name, kind=facts.kind, is_public=facts.is_public, case=case)
     session.add(document)
     record_audit(session, actor, document, "added", "lade till styrdokumentet")
@@ -128,7 +129,7 @@ def _register_file(
         after=after,
     )
     content = f"{document.name}, {what}"
-    register.register_record(
+    register_records.register_record(
         session, actor=actor, case_id=document.case_id, content=content, file_version_ids=[file.id]
     )
     return file

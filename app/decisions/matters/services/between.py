@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain.authority import DelegateRuling
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
-from app.association.register.services import find_funding_case, list_recusal_hints
+from app.association.register.services.hooks import find_funding_case, list_recusal_hints
 from app.decisions.matters.queries.appeals import is_ruling_annulled
 from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.services.matter import Matter, find_matter

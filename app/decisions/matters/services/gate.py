@@ -13,7 +13,7 @@ from app.association.register.domain.authority import (
     Origin,
 )
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
-from app.association.register.services import find_funding_case
+from app.association.register.services.hooks import find_funding_case
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import between, unruled

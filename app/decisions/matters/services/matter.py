@@ -9,9 +9,9 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
+from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.queries.appeals import has_annulled_decision
 from app.decisions.matters.queries.between import describe_mentions, list_notes
 from app.kernel.core.actor import Actor
@@ -253,5 +253,5 @@ class Matter(ABC):
 
 
 def find_matter(session: Session, case_id: int | None) -> Matter | None:
-    matter = register.find_matter(session, case_id)
+    matter = register_hooks.find_matter(session, case_id)
     return matter if isinstance(matter, Matter) else None

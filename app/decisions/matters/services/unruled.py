@@ -6,9 +6,10 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.funding_cases import FundingCase, list_named_cases, only_takes_note
+from app.association.register.services import hooks as register_hooks
+from app.association.register.services import records as register_records
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding
@@ -25,7 +26,7 @@ from app.meetings.minutes import queries as minutes
 
 def list_unruled(session: Session) -> list[Doubt]:
     """List the signed §§ that may decide on an application or a grant, and have no ruling. Read-only."""
-    cases = register.list_funding_cases(session)
+    cases = register_hooks.list_funding_cases(session)
     if not cases:
         return []
     board_id = organisation.get_board(session).id
@@ -35,7 +36,7 @@ def list_unruled(session: Session) -> list[Doubt]:
 
 def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[Doubt]:
     """List what :func:`list_unruled` says of one meeting's §§ without a case."""
-    cases = register.list_funding_cases(session)
+    cases = register_hooks.list_funding_cases(session)
     return list(_check_caseless(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
 
 
@@ -124,7 +125,7 @@ def link_paragraph(session: Session, *, actor: Actor, key: str) -> None:
     case = register_queries.get_case(session, db.require(finding.case_id))
     facts = minutes.load_minutes(session, row.meeting_id)
     paragraph = facts.by_id(row.id)
-    record = register.register_decision(
+    record = register_records.register_decision(
         session,
         actor=actor,
         case_id=case.id,
@@ -151,5 +152,5 @@ def unlink_paragraph(session: Session, *, actor: Actor, key: str) -> None:
     row.case = None
     row.record_id = None
     content = f"Beslut {finding.reference} registrerades i ärendet av misstag"
-    register.register_record(session, actor=actor, case_id=case.id, dated=clock.today(), content=content)
+    register_records.register_record(session, actor=actor, case_id=case.id, dated=clock.today(), content=content)
     lifecycle.record_audit(session, actor, case, "unlinked", f"tog bort kopplingen till {finding.reference}")

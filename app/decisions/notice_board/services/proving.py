@@ -23,7 +23,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import ROLE_WORDS
-from app.association.register import services as register
+from app.association.register.services import records as register_records
 from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.documents import build_closing_context, build_proof_context
 from app.decisions.notice_board.domain import BOARD_PATH
@@ -85,7 +85,7 @@ def create_posting_proof(session: Session, actor: Actor | None, posting: Posting
         appeal_until=period.day_on_notice(posting.last_day, reachable=posting.reachable),
         take_down_on=period.take_down_day(posting.last_day),
     )
-    posting.proof_id = register.register_document(
+    posting.proof_id = register_records.register_document(
         session,
         kinds.ANSLAGSBEVIS,
         context,
@@ -118,7 +118,7 @@ def create_closing_proof(
         tolerance=timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours),
         vouched=_describe_vouches(session, posting) if posting.notice_board.digital else (),
     )
-    posting.closing_proof_id = register.register_document(
+    posting.closing_proof_id = register_records.register_document(
         session,
         kinds.ANSLAGSTID,
         context,

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import CasePanel
+from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.routes import list_between_notes, redirect_to_paragraph
 from app.decisions.matters.services import list_locked_adoptions
 from app.documents.files.domain import DOCX
@@ -121,7 +121,7 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         meetings=[meeting for meeting in case_meetings if meeting.held_on >= since],
         open_meeting=case_meetings[0] if case_meetings else None,
         revision=queries.build_revision_table(session, plan),
-        places=register.map_decision_urls(
+        places=register_hooks.map_decision_urls(
             session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
         ),
         put_off=postponement,

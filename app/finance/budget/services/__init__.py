@@ -8,8 +8,8 @@ from collections.abc import Collection
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.association.register.services import cases as register_cases
 from app.decisions.matters import services as matters
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import queries as books
@@ -61,7 +61,7 @@ def record_change(
 
 def get_or_open_case_id(session: Session, actor: Actor | None, budget_year: BudgetYear) -> int:
     """Return the id of the year's case, which is opened when it is first needed."""
-    budget_year.case = budget_year.case or register.open_case(
+    budget_year.case = budget_year.case or register_cases.open_case(
         session, actor=actor, heading=f"Budget {budget_year.year}"
     )
     session.flush()

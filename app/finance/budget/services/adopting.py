@@ -2,9 +2,9 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, MatterPaper
 from app.association.register.domain.rulings import Verdict
+from app.association.register.services import records as register_records
 from app.decisions.matters import services as matters
 from app.finance.budget import documents, queries
 from app.finance.budget.domain import consulting
@@ -57,7 +57,7 @@ def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: i
     document = documents.build_budget_document(session, budget)
     file = store_as_word(session, document, actor=actor, filename=f"{document.title}, förslag.docx")
     content = f"Förslag till budget för {budget.year}, version {budget.number}"
-    register.register_record(session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id])
+    register_records.register_record(session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id])
     papers, background = [MatterPaper(content, file.id)], [budget.comment]
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:

@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
 from app.association.accounts.services import quotas
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.finance.budget import documents, notifications, queries
 from app.finance.budget.domain import consulting
 from app.finance.budget.domain.consulting import NEEDS_TEXT, STANCE_LABELS, Answer
@@ -70,7 +70,7 @@ def send_proposal(
         session, budget
     )
     file = store_as_word(session, document, actor=actor, filename=f"{document.title}, för samråd.docx")
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=case_id,
@@ -169,7 +169,7 @@ def save_answer(session: Session, *, actor: Actor | None, view: MemberView, vers
     view.stance, view.text, view.answered_on = answer.stance, answer.text, answer.answered_on
     view.answered_by, view.typed_by = answer.answered_by, actor.name if actor else ""
     title = f"Svar i samrådet om budgeten för {consultation.year}"
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=get_or_open_case_id(session, actor, budget_year),
@@ -195,7 +195,7 @@ def close_consultation(session: Session, *, actor: Actor | None, consultation: C
     filename = f"{document.title}.docx"
     consultation.annex = store_as_word(session, document, actor=actor, filename=filename, after=consultation.annex)
     consultation.closed_on = clock.today()
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=get_or_open_case_id(session, actor, budget_year),

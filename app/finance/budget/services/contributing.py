@@ -5,8 +5,9 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.kinds.year import MEDLEMSBIDRAG
 from app.finance.budget import documents, notifications, queries, services
 from app.finance.budget.domain import sharing
@@ -129,7 +130,7 @@ def request_contributions(
             EntryKind.REQUESTED, ore, queries.build_member_share(contribution_year, contribution), field
         )
     heading = f"Medlemsbidrag {year}"
-    contribution_year.case = contribution_year.case or register.open_case(session, actor=actor, heading=heading)
+    contribution_year.case = contribution_year.case or register_cases.open_case(session, actor=actor, heading=heading)
     session.flush()
     for contribution in contributions:
         _send_request(session, actor, contribution_year, contribution, payment_request)
@@ -150,7 +151,7 @@ def _send_request(
     context = documents.build_request_context(
         session, contribution_year, member, payment_request, actor.name if actor else ""
     )
-    file = register.register_document(
+    file = register_records.register_document(
         session,
         MEDLEMSBIDRAG,
         context,

@@ -8,9 +8,9 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
+from app.association.register.services import records as register_records
 from app.decisions.matters.services import Effect, Matter, format_citation, list_deciding
 from app.finance.budget import documents, queries
 from app.finance.budget.domain import amending
@@ -166,7 +166,7 @@ class BudgetMatter(Matter):
         document = documents.build_budget_document(self.session, self.row, self._load_ruled(ruling))
         file = store_as_word(self.session, document, actor=actor, filename=f"{document.title}, beslut.docx")
         title = f"Budget för {self.year.year}, version {self.row.number}, enligt styrelsens beslut"
-        register.register_record(
+        register_records.register_record(
             self.session, actor=actor, case_id=self.case_id, content=title, file_version_ids=[file.id]
         )
         return title, file.id

@@ -10,8 +10,8 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import cases as register_cases
 from app.documents import kinds
 from app.documents.files import services as file_services
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
@@ -305,7 +305,7 @@ def submit_application(
 def open_case(session: Session, actor: Actor, application: Application, arrived_on: date) -> str:
     """Date the application by its arrival, open its case, and return the case's heading."""
     heading = application.heading
-    application.case = register.open_case(
+    application.case = register_cases.open_case(
         session,
         actor=_get_registrar(actor, application),
         heading=heading,

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import format_mid_sentence, strip_abbreviation
-from app.association.register.services import decisions_published
+from app.association.register.services.hooks import decisions_published
 from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState

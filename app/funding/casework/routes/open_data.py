@@ -6,7 +6,7 @@ from flask import Blueprint, Response, render_template, request
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionCited
-from app.association.register.services import decisions_published
+from app.association.register.services.hooks import decisions_published
 from app.funding.applications import policies
 from app.funding.casework.queries import lists
 from app.funding.initiatives import routes as initiative_routes

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from flask import url_for
 
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.applications.domain.changes import describe_applied_amount
 from app.funding.applications.models import Application

@@ -11,7 +11,7 @@ from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel, compute_registration_deadline
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.decisions.matters.routes import list_between_notes
 from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries

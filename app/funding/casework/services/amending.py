@@ -4,7 +4,7 @@ from datetime import datetime, time
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.funding.applications import queries
 from app.funding.applications.domain import UNDECIDED, ApplicationState
 from app.funding.applications.models import Application
@@ -51,7 +51,7 @@ def amend(
             _complete(session, actor, application, received, facts)
         else:
             _correct(session, actor, application, facts)
-    register.edit_case(
+    register_cases.edit_case(
         session,
         actor=actor,
         case_id=case.id,

@@ -3,8 +3,8 @@
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import require_review
-from app.association.register import services as register_services
 from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.services import cases as register_cases
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
@@ -39,7 +39,7 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
     advance_application(session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan")
     case = application.case
     if case is not None and case.responsible_id is None:
-        register_services.edit_case(
+        register_cases.edit_case(
             session,
             actor=actor,
             case_id=case.id,
@@ -74,7 +74,7 @@ def dismiss_application(session: Session, *, actor: Actor, application_id: int, 
     record_text = f"Besked om att ansökan är avskriven: {reason}"
     register_in_case(session, actor, application, RecordDirection.OUT, record_text)
     if application.case and application.case.state is CaseState.OPEN:
-        register_services.close_case(session, actor=actor, case_id=application.case.id)
+        register_cases.close_case(session, actor=actor, case_id=application.case.id)
     email = render_email("funding/casework/email/dismissed.txt", application=application, cause=reason)
     notifications.queue_emails(session, application, email)
     if round_ := preparation_queries.find_open_round_for_update(session, application.id):
@@ -102,7 +102,7 @@ def resume_application(session: Session, *, actor: Actor, application_id: int) -
     if latest and latest.state is domain.CompletionState.WITHDRAWN:
         restore_last_submission(session, actor=actor, completion=latest)
     if application.case.state is not CaseState.OPEN:
-        register_services.reopen_case(session, actor=actor, case_id=application.case.id)
+        register_cases.reopen_case(session, actor=actor, case_id=application.case.id)
     register_in_case(session, actor, application, RecordDirection.OUT, "Besked om att ansökan är återupptagen")
     email = render_email("funding/casework/email/resumed.txt", application=application)
     notifications.queue_emails(session, application, email)

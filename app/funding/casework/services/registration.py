@@ -3,8 +3,8 @@
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_association
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.documents.files.domain import choose_annex_title
 from app.documents.files.queries import lock_versions_with
 from app.funding.agreements.queries.in_force import find_in_force
@@ -98,7 +98,7 @@ def _open_case(session: Session, actor: Actor, application: Application, registr
     session.flush()
     if registration.provision:
         mark = Confidentiality(registration.provision, get_association(session).name, clock.today())
-        register.mark_case(session, actor=actor, case_id=queries.get_case_id(application), serial=None, mark=mark)
+        register_marks.mark_case(session, actor=actor, case_id=queries.get_case_id(application), serial=None, mark=mark)
 
 
 def attach_files(

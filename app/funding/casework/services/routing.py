@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.funding.applications.domain import Stance
 from app.funding.applications.models import Application
 from app.funding.applications.queries import get_case_id
@@ -43,7 +43,7 @@ def send_on(session: Session, actor: Actor, application: Application, routing: R
     elif routing.item_id:
         link_matter(session, actor=actor, meeting=meeting, item_id=routing.item_id, case_id=case_id)
     elif is_proposed:
-        register.matter_called(session, actor, case_id, meeting.id)
+        register_hooks.matter_called(session, actor, case_id, meeting.id)
 
 
 def _record_position(session: Session, actor: Actor, application: Application, position: GivenPosition) -> None:

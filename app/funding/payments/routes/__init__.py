@@ -10,7 +10,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel, DecisionCited
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.documents.files.services import Source
 from app.funding.applications.services import store_text_file
 from app.funding.payments import domain, queries
@@ -88,7 +88,7 @@ def register_outgoing_text(
     session: Session, actor: Actor | None, initiative: Initiative, title: str, text: str, sources: Sequence[Source]
 ) -> None:
     """Register a text sent to the owner in the initiative's case (rule O2)."""
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=db.require(initiative.case_id),

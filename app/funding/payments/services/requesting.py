@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.accounts.services.strong import append_interventions, confirm_strongly
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files import services as files
 from app.documents.files.domain import clean_filename_part
@@ -202,7 +202,7 @@ def _freeze_and_register(
         filename=_build_filename(payment_request),
         after=payment_request.file_version,
     )
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=db.require(payment_request.initiative.case_id),

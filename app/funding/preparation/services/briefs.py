@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import records as register_records
 from app.documents import kinds
 from app.documents.files import services as files
 from app.funding.applications import domain
@@ -182,7 +182,7 @@ def _store_brief(session: Session, actor: Actor | None, application: Application
         filename=preparation_documents.build_brief_filename(application),
         after=earlier,
     )
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=case_id,

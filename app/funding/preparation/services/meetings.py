@@ -14,7 +14,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.services.closing import require_active
 from app.association.outgoing.services import map_unreviewed
-from app.association.register import services as register
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.kinds import GRUPPRAPPORT
 from app.funding.applications.models import GroupMeeting, Preparation
@@ -327,7 +327,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         after=meeting.file_version,
     )
     for case_id in _get_or_open_report_cases(session, actor, meeting, version):
-        register.register_record(
+        register_records.register_record(
             session,
             actor=actor,
             case_id=case_id,

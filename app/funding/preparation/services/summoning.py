@@ -18,8 +18,9 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.outgoing.services import approve_reviewed_file, check_typed_text, require_review
 from app.association.personal_links.services import replace_token
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.kinds import GRUPPRAPPORT
 from app.funding.applications.models import GroupMeeting
@@ -232,7 +233,9 @@ def _require_newcomers(draft: Draft) -> dict[str, str]:
 
 def get_or_open_case_id(session: Session, actor: Actor, meeting: GroupMeeting) -> int:
     if meeting.case is None:
-        meeting.case = register.open_case(session, actor=actor, heading=_build_case_heading(meeting, meeting.held_on))
+        meeting.case = register_cases.open_case(
+            session, actor=actor, heading=_build_case_heading(meeting, meeting.held_on)
+        )
     return meeting.case.id
 
 
@@ -243,7 +246,7 @@ def _build_case_heading(meeting: GroupMeeting, day: date) -> str:
 def redate_case(session: Session, actor: Actor, meeting: GroupMeeting, earlier_day: date) -> None:
     """Put a moved meeting's day in its case's heading, unless the office has reworded it."""
     if (case := meeting.case) and case.heading == _build_case_heading(meeting, earlier_day):
-        register.edit_case(
+        register_cases.edit_case(
             session,
             actor=actor,
             case_id=case.id,
@@ -255,7 +258,7 @@ def redate_case(session: Session, actor: Actor, meeting: GroupMeeting, earlier_d
 
 
 def _register(session: Session, actor: Actor, meeting: GroupMeeting, title: str, file: FileVersion) -> None:
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=get_or_open_case_id(session, actor, meeting),

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.kinds.reports import INSATSRAPPORT
 from app.funding.figures import services as figures
@@ -157,7 +157,7 @@ def send_report(session: Session, *, actor: Actor, initiative: Initiative, numbe
     context = documents.build_report_context(
         sheet, initiative, association, by=submitted_by, serial=serial, today=clock.today()
     )
-    document = register.register_document(
+    document = register_records.register_document(
         session,
         INSATSRAPPORT,
         context,

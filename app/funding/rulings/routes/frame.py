@@ -2,7 +2,7 @@
 
 from flask import request
 
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.funding.applications.policies import MANAGE_FRAME, SEE_MONEY
 from app.funding.applications.routes import pages
 from app.funding.rulings.forms import FrameForm

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.funding.agreements import exchange as imported_grants
 from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain import PlannedReport, build_default_reports
@@ -46,7 +46,7 @@ def hand_over_project(session: Session, *, actor: Actor, project: Initiative, ow
         raise DomainError("initiative.reported_in", year=year)
     starts_on = project.starts_on if project.starts_on.year == year else date(year, 1, 1)
     # One case for both, so that a mark on it goes on covering the name and the description.
-    case = project.case or register.open_case(
+    case = project.case or register_cases.open_case(
         session, actor=actor, heading=f"Stående insats: {project.name}", counterpart=owner
     )
     session.flush()

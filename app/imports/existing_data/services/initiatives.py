@@ -5,8 +5,8 @@ from itertools import count
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register import services as register_services
 from app.association.register.domain import build_counter_name, parse_foreign_number
+from app.association.register.services import cases as register_cases
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives_queries
@@ -68,7 +68,7 @@ def _find_or_open_case(saving: SaveContext, grant: EarlierGrant, number: str) ->
             return existing_case.id
     if parsed_number := parse_foreign_number(number, grant.starts_on.year):
         counters.continue_from(session, build_counter_name(parsed_number.year), parsed_number.serial)
-    return register_services.adopt_case(
+    return register_cases.adopt_case(
         session,
         actor=saving.actor,
         number=candidate,

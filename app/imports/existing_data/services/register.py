@@ -12,7 +12,6 @@ from app.association.organisation import queries as organisation
 from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import Charter, format_pattern_for_display, parse_typed_pattern
 from app.association.register import queries as cases
-from app.association.register import services as register_services
 from app.association.register.domain import (
     Confidentiality,
     EarlierCase,
@@ -21,6 +20,9 @@ from app.association.register.domain import (
     build_counter_name,
     parse_foreign_number,
 )
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.funding.initiatives import queries as initiatives
 from app.imports.existing_data.domain import case_numbers, register, source
 from app.imports.existing_data.domain.rows import ImportRow
@@ -118,11 +120,11 @@ def _save_register_row(saving: SaveContext, row: ImportRow) -> None:
     if case := _find_matching_case(session, row):
         _add_to_case(saving, case, row)
     else:
-        (case,) = register_services.adopt_cases(session, actor=actor, cases=[_to_case(row)])
+        (case,) = register_cases.adopt_cases(session, actor=actor, cases=[_to_case(row)])
     if (row["confidential"] or row["provision"]) and not case.confidentiality_provision:
         provision = row["provision"] or register.UNKNOWN_PROVISION
         mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
-        register_services.mark_case(session, actor=actor, case_id=case.id, mark=mark)
+        register_marks.mark_case(session, actor=actor, case_id=case.id, mark=mark)
 
 
 def _add_to_case(saving: SaveContext, case: Case, row: ImportRow) -> None:
@@ -131,7 +133,7 @@ def _add_to_case(saving: SaveContext, case: Case, row: ImportRow) -> None:
     if number := parse_foreign_number(row["number"], case.opened_on.year):
         counters.continue_from(session, build_counter_name(number.year), number.serial)
     if _replaces_generated_heading(saving, case, row):
-        register_services.edit_case(
+        register_cases.edit_case(
             session,
             actor=actor,
             case_id=case.id,
@@ -141,7 +143,7 @@ def _add_to_case(saving: SaveContext, case: Case, row: ImportRow) -> None:
             responsible_id=case.responsible_id,
         )
     for record in _list_missing_records(session, case, row):
-        register_services.register_record(
+        register_records.register_record(
             session, actor=actor, case_id=case.id, moved_in=True, **asdict(_to_facts(record))
         )
 
@@ -187,7 +189,7 @@ class NewCaseBatch:
             is_new = self._numbers.isdisjoint(spellings)
             self._numbers.add(row["number"])
             if is_new and not (row["confidential"] or row["provision"]):
-                register_services.check_earlier_case(case := _to_case(row))
+                register_cases.check_earlier_case(case := _to_case(row))
                 self._waiting.append(case)
                 if len(self._waiting) == _BATCH_SIZE:
                     self.flush()
@@ -199,7 +201,7 @@ class NewCaseBatch:
         waiting, self._waiting = self._waiting, []
         if waiting:
             session, actor = self._saving.session, self._saving.actor
-            register_services.adopt_cases(session, actor=actor, cases=waiting)
+            register_cases.adopt_cases(session, actor=actor, cases=waiting)
 
 
 def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import Table
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.imports.existing_data import queries
 from app.imports.existing_data.domain.drafts import MoveState
 from app.imports.existing_data.models import Move
@@ -104,7 +104,7 @@ def undo_import(session: Session, *, actor: Actor | None, move_id: int) -> None:
             if table.name not in append_only.SEALED_TABLES:
                 _delete_rows(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
-        register.void_imported(session, actor=actor, case_ids=cases, record_ids=records)
+        register_cases.void_imported(session, actor=actor, case_ids=cases, record_ids=records)
         sentence = f"ångrade importen {clock.local_date(move.changed_at)} av {describe_contents(move)}"
         record_audit(session, actor, move, "take_back", sentence)
     move.made = {name: [*move.made.get(name, ()), *created_keys.get(name, ())] for name in {*move.made, *created_keys}}

@@ -9,8 +9,8 @@ from flask import flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import BodyKind
-from app.association.register import services as register
 from app.association.register.domain.funding_cases import FundingCase, states_verdict
+from app.association.register.services import hooks as register_hooks
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
@@ -30,7 +30,7 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
     own_items = [item for item in items if item.standing is StandingPart.NONE]
     if not own_items or meeting.body.kind is not BodyKind.BOARD:
         return []
-    cases = register.list_funding_cases(session)
+    cases = register_hooks.list_funding_cases(session)
     reports = list_report_matters(session, meeting)
     notes = []
     for item in own_items:
@@ -85,7 +85,7 @@ def _build_unattached_note(session: Session, meeting: Meeting, item: ItemRow, ca
         NoteKind.WARNING,
         f"Ansökan i ärende {item.label} är inte klar för det här sammanträdet",
         "Förslaget och handlingarna följer med när du lägger ansökan på dagordningen.",
-        answers=(Answer(f"Bered {case.title}", db.require(register.find_matter(session, case.case_id)).path),),
+        answers=(Answer(f"Bered {case.title}", db.require(register_hooks.find_matter(session, case.case_id)).path),),
         confirm_label="Skicka ändå",
         confirms_last=True,
     )
@@ -132,7 +132,7 @@ def link_item(day: date, item_id: int) -> ViewResponse:
         if form.run_service(link_report, waiting_id=waiting_id, **arguments):
             flash("Rapporten är bifogad i ärendet.", "success")
     else:
-        case = db.or_404(register.find_funding_case(db.session(), request.args.get("arende", 0, type=int)))
+        case = db.or_404(register_hooks.find_funding_case(db.session(), request.args.get("arende", 0, type=int)))
         if item := form.run_for_result(link_matter, case_id=case.case_id, **arguments):
             outcome = (
                 "är tillagda"

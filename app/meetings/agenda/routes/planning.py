@@ -12,7 +12,7 @@ from app.association.accounts import queries as accounts_queries
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MEETS, BodyKind
 from app.association.organisation.domain.offices import Office
-from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_reasons
@@ -324,7 +324,7 @@ def _list_ready_case_rows(session: Session, meeting: Meeting) -> list[dict[str, 
             "notes": ["Klart för styrelsen"],
             "lacks": matter.lacks,
         }
-        for matters in register.matters_waiting(session)
+        for matters in register_hooks.matters_waiting(session)
         for matter in matters
     ]
 
@@ -345,7 +345,7 @@ def take_up(day: date) -> ViewResponse:
             take_up_records(session, actor=require_actor(), meeting=meeting)
         elif action == "take":
             waiting.take_up_matter(session, actor=require_actor(), meeting=meeting, waiting_id=int(number))
-        elif not any(register.matter_called(session, require_actor(), int(number), meeting.id)):
+        elif not any(register_hooks.matter_called(session, require_actor(), int(number), meeting.id)):
             raise NotFound
     return flash_and_redirect("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
 

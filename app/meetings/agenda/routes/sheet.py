@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
-from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.association.register.services import readers
 from app.documents.confirmations.queries import list_open
 from app.documents.files.domain import ACCEPT
@@ -152,7 +152,7 @@ def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
         "authors": [name for person_id, name in names.items() if person_id in author_ids],
         "notified": queries.list_matters_of_item(session, item.id),
         "entries": item_queries.list_item_events(session, item),
-        "beside": register.load_sidebar(session, item.case_id, require_actor()),
+        "beside": register_hooks.load_sidebar(session, item.case_id, require_actor()),
     }
 
 

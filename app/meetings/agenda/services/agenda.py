@@ -12,8 +12,8 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
-from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
@@ -178,12 +178,12 @@ def notify_case_of_agenda_change(session: Session, *, actor: Actor | None, case_
     """Update a case's matter after the case has been added to or removed from an agenda."""
     session.flush()
     if case_id is not None:
-        register.treatment_changed(session, actor, case_id)
+        register_hooks.treatment_changed(session, actor, case_id)
 
 
 def can_restore_ruling_item(session: Session, case_id: int | None) -> bool:
     """Return whether an item with a proposed ruling can be restored: no other agenda has it."""
-    matter = register.find_matter(session, case_id)
+    matter = register_hooks.find_matter(session, case_id)
     return matter is None or matter.stage is MatterStage.WAITING
 
 

@@ -5,8 +5,8 @@ from collections.abc import Collection
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.register import services as register
 from app.association.register.domain.rulings import MatterStage
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -39,7 +39,7 @@ def _returns_with_its_case(session: Session, item: AgendaItem) -> bool:
     if item.ruling:
         return True
     # An item from 0.2.0 or earlier proposes its ruling in words only.
-    matter = register.find_matter(session, item.case_id) if item.kind is ItemKind.DECISION else None
+    matter = register_hooks.find_matter(session, item.case_id) if item.kind is ItemKind.DECISION else None
     return bool(matter and matter.stage is MatterStage.ON_AGENDA and matter.is_decided_by(item.meeting.body_id))
 
 

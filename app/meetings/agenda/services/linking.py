@@ -5,8 +5,8 @@ The item keeps its place and its text. If the agenda already has Klubba's own it
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import queries
@@ -36,12 +36,14 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
             _merge(session, actor, item, other)
             return item
     if case_id in collect_ready_case_ids(session):
-        register.matter_called(session, actor, case_id, meeting.id)
+        register_hooks.matter_called(session, actor, case_id, meeting.id)
     return item
 
 
 def collect_ready_case_ids(session: Session) -> set[int]:
-    return {matter.case_id for matters in register.matters_waiting(session) for matter in matters if not matter.lacks}
+    return {
+        matter.case_id for matters in register_hooks.matters_waiting(session) for matter in matters if not matter.lacks
+    }
 
 
 def link_report(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, waiting_id: int) -> AgendaItem:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.kinds import KALLELSE
 from app.kernel.core import clock
@@ -132,7 +132,7 @@ def _store_outside_summons(
         content += ". Filerna visar dagordningen i Klubba vid registreringen"
         annexes = agenda.list_annexes(session, meeting.id)
         file_ids = [file.id, *(annex.file_version_id for annex in annexes)]
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=meeting.case_id,

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
 from app.association.organisation.services.closing import require_active
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
@@ -68,7 +68,7 @@ def create_meeting(session: Session, *, actor: Actor | None, body_id: int, **val
     body = organisation_queries.get_body(session, body_id)
     day = queries.allocate_meeting_date(session, body, values["held_on"])
     heading = _format_case_heading(body.name, day)
-    case = register.open_case(session, actor=actor, heading=heading)
+    case = register_cases.open_case(session, actor=actor, heading=heading)
     meeting = Meeting(
         body_id=body_id,
         case_id=case.id,
@@ -220,7 +220,7 @@ def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: M
     case, name = meeting.case, meeting.body.name
     if case.heading != _format_case_heading(name, meeting.day):
         return
-    register.edit_case(
+    register_cases.edit_case(
         session,
         actor=actor,
         case_id=case.id,

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_board
-from app.association.register.services import set_record_public
 from app.association.register.services.followers import FormerRecord
+from app.association.register.services.records import set_record_public
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -5,8 +5,8 @@ The package's ``__init__`` must not import this module: the minutes' services im
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
@@ -49,7 +49,7 @@ def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_i
 
 def _require_current_proposal(session: Session, case_id: int | None, ruling: MatterRuling | None) -> None:
     """Refuse a proposal that its matter has outgrown since the item was removed, as by a completion."""
-    if ruling and not ruling.verdict.postpones and (matter := register.find_matter(session, case_id)):
+    if ruling and not ruling.verdict.postpones and (matter := register_hooks.find_matter(session, case_id)):
         try:
             matter.check_ruling(ruling)
         except DomainError as error:

@@ -15,8 +15,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.outgoing import services as outgoing
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.services import RenderedFile
 from app.documents.kinds import KALLELSE
@@ -364,7 +364,7 @@ def _create_summons(
     session.add(summons)
     session.flush()
     annex_file_ids = [annex.file_version_id for annex in agenda.list_annexes(session, meeting.id)]
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=meeting.case_id,

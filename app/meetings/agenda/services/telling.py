@@ -9,8 +9,8 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -88,7 +88,7 @@ def _notify_and_record(
         else:  # the office has notified them, so only their replies for the old time remain to be cleared
             replying.ask_again(session, meeting)
     change = name_change(next(iter(unnotified.values())), get_present_occasion(meeting))
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=meeting.case_id,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from flask import flash, jsonify, render_template, request
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.errors import EditConflict
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http.authz import require_actor, requires
@@ -182,7 +182,7 @@ def _render_editor(
 ) -> ViewResponse:
     hints_by_case = load_hints(facts, paragraph)
     hints = hints_by_case.get(paragraph.case_id or 0, ())
-    case_context = register.load_sidebar(db.session(), paragraph.case_id, require_actor(), hints)
+    case_context = register_hooks.load_sidebar(db.session(), paragraph.case_id, require_actor(), hints)
     return render_sheet(
         _TEMPLATE,
         form,

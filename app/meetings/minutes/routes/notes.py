@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import get_board
 from app.association.register.domain.funding_cases import list_named_cases
 from app.association.register.domain.wording import is_whole_sentence
-from app.association.register.services import list_funding_cases, map_recusal_hints
+from app.association.register.services.hooks import list_funding_cases, map_recusal_hints
 from app.documents.confirmations.domain import CONFIRM
 from app.documents.confirmations.queries import is_confirmed, list_with_answers
 from app.documents.confirmations.services import confirm

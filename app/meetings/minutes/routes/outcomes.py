@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain.offices import Office, list_named_offices
 from app.association.register.domain import RecusalHint
-from app.association.register.services import list_recusal_hints
+from app.association.register.services.hooks import list_recusal_hints
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from flask import request
 
-from app.association.register.services import map_recusal_hints
+from app.association.register.services.hooks import map_recusal_hints
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import Form

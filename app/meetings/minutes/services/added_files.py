@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
+from app.association.register.services import records as register_records
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -70,7 +70,7 @@ def register_files(session: Session, facts: MinutesFacts) -> None:
     """Register the added files of attested minutes, since no summons has done so (rule O2)."""
     for paragraph in facts.paragraphs:
         for annex in (annex for annex in paragraph.annexes if annex.paragraph_id):
-            register.register_record(
+            register_records.register_record(
                 session,
                 actor=None,
                 case_id=facts.case_id,

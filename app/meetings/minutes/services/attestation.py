@@ -11,9 +11,10 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterStage
+from app.association.register.services import hooks as register_hooks
+from app.association.register.services import records as register_records
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.word.marks import Mark
@@ -222,7 +223,7 @@ def build_attested_minutes(session: Session, version: MinutesVersion) -> Atteste
 
 def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts, version: MinutesVersion) -> None:
     """Register the attested minutes, and record each decision in its case as signed."""
-    register.register_record(
+    register_records.register_record(
         session,
         actor=None,  # the last signer did not do this
         case_id=facts.case_id,
@@ -253,7 +254,7 @@ def record_decision(
     # A matter that is postponed comes back with its own proposal and papers.
     returns_itself = (is_pending or paragraph.proposed_ruling) and (text_only or (ruling and ruling.verdict.postpones))
     if paragraph.case_id is not None:
-        record = register.register_decision(
+        record = register_records.register_decision(
             session,
             actor=None,
             case_id=paragraph.case_id,
@@ -275,7 +276,7 @@ def record_decision(
             ruling=ruling,
             text_only=text_only,
         )
-        register.decision_recorded(session, actor, event)
+        register_hooks.decision_recorded(session, actor, event)
     if not returns_itself:
         returning.queue_postponed(session, facts, paragraph)
 
@@ -364,7 +365,7 @@ def make_extract(
     version, context = prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     meeting_row = agenda_queries.get_meeting(session, meeting.id)
     span = str(context["paragrafspann"])
-    file_version = register.register_document(
+    file_version = register_records.register_document(
         session,
         kinds.PROTOKOLLSUTDRAG,
         context,

@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.domain.funding_cases import list_named_cases, may_decide_on_money, only_takes_note
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
@@ -68,7 +68,7 @@ def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: Paragr
     own_words = compute_decision(facts, paragraph).own_words
     if not own_words:
         return
-    cases = register.list_funding_cases(session)
+    cases = register_hooks.list_funding_cases(session)
     if own_case := next((case for case in cases if case.case_id == paragraph.case_id), None):
         answer = paragraph.draft.confirmation
         if answer and not answer.upholds and may_decide_on_money(own_words):

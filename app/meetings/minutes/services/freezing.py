@@ -14,7 +14,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
-from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.kinds import OMEDELBAR_JUSTERING, PROTOKOLL, DocumentKind
 from app.documents.word import Rendered
@@ -257,8 +258,8 @@ def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
     """
     if paragraph.stored_draft or paragraph.case_id is None:
         return
-    matter = register.find_matter(session, paragraph.case_id)
-    if matter and not matter.accepts_ruling and register.find_funding_case(session, paragraph.case_id) is None:
+    matter = register_hooks.find_matter(session, paragraph.case_id)
+    if matter and not matter.accepts_ruling and register_hooks.find_funding_case(session, paragraph.case_id) is None:
         session.execute(update(Paragraph).where(Paragraph.id == paragraph.id).values(draft=paragraph.draft.to_json()))
 
 
@@ -304,7 +305,7 @@ def _register_version(
     session: Session, actor: Actor | None, case_id: int, version: MinutesVersion, content: str
 ) -> None:
     """Register the document of a version in the meeting's case."""
-    register.register_record(
+    register_records.register_record(
         session, actor=actor, case_id=case_id, content=content, file_version_ids=[version.file_version_id]
     )
 

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register import services as register
 from app.association.register.domain.funding_cases import IMPORTED_GRANT_ADVICE
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
 from app.association.register.domain.wording import word_as_release_2
+from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.swedish import format_day
@@ -42,7 +42,7 @@ _LEAVES_UNDECIDED = frozenset({*UNDECIDED, Outcome.NOTED, Outcome.FILED})
 
 def find_matter(session: Session, body_id: int, case_id: int | None) -> RuledMatter | None:
     """Return the matter of a case if this body can rule on it now; other bodies only prepare."""
-    matter = register.find_matter(session, case_id)
+    matter = register_hooks.find_matter(session, case_id)
     return matter if matter and matter.accepts_ruling and matter.is_decided_by(body_id) else None
 
 
@@ -125,7 +125,7 @@ def _describe_subject(
     decision = compute_decision(facts, paragraph)
     if paragraph.case_id is None or decision.ruling or not decision.has_own_words:
         return "", ""
-    case = register.find_funding_case(session, paragraph.case_id)
+    case = register_hooks.find_funding_case(session, paragraph.case_id)
     if case is None or facts.body_id != organisation.get_board(session).id:
         return "", ""
     return case.title, IMPORTED_GRANT_ADVICE if case.is_imported else _ENDED_ADVICE

@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.inbox import services as inbox
-from app.association.register.services import retitle_files
 from app.association.register.services.followers import records_ended
+from app.association.register.services.records import retitle_files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

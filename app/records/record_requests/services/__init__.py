@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
@@ -44,9 +45,9 @@ def receive_request(
 ) -> RecordRequest:
     """Open a case for a request. Neither name nor purpose is needed (TF 2 kap. 18 §)."""
     domain.require_valid_day(received_on, field="received_on", today=clock.today())
-    case = register.open_case(session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id)
+    case = register_cases.open_case(session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id)
     session.flush()
-    record = register.register_record(
+    record = register_records.register_record(
         session,
         actor=actor,
         case_id=case.id,
@@ -135,7 +136,7 @@ def register_in_case(
     counterpart: str = domain.REQUESTER,
 ) -> None:
     """Register a public record, and open or close the case to match the request."""
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=request.case_id,
@@ -153,9 +154,9 @@ def sync_case_state(session: Session, actor: Actor, request: RecordRequest) -> N
     """Keep the case open exactly while the request waits for something."""
     is_open = request.case.state is CaseState.OPEN
     if request.steps and not is_open:
-        register.reopen_case(session, actor=actor, case_id=request.case_id)
+        register_cases.reopen_case(session, actor=actor, case_id=request.case_id)
     elif is_open and not request.steps:
-        register.close_case(session, actor=actor, case_id=request.case_id)
+        register_cases.close_case(session, actor=actor, case_id=request.case_id)
 
 
 def send_email(

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel, DecisionCited
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.decisions.matters.routes import list_between_notes
 from app.decisions.matters.services import list_locked_adoptions
 from app.documents.files.domain import DOCX

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.documents.files.services import store, validate_upload
 from app.finance.statements.domain import MissingInput, Statements, checks, earlier_form, thousands
 from app.finance.statements.queries import build_statements
@@ -89,7 +89,7 @@ def register_incoming_file(
         media_type=validate_upload(file.filename, file.content),
         content=file.content,
     )
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=db.require(document.case_id),

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, MatterPaper
 from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.association.register.services import cases as register_cases
 from app.association.reminders.services import queue_reminder_email
 from app.decisions.matters import services as matters
 from app.documents.screening import queries as screening_queries
@@ -68,7 +68,7 @@ def freeze_document(
     if document.kind is PaperKind.PLAN:
         document.budget_id = budget.hold_open_version(session, actor=actor, year=document.year)
         draft = build_draft(session, document)  # the budget is no longer called a draft
-    document.case = document.case or register.open_case(session, actor=actor, heading=document.title)
+    document.case = document.case or register_cases.open_case(session, actor=actor, heading=document.title)
     paper = build_paper(session, document, draft)
     document.frozen = store_as_word(
         session,

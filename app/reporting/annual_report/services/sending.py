@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.services import get_association_name
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.documents.screening import services as screening
 from app.documents.screening.queries import list_unapproved_findings
 from app.documents.sealing import services as sealing
@@ -102,7 +102,7 @@ def send_document(
     for recipient in new_recipients:
         document.sendings.append(_queue_email(session, document, recipient, files, message))
     papers_name = notifications.format_title_with_audits(document, document.title)
-    register.register_record(
+    register_records.register_record(
         session,
         actor=actor,
         case_id=db.require(document.case_id),

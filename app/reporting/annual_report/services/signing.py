@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
-from app.association.register import services as register
+from app.association.register.services import records as register_records
 from app.association.reminders.services import queue_reminder_email
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files.domain import SCAN_TYPES
@@ -194,7 +194,7 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     if differences := describe_confirmed_differences(session, scan_ids):
         paper = replace(paper, signing=f"{paper.signing}\nUnderskrifter på papper: {' '.join(differences)}")
     document.final = store_final_word(session, paper, actor=actor, frozen=frozen)
-    register.register_record(
+    register_records.register_record(
         session,
         actor=None,  # the last signer did not do this
         case_id=db.require(document.case_id),

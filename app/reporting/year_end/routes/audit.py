@@ -5,7 +5,7 @@ from datetime import date
 
 from flask import Blueprint, render_template
 
-from app.association.register.services import map_decision_urls
+from app.association.register.services.hooks import map_decision_urls
 from app.decisions.governing.queries import list_applying
 from app.finance.books import queries as books
 from app.finance.books.domain import book_tables

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services import quotas
 from app.association.outgoing import services as outgoing
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.documents.screening.queries import list_approval_ids
 from app.documents.secrecy.queries import find_approval
 from app.kernel.core import clock
@@ -69,7 +69,9 @@ def send_message(
     if not chosen:
         return None
     quotas.spend(session, domain.MESSAGES, actor.person_id)
-    case = case or register.open_case(session, actor=actor, heading=audience.title, responsible_id=actor.person_id)
+    case = case or register_cases.open_case(
+        session, actor=actor, heading=audience.title, responsible_id=actor.person_id
+    )
     session.flush()
     message.case_id = case.id
     session.add(message)

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register
-from app.association.register.services import list_recusal_hints
+from app.association.register.services.hooks import list_recusal_hints
 from app.decisions.matters.queries.recusals import list_recusals
 from app.funding.applications import notifications
 from app.funding.applications import queries as applications

@@ -13,7 +13,7 @@ from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Seat
 from app.association.organisation.services import duties, leaving
 from app.association.organisation.services.offices import give_office
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.queries import list_collaborators
 from app.funding.approvers.models import ApproverConfirmation
@@ -69,13 +69,13 @@ def clerk(as_user, world):
 
 @pytest.fixture
 def case(db_session, world, director):
-    return register.open_case(db_session, actor=director, heading="Hyresavtal", responsible_id=director.person_id)
+    return register_cases.open_case(db_session, actor=director, heading="Hyresavtal", responsible_id=director.person_id)
 
 
 def test_one_press_hands_everything_over_and_can_be_taken_back(db_session, world, director, clerk, case):
     nora = add_director(db_session, date(2017, 2, 11))
-    closed = register.open_case(db_session, actor=director, heading="Klart", responsible_id=director.person_id)
-    register.close_case(db_session, actor=director, case_id=closed.id)
+    closed = register_cases.open_case(db_session, actor=director, heading="Klart", responsible_id=director.person_id)
+    register_cases.close_case(db_session, actor=director, case_id=closed.id)
     meeting = meetings.create_meeting(db_session, world, convener_id=director.person_id)
     db_session.add(ItemAuthor(agenda_item_id=meeting.items[0].id, person_id=director.person_id))
     path = clerk.post(build_path(world.director), data={"last_day": PAST}).location
@@ -105,7 +105,7 @@ def test_she_keeps_her_cases_and_account_through_a_future_last_day(db_session, w
     press(as_user(world.director), build_path(world.director, FUTURE), closes_account="yes")
 
     clock.stop("2017-02-20T23:00")
-    later = register.open_case(db_session, actor=director, heading="Sent", responsible_id=director.person_id)
+    later = register_cases.open_case(db_session, actor=director, heading="Sent", responsible_id=director.person_id)
     leaving.carry_out_departures(db_session)
     assert (case.responsible_id, world.director.closed_at) == (director.person_id, None)
 
@@ -218,7 +218,7 @@ def test_a_contact_is_followed_by_somebody_with_an_account(db_session, world, cl
 def test_a_page_that_is_out_of_date_hands_nothing_over(db_session, world, director, clerk):
     path = build_path(world.director, PAST)
     values = clerk.get(path).form() | {"closes_account": "no"}
-    register.open_case(db_session, actor=director, heading="Nytt", responsible_id=director.person_id)
+    register_cases.open_case(db_session, actor=director, heading="Nytt", responsible_id=director.person_id)
 
     assert clerk.post(path, data=values).status_code == 422
     assert list_seats(db_session, world.director) == [(Role.DIRECTOR, None)]
@@ -350,7 +350,7 @@ def test_ending_one_of_two_seats_keeps_her_duties_until_she_leaves(db_session, w
 
     (departure,) = queries.list_departures(db_session, user.person_id)
     assert [(row.duty, row.outcome) for row in departure.handovers] == [("cases", "keep")]
-    register.close_case(db_session, actor=director, case_id=case.id)
+    register_cases.close_case(db_session, actor=director, case_id=case.id)
     press(clerk, build_path(user, "2017-02-14"), closes_account="yes")
     assert user.closed_at is not None
 
@@ -484,11 +484,11 @@ def test_a_successor_who_was_an_author_already_stays_one_when_it_is_taken_back(d
 def test_taking_back_leaves_an_edited_seat_a_closed_case_and_one_that_another_has_taken(db_session, world, director):
     user = world.group_users[0]
     untouched, closed, taken = (
-        register.open_case(db_session, actor=director, heading=heading, responsible_id=user.person_id)
+        register_cases.open_case(db_session, actor=director, heading=heading, responsible_id=user.person_id)
         for heading in ("Hyra", "Städning", "Larm")
     )
     departure = leave(db_session, director, user, answers={"cases": leaving.Answer(Outcome.DROP)})
-    register.close_case(db_session, actor=director, case_id=closed.id)
+    register_cases.close_case(db_session, actor=director, case_id=closed.id)
     taken.responsible_id = director.person_id
     db_session.scalars(select(Seat).filter_by(person_id=user.person_id)).one().valid_to = date(2017, 6, 30)
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from app.association.organisation import queries, services
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters, db
 from tests.factories import cycle
@@ -47,7 +47,7 @@ def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(db_se
 
     confirmation = "Nästa nummer blir 2016/0014, Ordförandebeslut 3/2016, Per capsulam 2/2016."
     assert confirmation in client.get(PAGE).words
-    assert register.open_case(db_session, actor=None, heading="Budget").number == "2016/0014"
+    assert register_cases.open_case(db_session, actor=None, heading="Budget").number == "2016/0014"
     assert "Nästa blir 2017/0001" in client.get(f"{PAGE}?ar=2017").words
     assert client.get(f"{PAGE}?ar=1999").status_code == 404
 
@@ -55,7 +55,7 @@ def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(db_se
 def test_rule_num_a_series_that_went_on_while_the_page_was_open_is_left_alone(db_session, world, client, sign_in):
     sign_in(client, world.director)
     page = client.get(PAGE)
-    register.open_case(db_session, actor=None, heading="Budget")
+    register_cases.open_case(db_session, actor=None, heading="Budget")
 
     assert save_numbers(client, page, delegation_delegated_2016="9").status_code == 303
     assert counters.get_last(db_session, "case:2016") == 1

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record
-from app.association.register.services import mark_case
+from app.association.register.services.marks import mark_case
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
 from app.meetings.agenda.queries.sent import find_sent_papers

@@ -16,7 +16,7 @@ from app.association.personal_links.models import UncheckedPost
 from app.association.personal_links.queries import LinkStatus, get_link_status
 from app.association.personal_links.services import checking, replace_returned_links
 from app.association.personal_links.services.renewing import renew_links
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
@@ -172,7 +172,7 @@ def test_a_dropped_message_stops_its_link_and_stays_as_it_was(db_session, office
 
 
 def test_a_printout_in_an_ordinary_record_stops_its_link(db_session, director, office, new_client, invitation):
-    url = f"/diarium/{register.open_case(db_session, actor=director, heading='Konton').id}/ny-handling"
+    url = f"/diarium/{register_cases.open_case(db_session, actor=director, heading='Konton').id}/ny-handling"
     upload = {"file": (BytesIO(build_pdf(invitation)), "utskrift.pdf")}
     values = office.get(url).form("") | {"content": "Svar", "counterpart": "Lisbet", "direction": "in"}
     assert office.post(url, data=values | upload).status_code == 303

@@ -5,10 +5,13 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.register import queries, services
+from app.association.register import queries
 from app.association.register.domain import Confidentiality, RecordFacts
 from app.association.register.models import CaseLink, Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.association.register.services import moving
+from app.association.register.services import records as register_records
 from app.funding.applications.domain import ApplicationState
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, audit_log, db
@@ -33,7 +36,9 @@ MARK = Confidentiality("21 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
 
 @pytest.fixture
 def cases(db_session, director):
-    opened = [services.open_case(db_session, actor=director, heading=name) for name in ("Lokalhyra", "Deltagarklagan")]
+    opened = [
+        register_cases.open_case(db_session, actor=director, heading=name) for name in ("Lokalhyra", "Deltagarklagan")
+    ]
     db_session.flush()
     return opened
 
@@ -44,7 +49,7 @@ def test_a_moved_record_shows_in_both_cases_and_is_found_and_erased_in_the_new_o
 ):
     wrong, right = cases
     saved_mail.register(db_session, director, MESSAGE, wrong.id)
-    services.register_record(db_session, actor=director, case_id=right.id, content="Anteckning")
+    register_records.register_record(db_session, actor=director, case_id=right.id, content="Anteckning")
     (before,) = queries.list_records(db_session, wrong.id)
     audit_chain.seal_new_rows(db_session)
     clock.move(minutes=5)
@@ -77,8 +82,8 @@ def test_a_moved_record_shows_in_both_cases_and_is_found_and_erased_in_the_new_o
 @pytest.mark.parametrize("serial", [None, 1], ids=["of the case", "of the record"])
 def test_a_mark_goes_with_the_record_also_back_again(db_session, director, cases, serial):
     first, second = cases
-    services.register_record(db_session, actor=director, case_id=first.id, content="Intyg")
-    services.mark_case(db_session, actor=director, case_id=first.id, serial=serial, mark=MARK)
+    register_records.register_record(db_session, actor=director, case_id=first.id, content="Intyg")
+    register_marks.mark_case(db_session, actor=director, case_id=first.id, serial=serial, mark=MARK)
 
     moving.move_record(db_session, actor=director, case_id=first.id, serial=1, to_case_id=second.id)
     moving.move_record(db_session, actor=director, case_id=second.id, serial=1, to_case_id=first.id)
@@ -91,7 +96,9 @@ def test_a_mark_goes_with_the_record_also_back_again(db_session, director, cases
 def test_an_erased_record_is_neither_moved_nor_corrected_and_none_moves_to_its_own_case(db_session, director, cases):
     first, second = cases
     in_first = {"actor": director, "case_id": first.id}
-    erased, plain = (services.register_record(db_session, **in_first, content=text) for text in ("Intyg", "Brev"))
+    erased, plain = (
+        register_records.register_record(db_session, **in_first, content=text) for text in ("Intyg", "Brev")
+    )
     db_session.flush()
     erasure.erase_record(db_session, actor=director, record_id=erased.id, ground=Ground(GroundKind.NOT_A_RECORD, "Fel"))
     records_before = [queries.list_records(db_session, case.id) for case in cases]
@@ -101,14 +108,14 @@ def test_an_erased_record_is_neither_moved_nor_corrected_and_none_moves_to_its_o
         with pytest.raises(DomainError, match=code):
             moving.move_record(db_session, **in_first, serial=record.serial, to_case_id=target.id)
     with pytest.raises(DomainError, match="record_erased"):
-        services.correct_record(db_session, **in_first, serial=erased.serial, facts=facts)
+        register_records.correct_record(db_session, **in_first, serial=erased.serial, facts=facts)
 
     assert [queries.list_records(db_session, case.id) for case in cases] == records_before
 
 
 def test_a_record_that_two_move_at_once_is_moved_once(db_session, database_kind, director, cases):
     first, second = cases
-    services.register_record(db_session, actor=director, case_id=first.id, content="Intyg")
+    register_records.register_record(db_session, actor=director, case_id=first.id, content="Intyg")
     db_session.commit()
 
     def move():
@@ -142,7 +149,7 @@ def test_a_record_that_klubba_has_made_stays(db_session, world, office, director
 @pytest.mark.both_databases
 def test_a_link_shows_in_both_cases_but_only_the_number_of_a_secret_one(db_session, office, director, cases):
     plain, secret = cases
-    services.mark_case(db_session, actor=director, case_id=secret.id, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=secret.id, mark=MARK)
 
     for case, other in (cases, cases[::-1]):
         assert office.post(f"/diarium/{case.id}/hanvisa", data={"case_id": other.id}).status_code == 303
@@ -160,7 +167,7 @@ def test_a_link_shows_in_both_cases_but_only_the_number_of_a_secret_one(db_sessi
 def test_a_link_does_not_keep_a_message_from_its_disposal(db_session, director, cases, clock):
     record = saved_mail.register(db_session, director, build_eml(files={"a.txt": b"a"}), cases[0].id)
     moving.link_cases(db_session, actor=director, case_id=cases[0].id, other_id=cases[1].id)
-    services.close_case(db_session, actor=director, case_id=cases[0].id)
+    register_cases.close_case(db_session, actor=director, case_id=cases[0].id)
     clock.move(days=4 * 365)
 
     due = list_due_items(db_session, Disposable.OTHER_CASES, Term(2, "Planen", date(2017, 1, 20)))
@@ -173,8 +180,8 @@ def test_a_record_that_is_secret_through_an_earlier_application_is_marked_when_m
 ):
     earlier = create_application(db_session, state=ApplicationState.REGISTERED)
     extension = create_application(db_session, state=ApplicationState.REGISTERED, extends_id=earlier.id)
-    services.mark_case(db_session, actor=director, case_id=earlier.case_id, mark=MARK)
-    record = services.register_record(db_session, actor=director, case_id=extension.case_id, content="Intyg")
+    register_marks.mark_case(db_session, actor=director, case_id=earlier.case_id, mark=MARK)
+    record = register_records.register_record(db_session, actor=director, case_id=extension.case_id, content="Intyg")
     clock.move(days=1)
 
     moved = moving.move_record(

@@ -7,9 +7,12 @@ from io import BytesIO
 
 import pytest
 
-from app.association.register import queries, services
+from app.association.register import queries
 from app.association.register.domain import Confidentiality, RecordDirection
 from app.association.register.models import Case
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.funding.applications.domain import ApplicationState
 from app.kernel.core.actor import Role
 from tests.factories import applications, meetings, people
@@ -23,7 +26,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def case(db_session, world) -> Case:
-    return services.open_case(db_session, actor=None, heading="Ansökan från Älvby kommun")
+    return register_cases.open_case(db_session, actor=None, heading="Ansökan från Älvby kommun")
 
 
 @pytest.fixture
@@ -44,7 +47,7 @@ def register_record(session, case: Case, **values) -> None:
         "counterpart": "Norrsele kommun",
         "content": "Yttrande",
     }
-    services.register_record(session, actor=None, case_id=case.id, **{**facts, **values})
+    register_records.register_record(session, actor=None, case_id=case.id, **{**facts, **values})
 
 
 def test_an_empty_register_says_what_to_do_first(office):
@@ -59,8 +62,8 @@ def test_an_empty_register_says_what_to_do_first(office):
 def test_list_shows_each_cases_latest_event(office, db_session, case):
     register_record(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
     register_record(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
-    services.open_case(db_session, actor=None, heading="Utan handlingar")
-    named = services.open_case(db_session, actor=None, heading="Remiss, ny plan")
+    register_cases.open_case(db_session, actor=None, heading="Utan handlingar")
+    named = register_cases.open_case(db_session, actor=None, heading="Remiss, ny plan")
     register_record(db_session, named, dated=date(2017, 2, 10), content="Remiss, ny plan")
 
     words = office.get("/diarium").words
@@ -74,7 +77,7 @@ def test_list_shows_each_cases_latest_event(office, db_session, case):
 def test_the_list_shows_cases_with_their_state(office, db_session, case):
     register_record(db_session, case, dated=date(2017, 2, 1))
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
-    services.mark_case(db_session, actor=None, case_id=case.id, mark=mark)
+    register_marks.mark_case(db_session, actor=None, case_id=case.id, mark=mark)
 
     page = office.get("/diarium")
 
@@ -95,8 +98,8 @@ def test_list_can_be_filtered_and_shows_an_empty_state(office, case):
 @pytest.mark.both_databases
 def test_each_tab_lists_its_own_cases(office, db_session, world, case):
     assert "Inga ärenden är avslutade" in office.get("/diarium/avslutade").words
-    closed = services.open_case(db_session, actor=None, heading="Hyra av lokal")
-    services.close_case(db_session, actor=None, case_id=closed.id)
+    closed = register_cases.open_case(db_session, actor=None, heading="Hyra av lokal")
+    register_cases.close_case(db_session, actor=None, case_id=closed.id)
     meeting = meetings.create_meeting(db_session, world).case
     new, registered = (
         queries.get_case(db_session, applications.create_application(db_session, state=state).case_id)
@@ -121,7 +124,7 @@ def test_each_tab_lists_its_own_cases(office, db_session, world, case):
 
 def test_a_long_list_has_pages(office, db_session, case, monkeypatch):
     monkeypatch.setattr(queries, "PAGE", 1)
-    services.open_case(db_session, actor=None, heading="Nyare")
+    register_cases.open_case(db_session, actor=None, heading="Nyare")
 
     first = office.get("/diarium?state=open")
     second = office.get("/diarium?state=open&sida=2")
@@ -142,7 +145,7 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
     register_record(db_session, case)
     few = count_statements("/diarium"), count_statements(case_url(case))
     for n in range(12):
-        new_case = services.open_case(
+        new_case = register_cases.open_case(
             db_session, actor=None, heading=f"Ärende {n}", responsible_id=get_office_person_id(db_session)
         )
         register_record(db_session, new_case, dated=date(2017, 2, 1))
@@ -408,7 +411,7 @@ def test_a_case_that_does_not_exist_is_not_found(office, case, number):
 )
 def test_search_ignores_case_and_special_hyphens_and_spaces(db_session, office, text, is_found):
     heading = "En E\u2011tjänst för 480\u202f000 kr"
-    services.open_case(db_session, actor=None, heading=heading)
+    register_cases.open_case(db_session, actor=None, heading=heading)
 
     page = office.get("/diarium", query_string={"text": text})
 

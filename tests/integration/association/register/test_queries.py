@@ -6,9 +6,11 @@ from datetime import date
 
 import pytest
 
-from app.association.register import queries, services
+from app.association.register import queries
 from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.queries import CaseFilter
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.kernel.core.errors import NotFound
 
 
@@ -17,13 +19,13 @@ def three_cases(db_session, clock):
     """Three cases, the middle one closed, the last one with a record."""
 
     def make(heading: str, counterpart: str, day: date):
-        return services.open_case(db_session, actor=None, heading=heading, counterpart=counterpart, opened_on=day)
+        return register_cases.open_case(db_session, actor=None, heading=heading, counterpart=counterpart, opened_on=day)
 
     old = make("Årsredovisning 2015", "Revisionen", date(2016, 3, 1))
     closed = make("Ansökan [ESF] 100 %", "Älvby kommun", date(2017, 1, 10))
-    services.close_case(db_session, actor=None, case_id=closed.id)
+    register_cases.close_case(db_session, actor=None, case_id=closed.id)
     new = make("Sammanträde", "", date(2017, 2, 1))
-    services.register_record(
+    register_records.register_record(
         db_session,
         actor=None,
         case_id=new.id,
@@ -84,7 +86,7 @@ def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(db_s
 def test_cases_come_a_page_at_a_time(db_session, clock, monkeypatch):
     monkeypatch.setattr(queries, "PAGE", 2)
     for n in range(5):
-        services.open_case(db_session, actor=None, heading=f"Ärende {n}")
+        register_cases.open_case(db_session, actor=None, heading=f"Ärende {n}")
 
     pages = [[row.heading for row in queries.list_cases(db_session, CaseFilter(), page=page)] for page in (1, 2, 3, 4)]
 

@@ -12,9 +12,12 @@ from sqlalchemy.exc import DBAPIError, IntegrityError
 from app.association.organisation.domain import Charter
 from app.association.organisation.models import Setting
 from app.association.organisation.services import change_settings
-from app.association.register import queries, services
+from app.association.register import queries
 from app.association.register.domain import CaseState, Confidentiality, EarlierCase, RecordDirection, RecordFacts
 from app.association.register.models import Case, Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
@@ -33,7 +36,7 @@ def actor(db_session, clock):
 
 @pytest.fixture
 def case(db_session, actor) -> Case:
-    return services.open_case(db_session, actor=actor, heading="Ansökan om medfinansiering")
+    return register_cases.open_case(db_session, actor=actor, heading="Ansökan om medfinansiering")
 
 
 def register_record(session, actor, case: Case, **values) -> Record:
@@ -43,7 +46,7 @@ def register_record(session, actor, case: Case, **values) -> Record:
         "counterpart": "Norrsele kommun",
         "content": "Yttrande",
     }
-    record = services.register_record(session, actor=actor, case_id=case.id, **{**facts, **values})
+    record = register_records.register_record(session, actor=actor, case_id=case.id, **{**facts, **values})
     session.flush()
     return record
 
@@ -54,7 +57,7 @@ def list_log_messages(session, case: Case) -> list[str]:
 
 def test_rule_o9_each_year_has_its_own_series(db_session, actor):
     def number(**values) -> str:
-        return services.open_case(db_session, actor=actor, heading="Ärende", **values).number
+        return register_cases.open_case(db_session, actor=actor, heading="Ärende", **values).number
 
     assert [number(), number(), number(opened_on=date(2016, 11, 1)), number()] == [
         "2017/0001",
@@ -67,7 +70,7 @@ def test_rule_o9_each_year_has_its_own_series(db_session, actor):
 def test_rule_o9_the_pattern_is_the_associations_own(db_session, actor):
     db_session.add(Setting(name="case_pattern", value="SF-{year}-{serial}", changed_at=kernel_clock.now()))
 
-    assert services.open_case(db_session, actor=actor, heading="Ärende").number == "SF-2017-1"
+    assert register_cases.open_case(db_session, actor=actor, heading="Ärende").number == "SF-2017-1"
 
 
 def test_rule_o9_a_pattern_without_the_year_is_refused_among_the_settings(db_session, clock):
@@ -87,7 +90,7 @@ def test_rule_o9_concurrently_opened_cases_get_distinct_numbers(app, db_session,
         with app.app_context():
             for _ in range(10):
                 with db.new_session() as session, db.committing(session):
-                    services.open_case(session, actor=None, heading="Ärende")
+                    register_cases.open_case(session, actor=None, heading="Ärende")
 
     threads = [Thread(target=open_ten) for _ in range(4)]
     for thread in threads:
@@ -100,12 +103,12 @@ def test_rule_o9_concurrently_opened_cases_get_distinct_numbers(app, db_session,
 
 
 def test_imported_case_number_is_skipped(db_session, actor):
-    services.adopt_case(db_session, actor=actor, number="2017/0007", heading="Äldre", opened_on=date(2017, 1, 2))
-    services.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Annat", opened_on=date(2017, 1, 2))
+    register_cases.adopt_case(db_session, actor=actor, number="2017/0007", heading="Äldre", opened_on=date(2017, 1, 2))
+    register_cases.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Annat", opened_on=date(2017, 1, 2))
 
-    assert services.open_case(db_session, actor=actor, heading="Ny").number == "2017/0008"
+    assert register_cases.open_case(db_session, actor=actor, heading="Ny").number == "2017/0008"
     with pytest.raises(DomainError) as refusal:
-        services.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Igen", opened_on=date(2017, 1, 2))
+        register_cases.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Igen", opened_on=date(2017, 1, 2))
     assert refusal.value.code == "registry.number_taken"
 
 
@@ -113,7 +116,7 @@ def test_no_case_of_a_batch_is_imported_if_one_number_is_taken(db_session, actor
     batch = [EarlierCase(number, "Äldre", date(2017, 1, 2), "", ()) for number in ("Dnr 12", case.number)]
 
     with pytest.raises(DomainError) as refusal:
-        services.adopt_cases(db_session, actor=actor, cases=batch)
+        register_cases.adopt_cases(db_session, actor=actor, cases=batch)
 
     assert (refusal.value.code, refusal.value.details["number"]) == ("registry.number_taken", case.number)
     assert list(queries.list_unvoided_cases(db_session)) == [case]
@@ -123,14 +126,14 @@ def test_a_number_by_an_earlier_pattern_is_never_given_again(db_session, actor):
     case = Case(number="2017/0001", heading="Äldre", opened_on=date(2017, 1, 2))
     db_session.add(case)
 
-    assert services.open_case(db_session, actor=actor, heading="Ny").number == "2017/0002"
+    assert register_cases.open_case(db_session, actor=actor, heading="Ny").number == "2017/0002"
 
 
 def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_changed(db_session, actor):
-    older = services.open_case(db_session, actor=actor, heading="Äldre")
+    older = register_cases.open_case(db_session, actor=actor, heading="Äldre")
     pattern = "SF-{year}-{serial}"
     db_session.add(Setting(name="case_pattern", value=pattern, changed_at=kernel_clock.now()))
-    newer = services.open_case(db_session, actor=actor, heading="Ny")
+    newer = register_cases.open_case(db_session, actor=actor, heading="Ny")
 
     numbers = [
         queries.resolve_search_text(db_session, search_text) for search_text in ("Dnr 2017/1", "2017/2", newer.number)
@@ -141,16 +144,16 @@ def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_change
 
 def test_a_case_needs_a_heading_and_a_real_person(db_session, actor, case):
     with pytest.raises(DomainError) as refusal:
-        services.open_case(db_session, actor=actor, heading=" ")
+        register_cases.open_case(db_session, actor=actor, heading=" ")
     assert refusal.value.field == "heading"
     with pytest.raises(NotFound):
-        services.open_case(db_session, actor=actor, heading="Ärende", responsible_id=999)
+        register_cases.open_case(db_session, actor=actor, heading="Ärende", responsible_id=999)
     with pytest.raises(DomainError):
-        services.edit_case(db_session, actor=actor, case_id=case.id, version=1, heading="")
+        register_cases.edit_case(db_session, actor=actor, case_id=case.id, version=1, heading="")
 
 
 def test_a_case_is_edited_and_the_log_tells_what_changed(db_session, actor, case):
-    services.edit_case(
+    register_cases.edit_case(
         db_session,
         actor=actor,
         case_id=case.id,
@@ -168,7 +171,7 @@ def test_a_case_is_edited_and_the_log_tells_what_changed(db_session, actor, case
 
 def test_saving_the_same_again_changes_nothing(db_session, actor, case):
     for _ in range(2):
-        services.edit_case(
+        register_cases.edit_case(
             db_session, actor=actor, case_id=case.id, version=1, heading=case.heading, responsible_id=actor.person_id
         )
 
@@ -180,7 +183,7 @@ def test_concurrent_case_edit_raises_a_conflict(db_session, actor, case):
     version = case.version_id
 
     def edit(heading: str) -> None:
-        services.edit_case(db_session, actor=actor, case_id=case.id, version=version, heading=heading)
+        register_cases.edit_case(db_session, actor=actor, case_id=case.id, version=version, heading=heading)
 
     edit("Deras")
     with pytest.raises(EditConflict) as conflict:
@@ -191,21 +194,21 @@ def test_concurrent_case_edit_raises_a_conflict(db_session, actor, case):
 
 
 def test_a_case_is_closed_and_opened_again(db_session, actor, case):
-    services.close_case(db_session, actor=actor, case_id=case.id)
+    register_cases.close_case(db_session, actor=actor, case_id=case.id)
     assert case.state is CaseState.CLOSED
     assert queries.list_cases(db_session, queries.CaseFilter(state=CaseState.OPEN)) == []
     register_record(db_session, actor, case)
     with pytest.raises(DomainError):
-        services.close_case(db_session, actor=actor, case_id=case.id)
+        register_cases.close_case(db_session, actor=actor, case_id=case.id)
 
-    services.reopen_case(db_session, actor=actor, case_id=case.id)
+    register_cases.reopen_case(db_session, actor=actor, case_id=case.id)
 
     assert case.state is CaseState.OPEN
     assert list_log_messages(db_session, case)[0] == "öppnade ärendet igen"
 
 
 def test_records_are_numbered_within_their_case(db_session, actor, case):
-    other = services.open_case(db_session, actor=actor, heading="Ett annat")
+    other = register_cases.open_case(db_session, actor=actor, heading="Ett annat")
 
     serials = [register_record(db_session, actor, c).serial for c in (case, case, other, case)]
 
@@ -234,7 +237,7 @@ def test_a_corrected_date_is_logged_once_and_leaves_the_record_public(db_session
     facts = RecordFacts(record.direction, date(2017, 2, 14), record.counterpart, record.content)
 
     for _ in range(2):
-        services.correct_record(db_session, actor=actor, case_id=case.id, serial=1, facts=facts)
+        register_records.correct_record(db_session, actor=actor, case_id=case.id, serial=1, facts=facts)
 
     assert (record.dated, record.is_public) == (date(2017, 2, 14), True)
     correction, earlier, *_ = audit_log.list_entries(db_session, case)
@@ -292,15 +295,15 @@ def test_rule_o1_a_record_registered_too_late_is_marked(db_session, actor, case,
 def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_session, actor, case):
     register_record(db_session, actor, case)
 
-    services.mark_case(db_session, actor=actor, case_id=case.id, mark=MARK)
-    services.mark_case(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
+    register_marks.mark_case(db_session, actor=actor, case_id=case.id, mark=MARK)
+    register_marks.mark_case(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
     [row] = queries.list_records(db_session, case.id)
     assert (row.provision, row.authority, row.marked_on) == ("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
     assert case.confidentiality_provision == "26 kap. 1 § OSL"
 
-    services.unmark_case(db_session, actor=actor, case_id=case.id)
-    services.unmark_case(db_session, actor=actor, case_id=case.id, serial=1)
-    services.unmark_case(db_session, actor=actor, case_id=case.id, serial=1)
+    register_marks.unmark_case(db_session, actor=actor, case_id=case.id)
+    register_marks.unmark_case(db_session, actor=actor, case_id=case.id, serial=1)
+    register_marks.unmark_case(db_session, actor=actor, case_id=case.id, serial=1)
 
     assert case.confidentiality_marked_on is None
     number = case.number
@@ -315,7 +318,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
 @pytest.mark.both_databases
 def test_rule_o3_half_a_mark_is_refused_by_service_and_database(db_session, actor, case):
     with pytest.raises(DomainError):
-        services.mark_case(
+        register_marks.mark_case(
             db_session, actor=actor, case_id=case.id, mark=Confidentiality("", "Förbundet", date(2017, 2, 15))
         )
     db_session.commit()
@@ -351,7 +354,7 @@ def test_rule_o4_the_years_log_holds_what_was_done_in_order(db_session, actor, c
     register_record(db_session, actor, case)
     store_file(db_session, actor)
     clock.stop("2018-01-01T00:30")
-    services.close_case(db_session, actor=actor, case_id=case.id)
+    register_cases.close_case(db_session, actor=actor, case_id=case.id)
 
     def log(year: int) -> list[str]:
         return [entry.action for entry in queries.list_log_entries(db_session, year=year)]
@@ -362,7 +365,7 @@ def test_rule_o4_the_years_log_holds_what_was_done_in_order(db_session, actor, c
 
 
 def test_a_decision_is_registered_in_its_case(db_session, actor, case):
-    record = services.register_decision(
+    record = register_records.register_decision(
         db_session,
         actor=actor,
         case_id=case.id,
@@ -380,7 +383,7 @@ def test_a_decision_is_registered_in_its_case(db_session, actor, case):
 
 
 def test_a_decision_without_a_file_is_recorded_too(db_session, actor, case):
-    services.register_decision(
+    register_records.register_decision(
         db_session,
         actor=None,
         case_id=case.id,

@@ -6,8 +6,9 @@ import pytest
 from sqlalchemy import select
 
 from app.association.inbox.models import InboxMessage
-from app.association.register import services as register
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.kernel.database import secrecy
 from app.records.erasure import services as erasure
 from tests.factories import meetings, saved_mail
@@ -46,7 +47,7 @@ def submit(office, session, page, **changes):
 
 def test_the_case_of_a_secret_record_is_proposed_and_its_mark_follows(db_session, office, director, open_page):
     first = saved_mail.register(db_session, director, FIRST)
-    register.mark_case(db_session, actor=director, case_id=first.case_id, serial=1, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=first.case_id, serial=1, mark=MARK)
     warnings = {FIRST: "är redan diariefört", RELAYED: "kan redan vara diariefört", REPLY: "besvarar"}
 
     for content, warning in (warnings | {build_eml(forwarded=FIRST): "vidarebefordrar"}).items():
@@ -62,7 +63,7 @@ def test_a_mark_reaches_a_new_case_and_can_be_declined_unless_the_file_is_the_sa
 ):
     first = saved_mail.register(db_session, director, FIRST)
     opened_before_the_mark = open_page(REPLY)
-    register.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
     declined, both = {"case_id": "", "without_mark": "y"}, (MARK.provision, MARK.provision)
 
     assert submit(office, db_session, opened_before_the_mark, case_id="")[1:] == both
@@ -73,7 +74,7 @@ def test_a_mark_reaches_a_new_case_and_can_be_declined_unless_the_file_is_the_sa
 def test_a_reply_to_klubbas_email_takes_the_cases_mark(db_session, world, office, director, outbox, open_page):
     meeting = meetings.create_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
-    register.mark_case(db_session, actor=director, case_id=meeting.case_id, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=meeting.case_id, mark=MARK)
 
     page = open_page(f"In-Reply-To: {outbox()[0].message_id}\n".encode() + build_eml())
 
@@ -83,8 +84,8 @@ def test_a_reply_to_klubbas_email_takes_the_cases_mark(db_session, world, office
 
 def test_the_ordinary_form_passes_on_the_mark_of_the_same_file(db_session, office, director):
     first = saved_mail.register(db_session, director, FIRST)
-    register.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
-    other = register.open_case(db_session, actor=director, heading="Annat")
+    register_marks.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
+    other = register_cases.open_case(db_session, actor=director, heading="Annat")
     facts = {"direction": "in", "dated": "2017-02-14", "counterpart": "Åsa", "content": "Svar"}
 
     office.post(f"/diarium/{other.id}/ny-handling", data=facts | {"file": (BytesIO(FIRST), "brev.eml")})
@@ -121,7 +122,7 @@ def test_nothing_is_left_of_an_erased_message_that_was_also_fetched(db_session, 
 
 def test_a_reply_in_the_marked_case_is_secret_without_a_mark_of_its_own(db_session, director):
     first = saved_mail.register(db_session, director, FIRST)
-    register.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
 
     reply = saved_mail.register(db_session, director, REPLY, first.case_id)
 

@@ -7,9 +7,10 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation.queries import get_association
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.models import Case, Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.association.saved_mail import services
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
@@ -73,7 +74,7 @@ def test_a_dropped_message_is_registered_once_and_found_by_its_text_and_attachme
 
 
 def test_the_case_is_the_one_dropped_on_or_else_the_one_that_the_subject_names(db_session, office, director):
-    named, other = (register.open_case(db_session, actor=director, heading=name) for name in ("Remiss", "Annat"))
+    named, other = (register_cases.open_case(db_session, actor=director, heading=name) for name in ("Remiss", "Annat"))
     reply = build_msg({0x0037: f"SV: Remiss (dnr {named.number})", 0x0C1A: "Bo Ek"})
 
     assert drop(office, reply, "svar.msg").form("")["case_id"] == str(named.id)
@@ -106,7 +107,7 @@ def test_a_file_that_is_no_readable_message_is_refused_with_its_cause_and_not_ke
 
 
 def test_the_ordinary_form_takes_out_attachments_too_and_keeps_a_broken_message(db_session, office, director):
-    case = register.open_case(db_session, actor=director, heading="Remiss")
+    case = register_cases.open_case(db_session, actor=director, heading="Remiss")
     uploads = [(BytesIO(MESSAGE[:-30]), "trasigt.eml"), (BytesIO(MESSAGE), "helt.eml")]
     facts = {"direction": "in", "dated": "2017-02-14", "counterpart": "Åsa", "content": "Svar", "file": uploads}
 
@@ -180,7 +181,7 @@ def test_screening_reads_the_text_every_version_of_it_and_the_attachments(db_ses
 
 def test_an_attachment_becomes_an_annex_once_and_takes_the_records_mark(db_session, world, office, director):
     record = saved_mail.register(db_session, director, build_eml(files=FILES | {"makro.docm": b"PK"}))
-    register.mark_case(db_session, actor=director, case_id=record.case_id, serial=1, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=record.case_id, serial=1, mark=MARK)
     meeting = meetings.create_meeting(db_session, world)
     agenda.add_item(db_session, actor=director, meeting=meeting, heading="Annat")
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Växthus")
@@ -208,7 +209,7 @@ def test_an_attachment_becomes_an_applications_file_unless_the_record_is_marked(
 
     assert attach_next() == ["Plan för växthus"]
     assert "Plan för växthus" in office.get(f"/ansokningar/{application.id}").words
-    register.mark_case(db_session, actor=director, case_id=record.case_id, serial=record.serial, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=record.case_id, serial=record.serial, mark=MARK)
     assert attach_next() == ["Plan för växthus"]
 
 

@@ -8,9 +8,10 @@ from sqlalchemy import select
 from app.association.inbox.services import erase_message
 from app.association.inbox.services import screening as inbox_screening
 from app.association.organisation.queries import get_association
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.documents.screening import domain
 from app.documents.screening.models import FileScan
 from app.documents.screening.services.scanning import scan_next_file
@@ -100,7 +101,7 @@ def test_an_ordinary_message_asks_nothing_more(db_session, office, receive):
 
 @pytest.mark.parametrize("is_new_case", [True, False])
 def test_the_form_marks_the_record_and_a_case_that_it_opens(db_session, office, director, receive, is_new_case):
-    case_id = "" if is_new_case else register.open_case(db_session, actor=director, heading="Uppföljning").id
+    case_id = "" if is_new_case else register_cases.open_case(db_session, actor=director, heading="Uppföljning").id
 
     record = file_message(db_session, office, receive(build_eml(NUMBER)), provision=PROVISION, case_id=case_id)
 
@@ -124,7 +125,7 @@ def test_the_case_tells_when_its_heading_is_that_of_a_marked_record(db_session, 
     shown = [list_headings(office.get(f"/diarium/{record.case_id}"))]
 
     for serial in (record.serial, None):
-        register.mark_case(db_session, actor=director, case_id=record.case_id, serial=serial, mark=mark)
+        register_marks.mark_case(db_session, actor=director, case_id=record.case_id, serial=serial, mark=mark)
         shown.append(list_headings(office.get(f"/diarium/{record.case_id}")))
 
     assert shown == [

@@ -8,8 +8,8 @@ from io import BytesIO
 import docx
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.decisions.assignments import queries
 from app.documents.files.domain import DOCX
 from app.documents.secret_text.queries.files import read_text
@@ -171,7 +171,7 @@ def test_rule_o3_the_word_list_names_a_secret_paragraph_and_does_not_quote_it(db
     attest(db_session, world, meeting)
     row = get_only_commission(db_session)
     mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", meeting.held_on)
-    register.mark_case(db_session, actor=cycle.office(world), case_id=row.case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=cycle.office(world), case_id=row.case_id, mark=mark)
 
     text = read_text(office.get("/uppdrag/uppdragslista.docx").data, DOCX)
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.decisions.extracts import queries
 from app.decisions.extracts.models import Dispatch
 from app.documents.files import services as files
@@ -51,7 +51,7 @@ def test_the_press_does_not_email_a_secret_paragraph(db_session, decided, world,
     form = fill_press(office.get(PAGE), only="extract")
     case_id = queries.map_paragraphs_by_number(db_session, decided.id)[5].case_id
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", kernel_clock.today())
-    register.mark_case(db_session, actor=cycle.office(world), case_id=case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=cycle.office(world), case_id=case_id, mark=mark)
 
     after = office.post(f"{PAGE}/utfor", data=form, follow_redirects=True)
 

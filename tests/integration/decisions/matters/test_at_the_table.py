@@ -8,7 +8,7 @@ from unittest import mock
 import pytest
 
 from app.association.organisation.domain import BodyKind
-from app.association.register import services as register
+from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.queries import list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit, stating, unruled
@@ -220,7 +220,7 @@ def test_a_paragraph_that_only_takes_note_of_an_application_is_no_finding(db_ses
     application = create_registered(db_session, world)
     meeting, _ = add_at_the_table(db_session, world, "Besök", f"lägga brevet om {application.name} till handlingarna")
 
-    assert register.find_funding_case(db_session, application.case_id).is_waiting
+    assert register_hooks.find_funding_case(db_session, application.case_id).is_waiting
     assert sign_unasked(db_session, world, meeting) == []
 
 
@@ -261,7 +261,7 @@ def test_a_stated_ruling_leaves_with_the_link_that_it_rests_on(db_session, world
 def test_a_paragraph_that_names_an_imported_grant_is_found_once_and_cannot_be_linked(db_session, world):
     actor = cycle.office(world)
     case_id = import_grant(db_session, actor, date(2017, 1, 1), date(2017, 12, 31)).case_id
-    name = register.find_funding_case(db_session, case_id).name
+    name = register_hooks.find_funding_case(db_session, case_id).name
     meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", f"stoppa alla utbetalningar till {name}")
     at = {"actor": actor, "meeting": meeting, "paragraph_id": paragraph.id}
     freezing.declare_immediate(db_session, **at)

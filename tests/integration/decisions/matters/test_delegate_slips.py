@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.register.services import open_case
+from app.association.register.services.cases import open_case
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.domain import AppealCourse, AppealOutcome, DoubtKind
 from app.decisions.matters.queries.appeals import list_awaiting_remedy, list_decisions_between_meetings

@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.association.organisation.models import Setting
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.matters.queries.recusals import list_recusals, list_releases
@@ -43,7 +43,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def case(db_session, world):
-    return register.open_case(db_session, actor=cycle.office(world), heading="Hyra av lokal")
+    return register_cases.open_case(db_session, actor=cycle.office(world), heading="Hyra av lokal")
 
 
 def open_on(session, world, case_id, day=HELD):
@@ -96,7 +96,7 @@ def test_the_vice_chair_decides_for_a_recused_chair_and_is_told(db_session, worl
     assert decide(db_session, world, case, world.vice_chair).decided_by == "Ann Edvall, vice ordförande"
     assert outbox()[-1].heading == "Ordförandebeslut 1/2017 är registrerat i ditt namn"
     assert decide(db_session, world, case, world.chair, date(2017, 2, 9)).number == 2
-    other = register.open_case(db_session, actor=cycle.office(world), heading="Annat")
+    other = register_cases.open_case(db_session, actor=cycle.office(world), heading="Annat")
     assert list_recusals(db_session, [other.id]) == []
 
 

@@ -9,7 +9,8 @@ import pytest
 from flask import current_app
 from sqlalchemy import select
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.decisions.own_duties import queries, routes, services
 from app.decisions.own_duties.domain import Recurrence, Schedule, choose_agenda_day
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
@@ -183,8 +184,8 @@ def test_a_late_one_hides_no_other_and_what_is_done_keeps_its_day(db_session, of
 
 
 def test_a_watch_on_a_secret_case_shows_only_its_number(db_session, world, office, director, as_user):
-    case = register.open_case(db_session, actor=director, heading="Remiss")
-    record = register.register_record(db_session, actor=director, case_id=case.id, content="Svar")
+    case = register_cases.open_case(db_session, actor=director, heading="Remiss")
+    record = register_records.register_record(db_session, actor=director, case_id=case.id, content="Svar")
     path = add(office, f"/uppgifter/ny/{case.id}", recurrence="never", responsible_id=director.person_id)
     assert len(list_handover_links(db_session, world.director, "own_duties")) == 1
     assert office.get(f"/diarium/{case.id}", follow_redirects=True).tree.xpath("//a[@href=$path]", path=path)

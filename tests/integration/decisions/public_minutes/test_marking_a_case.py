@@ -2,8 +2,9 @@
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.decisions.public_minutes import queries
 from app.kernel.core import clock
 from app.meetings.minutes.models import Paragraph
@@ -19,7 +20,7 @@ from tests.integration.decisions.public_minutes.minutes import PLACE, draft_with
 def test_the_mark_page_keeps_minutes_published_by_choice(
     db_session, world, office, browser, publish, is_opened_first, left_out, published
 ):
-    case = register.open_case(db_session, actor=office, heading="Hyresavtal")
+    case = register_cases.open_case(db_session, actor=office, heading="Hyresavtal")
     meeting = draft_with_background(db_session, world, "Om hyran.")
     db_session.get_one(Paragraph, cycle.load_minutes_facts(db_session, meeting).paragraphs[PLACE].id).case_id = case.id
     cycle.freeze_and_sign(db_session, world, meeting)
@@ -37,15 +38,15 @@ def test_the_mark_page_keeps_minutes_published_by_choice(
 def test_keeping_minutes_published_for_one_case_does_not_answer_for_another(db_session, world, office, publish):
     meeting = cycle.create_closed_meeting(db_session, world)
     first, second = cycle.load_minutes_facts(db_session, meeting).paragraphs[PLACE : PLACE + 2]
-    case = register.open_case(db_session, actor=office, heading="Hyresavtal")
+    case = register_cases.open_case(db_session, actor=office, heading="Hyresavtal")
     db_session.get_one(Paragraph, second.id).case_id = case.id
     cycle.freeze_and_sign(db_session, world, meeting)
     publish(meeting)
     marking = {"actor": office, "mark": Confidentiality("19 kap. 3 § OSL", "Förbundet", clock.today())}
-    register.mark_case(db_session, case_id=first.case_id, **marking)
+    register_marks.mark_case(db_session, case_id=first.case_id, **marking)
 
-    register.mark_case(db_session, case_id=case.id, keep_published=True, **marking)
+    register_marks.mark_case(db_session, case_id=case.id, keep_published=True, **marking)
 
     assert len(queries.list_published_minutes(db_session, clock.today())) == 0
-    register.mark_case(db_session, case_id=first.case_id, keep_published=True, **marking)
+    register_marks.mark_case(db_session, case_id=first.case_id, keep_published=True, **marking)
     assert len(queries.list_published_minutes(db_session, clock.today())) == 1

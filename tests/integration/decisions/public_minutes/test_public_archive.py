@@ -9,7 +9,8 @@ import pytest
 
 from app.association.register import queries as register
 from app.association.register.domain import Confidentiality, DecisionCited
-from app.association.register.services import decisions_published, mark_case
+from app.association.register.services.hooks import decisions_published
+from app.association.register.services.marks import mark_case
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.services.proving import ProbeResult, probe_public_url
 from app.decisions.public_minutes import queries, services

@@ -10,8 +10,9 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.decisions.public_minutes.models import Masking
@@ -170,7 +171,7 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(db_session
     case = register_queries.get_case_by_number(db_session, number)
 
     def mark(provision):
-        register.mark_case(
+        register_marks.mark_case(
             db_session,
             actor=office,
             case_id=case.id,
@@ -195,13 +196,13 @@ def test_a_marked_record_is_named_as_such_under_the_same_key_as_its_case(db_sess
     number = services.load_masking_review(db_session, meeting.id).data["paragrafer"][PLACE]["dnr"]
     target = {"actor": office, "case_id": register_queries.get_case_by_number(db_session, number).id}
     mark = Confidentiality(PROVISION, "Förbundschefen", date(2016, 11, 20))
-    record = register.register_record(
+    record = register_records.register_record(
         db_session, content="Intyg", direction=RecordDirection.IN, counterpart="Vårdcentralen", **target
     )
 
-    register.mark_case(db_session, mark=mark, serial=record.serial, **target)
+    register_marks.mark_case(db_session, mark=mark, serial=record.serial, **target)
     (of_record,) = services.load_masking_review(db_session, meeting.id).left
-    register.mark_case(db_session, mark=mark, **target)
+    register_marks.mark_case(db_session, mark=mark, **target)
     (of_case,) = services.load_masking_review(db_session, meeting.id).left
 
     assert of_record.grounds == (f"En handling i ärendet {number} är sekretessmarkerad i diariet ({PROVISION}).",)

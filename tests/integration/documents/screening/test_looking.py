@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.domain import TXT
 from app.documents.screening import queries, services
@@ -63,8 +64,8 @@ def test_approval_reason_may_not_contain_a_personnummer(app, db_session, clock):
 def test_no_scan_is_kept_of_a_file_that_is_erased_meanwhile(db_session, director):
     file = store(db_session, b"Anna 811228-9874")
     sha256 = file.sha256
-    case = register.open_case(db_session, actor=director, heading="Deltagare")
-    record = register.register_record(
+    case = register_cases.open_case(db_session, actor=director, heading="Deltagare")
+    record = register_records.register_record(
         db_session, actor=director, case_id=case.id, content="Lista", file_version_ids=[file.id]
     )
     db_session.commit()

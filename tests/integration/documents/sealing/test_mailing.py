@@ -8,8 +8,9 @@ import pytest
 from pypdf import PdfReader
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX, PDF
 from app.documents.kinds import FORMS, KINDS
@@ -170,9 +171,9 @@ def test_without_libreoffice_the_word_file_leaves_at_once(db_session, deliver):
 @pytest.fixture
 def registered(db_session, director):
     """A letter, and the record that it went out as."""
-    letter, case = store(db_session), register.open_case(db_session, actor=director, heading="Ansökan")
+    letter, case = store(db_session), register_cases.open_case(db_session, actor=director, heading="Ansökan")
     about = {"content": "Beslut", "direction": RecordDirection.OUT, "counterpart": "Siv"}
-    return letter, register.register_record(
+    return letter, register_records.register_record(
         db_session, actor=director, case_id=case.id, file_version_ids=[letter.id], **about
     )
 

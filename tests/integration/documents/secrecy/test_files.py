@@ -7,8 +7,8 @@ from functools import partial
 import pytest
 
 from app.association.outgoing.services import require_review
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.documents.files import services as files
 from app.documents.screening.services import approve_findings
 from app.documents.secrecy import queries
@@ -50,7 +50,7 @@ def test_klubbas_own_files_and_typed_text_may_not_mention_a_marked_application(d
     assert (queries.list_secret_files(db_session, checksums), check()) == (set(), None)
 
     mark = Confidentiality(PROVISION, "Förbundet", clock.today())
-    register.mark_case(db_session, actor=director, case_id=application.case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=director, case_id=application.case_id, mark=mark)
 
     assert queries.list_secret_files(db_session, checksums) == {document.sha256, message.sha256}
     with pytest.raises(DomainError) as refusal:

@@ -6,8 +6,10 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select, update
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.association.register.services.readers import list_exposures_of
 from app.decisions.circulation.services.sensitivity import list_sensitive_findings
 from app.decisions.public_minutes import services as publishing
@@ -59,11 +61,11 @@ class Desk:
         return answer
 
     def register(self, content, **values):
-        case = self.run(register.open_case, heading="Skrivelse")
-        return self.run(register.register_record, case_id=case.id, content=content, **values)
+        case = self.run(register_cases.open_case, heading="Skrivelse")
+        return self.run(register_records.register_record, case_id=case.id, content=content, **values)
 
     def mark(self, record=None):
-        self.run(register.mark_case, case_id=(record or self.record).case_id, serial=1, mark=MARK)
+        self.run(register_marks.mark_case, case_id=(record or self.record).case_id, serial=1, mark=MARK)
 
     def store(self, name):
         content = UPLOADS[name]()
@@ -118,7 +120,7 @@ def test_a_file_that_was_clean_has_a_finding_for_as_long_as_the_mark_lasts(desk,
     desk.mark()
     assert [finding.what for finding in answering.list_findings(desk.session, record)] == ["secrecy"]
 
-    desk.run(register.unmark_case, case_id=desk.record.case_id, serial=1)
+    desk.run(register_marks.unmark_case, case_id=desk.record.case_id, serial=1)
     assert answering.list_findings(desk.session, record) == []
 
 
@@ -248,7 +250,7 @@ def test_a_name_that_was_masked_is_asked_about_at_the_next_meeting(desk, outbox)
 
 @pytest.mark.both_databases
 def test_the_text_of_a_marked_email_is_found_in_an_indexed_file(desk, world):
-    case = desk.run(register.open_case, heading="Brev")
+    case = desk.run(register_cases.open_case, heading="Brev")
     message = build_eml(f"Hej!\n{SECRET}.", subject="Fråga", date="10 Nov 2016 10:00 +0100")
     desk.mark(saved_mail.register(desk.session, cycle.office(world), message, case.id))
     copy = desk.register("Brev", file_version_ids=[desk.store("a.txt").id])
@@ -271,7 +273,7 @@ def test_a_release_names_each_secret_file(desk):
 
 @pytest.mark.both_databases
 def test_the_text_of_a_marked_attachment_is_found_in_typed_text_only(desk, world):
-    case = desk.run(register.open_case, heading="Brev")
+    case = desk.run(register_cases.open_case, heading="Brev")
     attached = {"Brev.docx": UPLOADS["a.docx"]()}
     message = build_eml("Hej!", subject="Fråga", date="10 Nov 2016 10:00 +0100", files=attached)
     desk.mark(saved_mail.register(desk.session, cycle.office(world), message, case.id))

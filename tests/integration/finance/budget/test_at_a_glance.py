@@ -6,8 +6,8 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.documents.files.queries import get_file_version
 from app.finance.books.models import TypedYear
 from app.finance.statements.domain import Frozen, PaperKind
@@ -165,7 +165,7 @@ def test_sent_annexes_read_as_tables_and_are_listed_before_a_mark(desk, initiati
 
 def test_both_annexes_hide_a_secret_name_and_a_year_without_figures_is_refused(desk, initiative):
     import_books(desk, date(2017, 6, 30))
-    register.mark_case(
+    register_marks.mark_case(
         desk.session,
         actor=desk.actor,
         case_id=initiative.case_id,

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.services import open_case
+from app.association.register.services.cases import open_case
 from app.finance.ledger.queries import read_outlook
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.queries.in_force import check_change_allowed, find_in_force

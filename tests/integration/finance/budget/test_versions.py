@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
+from app.association.register.services import cases as register_cases
 from app.decisions.matters.services import find_matter, stating
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
@@ -195,7 +195,7 @@ def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_i
     assert desk.plan().state == "draft"
 
     adopting.hold_open_version(session, year=2018, **actor_kwarg)
-    case = register.open_case(session, heading="Verksamhetsplan", **actor_kwarg)
+    case = register_cases.open_case(session, heading="Verksamhetsplan", **actor_kwarg)
     decision = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
     for _ in range(2):
         effects.adopt_with_plan(session, actor=None, budget_id=budget_id, decision=decision)

@@ -14,7 +14,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
 from app.association.register.domain import Confidentiality
-from app.association.register.services import mark_case
+from app.association.register.services.marks import mark_case
 from app.documents.files.services import erasing
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context

@@ -8,8 +8,8 @@ import json
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.association.register.services.readers import list_exposures_of
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.casework.routes import open_data
@@ -96,7 +96,7 @@ def test_ore_are_kept_in_the_open_data(db_session, client):
 
 def test_rule_o2_confidential_case_hides_recipient_and_title(db_session, client, granted):
     mark = Confidentiality("25 kap. 1 § OSL", "Förbundet", now.today())
-    register.mark_case(db_session, actor=None, case_id=granted.case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=None, case_id=granted.case_id, mark=mark)
     db_session.flush()
 
     page = client.get("/beviljade-insatser").text
@@ -127,5 +127,5 @@ def test_the_mark_form_lists_a_grant_while_it_is_public(db_session, granted):
 
     assert "Beslutet att bevilja Vägen vidare" in list_places()
     mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", now.today())
-    register.mark_case(db_session, actor=None, case_id=granted.case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=None, case_id=granted.case_id, mark=mark)
     assert not [place for place in list_places() if "bevilja" in place]

@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.initiatives import services
@@ -25,7 +25,7 @@ def world(db_session, clock):
 
 def import_grant(session, actor, starts_on, ends_on):
     grant = EarlierGrant("Steget", "Älvby kommun", {starts_on.year: 9_000 * KR}, starts_on, ends_on)
-    case = register.open_case(session, actor=actor, heading="Steget")
+    case = register_cases.open_case(session, actor=actor, heading="Steget")
     return services.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
 
 

@@ -8,8 +8,8 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.organisation.services.features import choose_features
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.devtools.demo.bookkeeping import import_sie_file
 from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
@@ -232,7 +232,7 @@ def test_a_mark_on_its_case_makes_the_project_secret(office):
     assert "Bron" in office.client.get("/insatser").words
     mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", date(2017, 2, 20))
 
-    register.mark_case(office.session, actor=office.actor, case_id=office.team.case_id, mark=mark)
+    register_marks.mark_case(office.session, actor=office.actor, case_id=office.team.case_id, mark=mark)
 
     assert queries.list_secret_names(office.session) == {"Bron", "Teamet"}
     assert [marked.name for marked in queries.list_case_names(office.session, None)] == ["Bron", "Teamet"]

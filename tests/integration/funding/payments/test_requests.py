@@ -13,8 +13,8 @@ from sqlalchemy import select, text, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.organisation.models import Seat
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.association.reminders.models import Arrival
 from app.association.reminders.services import send_due_reminders
 from app.funding.payments import queries
@@ -307,7 +307,7 @@ def test_rule_o3_confidential_reports_and_requests_are_searchable_only_by_reader
     assert [len(open_search_hits(browser)) for browser in everybody] == [2, 2, 2, 2, 0]
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", clock.today())
     actor = desk.actors[desk.director]
-    register.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
+    register_marks.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
     assert [len(open_search_hits(browser)) for browser in everybody] == [2, 2, 2, 0, 0]
     request, read = open_search_hits(auditor)
     assert "Tolkarvoden" in request
@@ -319,7 +319,7 @@ def test_rule_o3_confidential_request_shows_amounts_but_not_text(desk):
     place, actor = desk.row.place, desk.actors[desk.director]
     assert "Löner och hyra" in desk.chair.get(place).words
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", clock.today())
-    register.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
+    register_marks.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
     assert "Löner och hyra" not in desk.chair.get(place).words
     for file in ("rekvisition.docx", f"underlag/{desk.row.files[0].id}"):
         statuses = [browser.get(f"{place}/{file}").status_code for browser in (desk.chair, desk.owner)]

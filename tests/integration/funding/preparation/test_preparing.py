@@ -9,7 +9,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
 from app.association.organisation.domain import BodyKind
-from app.association.register.services import list_recusal_hints
+from app.association.register.services.hooks import list_recusal_hints
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.opinions import Unity

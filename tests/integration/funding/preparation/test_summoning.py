@@ -11,8 +11,8 @@ from sqlalchemy import select
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation.models import MemberOrganisation, Seat
 from app.association.organisation.queries import get_association
-from app.association.register import services as register
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
@@ -511,7 +511,7 @@ def test_other_notes_stand_under_the_summons_own_point_for_them(office, world, d
 
 def test_rule_o3_a_point_that_quotes_a_marked_case_is_asked_about_once(planned, office, new_client, outbox, db_session):
     heading = "Hot mot Tyra Holmkvist"
-    mark(register.open_case(db_session, actor=None, heading=heading))
+    mark(register_cases.open_case(db_session, actor=None, heading=heading))
     press(office, SUMMONS, new_points=heading)
 
     (key,) = press(office, SUMMONS, "send").tree.xpath("//input[@name='reviewed_text']/@value")

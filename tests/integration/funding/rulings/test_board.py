@@ -9,8 +9,10 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import hooks as register_hooks
+from app.association.register.services import records as register_records
 from app.decisions.matters import queries as matter_queries
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
@@ -85,8 +87,8 @@ def test_proposal_meeting_date_follows_rescheduled_meeting(db_session, world, ap
         place=meeting.place,
     )
     assert queries.find_proposal(db_session, application.id).meeting_on == later
-    other = register.open_case(db_session, actor=None, heading="Lokaler")
-    register.treatment_changed(db_session, None, other.id)  # no application's
+    other = register_cases.open_case(db_session, actor=None, heading="Lokaler")
+    register_hooks.treatment_changed(db_session, None, other.id)  # no application's
 
 
 def test_without_a_proposal_nothing_comes_on_the_agenda(db_session, world, application):
@@ -169,7 +171,7 @@ def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(db_sessi
 
 def test_rule_dec_the_database_refuses_an_outcome_without_an_attested_paragraph(db_session, world, application):
     """Rule DEC: around the service, by SQL, with a record of the case that is no decision."""
-    record = register.register_record(
+    record = register_records.register_record(
         db_session,
         actor=None,
         case_id=application.case_id,
@@ -224,17 +226,17 @@ def test_the_same_paragraph_twice_changes_nothing(db_session, world, application
     version = application.version_id
     (signed,) = matter_queries.list_signed(db_session, application.case_id)
     rejection = board.build_ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
-    register.decision_recorded(db_session, None, replace(signed, ruling=rejection))
+    register_hooks.decision_recorded(db_session, None, replace(signed, ruling=rejection))
     db_session.flush()
     assert db_session.scalars(select(RecordedDecision)).one() is row
     assert application.version_id == version
 
 
 def test_a_paragraph_about_a_case_without_application_is_left_alone(db_session, world):
-    case = register.open_case(db_session, actor=None, heading="Något annat")
+    case = register_cases.open_case(db_session, actor=None, heading="Något annat")
     db_session.flush()
     decisions.record_paragraph(db_session, case.id, ["anteckna informationen"])
-    register.treatment_changed(db_session, None, case.id)
+    register_hooks.treatment_changed(db_session, None, case.id)
     assert db_session.scalars(select(RecordedDecision)).all() == []
 
 

@@ -7,8 +7,8 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import MatterPaper
+from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.services import find_matter
 from app.documents.files import services as files
 from app.funding.agreements import services
@@ -58,14 +58,14 @@ def test_agenda_item_cannot_be_rewritten_without_proposal(db_session, world, act
     application = board.create_ready_application(db_session, world, state=ApplicationState.ON_AGENDA)
     with pytest.raises(DomainError, match=r"application\.no_proposal"):
         agenda_services.put_on_agenda(db_session, actor=actor, application_id=application.id, meeting_id=meeting.id)
-    register.treatment_changed(db_session, actor, application.case_id)
+    register_hooks.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.READY_FOR_BOARD
 
 
 def test_tabled_without_a_proposal_the_next_round_has_none(db_session, world, actor):
     application = board.create_ready_application(db_session, world, state=ApplicationState.ON_AGENDA)
     decisions.record_paragraph(db_session, application.case_id, ["bordlägga ärendet"])
-    register.treatment_changed(db_session, actor, application.case_id)
+    register_hooks.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.ON_AGENDA  # its § waits to be stated
     tabling = board.build_ruling(db_session, application, DecisionKind.TABLE)
     decisions.state_and_confirm(db_session, world, application.case_id, tabling)

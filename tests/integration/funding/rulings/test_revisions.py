@@ -9,7 +9,8 @@ from datetime import date, timedelta
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
@@ -88,7 +89,9 @@ def assert_refused(session, application, ruling, code):
 
 
 def record_later_paragraph(session, application):
-    record = register.register_record(session, actor=None, case_id=application.case_id, content="Protokollsutdrag")
+    record = register_records.register_record(
+        session, actor=None, case_id=application.case_id, content="Protokollsutdrag"
+    )
     session.flush()
     paragraph = RecordedDecision(
         case_id=application.case_id,
@@ -510,7 +513,7 @@ def test_revoking_a_grant_ends_a_running_initiative(db_session, ledger):
 
 def test_an_imported_grant_cannot_be_revised(db_session, ledger):
     grant = EarlierGrant("Steget", "Älvby kommun", {2016: KR}, date(2016, 1, 1), date(2016, 12, 31))
-    case = register.open_case(db_session, actor=ledger.office, heading="Steget")
+    case = register_cases.open_case(db_session, actor=ledger.office, heading="Steget")
     imported = initiative_services.import_initiative(db_session, actor=None, grant=grant, case_id=case.id)
 
     assert_refused(db_session, imported.application, REJECTION, "revision.moved_in")

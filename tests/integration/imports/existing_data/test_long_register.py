@@ -7,9 +7,9 @@ from sqlalchemy import select
 from sqlalchemy.exc import OperationalError
 
 from app.association.register import queries as register
-from app.association.register import services as register_services
 from app.association.register.domain import build_counter_name
 from app.association.register.models import Case
+from app.association.register.services import records as register_records
 from app.imports.existing_data.domain import drafts
 from app.imports.existing_data.models import Move
 from app.imports.existing_data.queries import load_import_context
@@ -59,7 +59,7 @@ def test_batched_cases_get_records_log_and_counters_and_can_be_undone(db_session
     assert len(audit_log.list_state_changes(db_session, cases[0])) == 1
     assert counters.get_last(db_session, build_counter_name(2015)) == 17
     with db_session.begin_nested() as attempt:
-        record = register_services.register_record(db_session, actor=None, case_id=cases[0].id, content="Anteckning")
+        record = register_records.register_record(db_session, actor=None, case_id=cases[0].id, content="Anteckning")
         assert record.serial == 3
         attempt.rollback()
 

@@ -12,9 +12,11 @@ from sqlalchemy import select
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.register import queries as register
-from app.association.register import services as register_services
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Case
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.imports.existing_data.services import pictures
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -149,7 +151,7 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     assert reads_wages(member) == [True] * 3
     (minutes,) = legacy_minutes.list_minutes_of_year(db_session, 2025)
     mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", date(2025, 3, 4))
-    register_services.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark)
+    register_marks.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark)
     assert (reads_wages(member), reads_wages(office)) == ([False] * 3, [True] * 3)
 
 
@@ -342,7 +344,7 @@ def test_the_register_keeps_its_numbers_and_the_next_one_follows(db_session, off
     assert "#p4" in office.get("/diarium/nummer/2025-07", follow_redirects=True).text
     assert register.get_case_by_number(db_session, "2025-13").confidentiality_provision
     assert "Inget nytt" in import_register(office, PRINTED).words
-    assert register_services.open_case(db_session, actor=None, heading="Nytt").number == "2025-14"
+    assert register_cases.open_case(db_session, actor=None, heading="Nytt").number == "2025-14"
 
 
 def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refused(db_session, office):
@@ -385,17 +387,17 @@ def test_rule_o7_undone_cases_are_voided_and_can_be_imported_again(db_session, o
 
 def test_undo_keeps_later_numbers_and_is_blocked_by_a_case_in_use(db_session, office):
     saved = import_register(office, REGISTER)
-    register_services.open_case(db_session, actor=None, heading="Nytt")
+    register_cases.open_case(db_session, actor=None, heading="Nytt")
     undo_import(office, saved)
     assert counters.get_last(db_session, "case:2025") == 14
 
     saved = import_register(office, REGISTER)
     case = register.get_case_by_number(db_session, "2025-07")
-    register_services.register_record(db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3))
+    register_records.register_record(db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3))
 
     assert "2025-07 har fått en ny handling" in undo_import(office, saved).words
     with pytest.raises(DomainError, match="built_on"):
-        register_services.void_imported(db_session, actor=None, case_ids=[case.id])
+        register_cases.void_imported(db_session, actor=None, case_ids=[case.id])
 
 
 def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(db_session, office):
@@ -409,12 +411,12 @@ def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(
 
 
 def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_session, office):
-    first = register_services.open_case(db_session, actor=None, heading="Årets första")
+    first = register_cases.open_case(db_session, actor=None, heading="Årets första")
 
     import_register(office, text="Dnr;Datum;I/U;Ärende\n19-006;2019-03-03;Uppr;Plan")
 
     assert register.find_case(db_session, "19-006")
-    assert register_services.open_case(db_session, actor=None, heading="Nästa").number[:5] == first.number[:5]
+    assert register_cases.open_case(db_session, actor=None, heading="Nästa").number[:5] == first.number[:5]
 
 
 def test_minutes_with_the_same_paragraph_twice_are_refused(db_session, world):

@@ -9,9 +9,10 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record, RecordFile
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.public_minutes import queries as published
@@ -48,7 +49,7 @@ def do(db_session, world):
 
 @pytest.fixture
 def mark_case(do):
-    return partial(do, register.mark_case, mark=Confidentiality(PROVISION, "Förbundet", date(2016, 11, 21)))
+    return partial(do, register_marks.mark_case, mark=Confidentiality(PROVISION, "Förbundet", date(2016, 11, 21)))
 
 
 @pytest.fixture
@@ -103,7 +104,7 @@ def test_a_mark_covers_what_was_traced_beforehand_and_lets_go_when_removed(db_se
     assert (traced["extract"], len(traced["summons"]), len(traced["published_version"])) == ({own.id}, 1, 1)
     assert secrecy.list_grounds(db_session, version.file_version) == [(PROVISION, "case_file", paragraph.case_id)]
     assert secrecy.list_grounds(db_session, other.file_version) == []
-    do(register.unmark_case, case_id=paragraph.case_id)
+    do(register_marks.unmark_case, case_id=paragraph.case_id)
     assert map_secret_rows(db_session) == {}
 
 
@@ -165,7 +166,7 @@ def test_a_secret_decision_is_only_named_or_else_its_item_is_secret(
     db_session, world, do, mark_case, is_marked_first, serial
 ):
     meeting = make.create_meeting(db_session, world)
-    case = do(register.open_case, heading="Personalärende")
+    case = do(register_cases.open_case, heading="Personalärende")
     facts = {"decided_on": clock.today(), "decided_by_id": world.director.person_id, "ground": "Punkt 2.4"}
     words = {"heading": "Ledighet för Tuva", "clauses": ["bevilja ledigheten"]}
     decision = do(delegated.register_decision, kind=DecisionKind.DELEGATED, case_id=case.id, **facts, **words)

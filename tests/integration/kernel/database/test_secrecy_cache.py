@@ -6,8 +6,9 @@ from types import SimpleNamespace
 import pytest
 from sqlalchemy import delete, func, select, text, update
 
-from app.association.register import services as register
 from app.association.register.models import Case, Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files.models import FileVersion
 from app.documents.files.services import versions
 from app.documents.secrecy.models import KeptMark
@@ -32,8 +33,10 @@ OPEN, SECRET = [False] * 5, [True] * 5
 def register_file(session, content):
     names = {"kind": "bilaga", "title": "Intyg", "filename": "intyg.txt", "media_type": "text/plain"}
     file = versions.store(session, actor=None, content=content, **names)
-    case = register.open_case(session, actor=None, heading="Personalärende")
-    record = register.register_record(session, actor=None, case_id=case.id, content="Intyg", file_version_ids=[file.id])
+    case = register_cases.open_case(session, actor=None, heading="Personalärende")
+    record = register_records.register_record(
+        session, actor=None, case_id=case.id, content="Intyg", file_version_ids=[file.id]
+    )
     return SimpleNamespace(case=case, record=record, file=file)
 
 
@@ -60,7 +63,7 @@ def ask(session, filed):
 @pytest.mark.parametrize("way", ["attribute", "bulk", "by_key", "connection", "text", "driver"])
 def test_a_mark_counts_at_once_in_its_transaction_and_not_after_a_rollback(db_session, filed, way):
     sql = "UPDATE case_file SET " + ", ".join(f"{name} = '{value}'" for name, value in MARK.items())
-    register.open_case(db_session, actor=None, heading="Annat")  # a first write changes PostgreSQL's snapshot
+    register_cases.open_case(db_session, actor=None, heading="Annat")  # a first write changes PostgreSQL's snapshot
     assert ask(db_session, filed) == OPEN
 
     if way == "attribute":
@@ -116,7 +119,7 @@ def test_a_statement_never_takes_a_newly_committed_secret_row_for_open(db_sessio
     with db.new_session(read_only=True) as reader:
         assert reader.scalars(open_records).all() == []
 
-        register.register_record(db_session, actor=None, case_id=filed.case.id, content="Nytt intyg")
+        register_records.register_record(db_session, actor=None, case_id=filed.case.id, content="Nytt intyg")
         db_session.commit()
 
         assert reader.scalars(open_records).all() == []

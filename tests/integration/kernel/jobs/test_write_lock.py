@@ -10,7 +10,7 @@ from itertools import pairwise
 import pytest
 from sqlalchemy import delete, event, func, select
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.association.reminders import services as reminders
 from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import Posting
@@ -110,7 +110,7 @@ def test_a_periodic_task_takes_the_lock_only_when_it_has_something_to_write(as_w
         is_due = session.scalar(select(SearchEntry.id)) is None
         seen.append(count_as_other_writer("search_entry"))
         if is_due:
-            register.open_case(session, actor=None, heading="Lokaler")
+            register_cases.open_case(session, actor=None, heading="Lokaler")
 
     with as_worker():
         worker.run_in_transaction(worker.throttle(open_first_case))
@@ -139,7 +139,7 @@ def test_the_first_round_renders_the_blank_form_without_the_lock(as_worker, offi
 
 def test_the_search_index_is_rebuilt_in_batches(as_worker, db_session):
     for number in range(12):
-        register.open_case(db_session, actor=None, heading=f"Ärende {number}")
+        register_cases.open_case(db_session, actor=None, heading=f"Ärende {number}")
     db_session.commit()
     for table in (SearchWord, SearchEntry):
         db_session.execute(delete(table))
@@ -167,7 +167,7 @@ def test_a_long_file_is_indexed_in_batches(as_worker, db_session, monkeypatch, w
 def test_the_log_is_sealed_in_batches_within_one_round(as_worker, db_session, monkeypatch):
     monkeypatch.setattr(audit_chain, "MAX_ROWS_PER_SEAL", 1)
     for number in range(3):
-        register.open_case(db_session, actor=None, heading=f"Ärende {number}")
+        register_cases.open_case(db_session, actor=None, heading=f"Ärende {number}")
 
     with as_worker(), counting_between_transactions("audit_seal") as counts:
         worker.run_in_transaction(audit_chain.seal_if_due)

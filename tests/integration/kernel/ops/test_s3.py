@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
 from app.documents.files.models import FileVersion
 from app.documents.screening.models import FileScan
 from app.documents.screening.services.scanning import scan_next_file
@@ -55,7 +55,7 @@ def link(app, office, monkeypatch):
 
 @pytest.fixture
 def upload(link, db_session, office, director):
-    case = register.open_case(db_session, actor=director, heading="Fråga om en insats")
+    case = register_cases.open_case(db_session, actor=director, heading="Fråga om en insats")
     facts = {"direction": "in", "dated": "2017-02-14", "counterpart": "Petra", "content": "Intyg"}
     return lambda: office.post(
         f"/diarium/{case.id}/ny-handling", data={**facts, "file": (io.BytesIO(CONTENT), "a.txt")}

@@ -6,9 +6,10 @@ from collections.abc import Callable
 from datetime import time, timedelta
 from typing import Any
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.decisions.assignments import services as assignments
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
@@ -85,7 +86,7 @@ class Story:
 
     def open_case(self) -> None:
         heading = f"Ärende om {self.plant('case heading')}" if self.covers_case else "Ett ärende"
-        self.case_id = self.desk.do(register.open_case, heading=heading).id
+        self.case_id = self.desk.do(register_cases.open_case, heading=heading).id
 
     def add_item(self, heading: str = "En fråga", background: str = "", clause: str = "godkänna förslaget") -> None:
         self.item = self.desk.do(
@@ -119,7 +120,7 @@ class Story:
     def add_record(self) -> None:
         file = self.desk.do(files.store, kind="bilaga", media_type=PDF, **self.build_paper("record's file"))
         self.record = self.desk.do(
-            register.register_record,
+            register_records.register_record,
             case_id=self.case_id,
             direction=RecordDirection.IN,
             content=f"Brev om {self.plant('record content')}",
@@ -324,8 +325,8 @@ class Applied(Story):
             due_on=desk.next_meeting.held_on + timedelta(days=30),
             notify=True,
         )
-        other_case = desk.do(register.open_case, heading="Frågor från allmänheten")
-        desk.do(register.register_record, case_id=other_case.id, content=f"Om {self.name}")
+        other_case = desk.do(register_cases.open_case, heading="Frågor från allmänheten")
+        desk.do(register_records.register_record, case_id=other_case.id, content=f"Om {self.name}")
         self.write_to_group(f"{self.name} i februari")
 
     def finish(self) -> None:
@@ -432,8 +433,8 @@ class Received(Story):
         file_id = self.record.files[0].file_version.id
         papers = [("Ett brev", file_id, "")]
         desk.do(annexes.attach_stored_files, meeting=desk.meeting, item_id=self.item.id, papers=papers)
-        other_case = desk.do(register.open_case, heading="Ett annat ärende")
-        desk.do(register.register_record, case_id=other_case.id, content="Kopia", file_version_ids=[file_id])
+        other_case = desk.do(register_cases.open_case, heading="Ett annat ärende")
+        desk.do(register_records.register_record, case_id=other_case.id, content="Kopia", file_version_ids=[file_id])
 
 
 class Governed(Story):

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.services import cases as register_cases
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.queries import agenda as items
@@ -220,7 +220,7 @@ def test_the_latest_item_says_whether_a_matter_is_secret(scene, is_application, 
 
 @pytest.mark.parametrize("is_decided", [True, False])
 def test_a_decided_item_does_not_mark_another_in_its_case(scene, clock, is_decided):
-    case_id = register.open_case(scene.session, actor=scene.actor, heading="Årsredovisning").id
+    case_id = register_cases.open_case(scene.session, actor=scene.actor, heading="Årsredovisning").id
     values = {"heading": "Tvisten", "case_id": case_id, "clauses": ["godta budet"]}
     scene.mark(agenda.add_item(scene.session, actor=scene.actor, meeting=scene.first, **values))
     if is_decided:

@@ -7,7 +7,7 @@ from io import BytesIO
 import pytest
 from werkzeug.datastructures import MultiDict
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import MeetingEvent
 from app.meetings.agenda.queries import agenda
@@ -78,7 +78,7 @@ class TestAgenda:
 
     def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(self, office, db_session, director, seed):
         sixth = agenda.load_agenda(db_session, seed.id)[5]
-        register.close_case(db_session, actor=director, case_id=sixth.case_id)
+        register_cases.close_case(db_session, actor=director, case_id=sixth.case_id)
         path = f"{DAY}/dagordning"
 
         def list_case_options(url):

@@ -15,8 +15,9 @@ from app.association.accounts import services as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
 from app.association.organisation.services import change_settings
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.association.reminders.services import send_urgent_reminders
 from app.documents.files import services as files
 from app.documents.screening.services.scanning import scan_next_file
@@ -64,7 +65,7 @@ def get_papers_link(outbox, user):
 
 def test_link_hides_secret_unscreened_and_unsent_papers(db_session, world, director, meeting, add, client, outbox):
     set_papers_by_link(db_session, director, on=True)
-    case = register.open_case(db_session, actor=director, heading="Tvist")
+    case = register_cases.open_case(db_session, actor=director, heading="Tvist")
     add("budgeten")
     add("Sjukskrivning", item=PROVISION)
     add("Anbudet", annex=PROVISION)
@@ -76,7 +77,7 @@ def test_link_hides_secret_unscreened_and_unsent_papers(db_session, world, direc
     add("Osänt")
     annex_marked_later.secrecy = PROVISION
     mark = Confidentiality(PROVISION, "Förbundet", time.today())
-    register.mark_case(db_session, actor=director, case_id=case.id, mark=mark)
+    register_marks.mark_case(db_session, actor=director, case_id=case.id, mark=mark)
     db_session.commit()
     while scan_next_file():
         pass

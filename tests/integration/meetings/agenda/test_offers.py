@@ -5,9 +5,9 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record, RecordFile
+from app.association.register.services import marks as register_marks
 from app.kernel.core.clock import today
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import services
@@ -85,7 +85,7 @@ def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(db_session,
         earlier.items[-1].secrecy = mark.provision
     else:
         serial = record.serial if marked == "record" else None
-        register.mark_case(db_session, actor=director, case_id=record.case_id, mark=mark, serial=serial)
+        register_marks.mark_case(db_session, actor=director, case_id=record.case_id, mark=mark, serial=serial)
     db_session.commit()
 
     assert client.get(f"{link}/bilaga/1").status_code == 404

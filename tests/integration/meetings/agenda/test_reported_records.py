@@ -7,8 +7,10 @@ from types import SimpleNamespace
 import pytest
 from pypdf import PdfReader
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.association.register.services.moving import move_record
 from app.decisions.matters.services.invariants import list_violations
 from app.kernel.core.errors import DomainError
@@ -48,7 +50,7 @@ class Desk:
         self.world = world
         self.actor = meetings.director(world)
         self.meeting = meetings.create_meeting(session, world)
-        self.case = self.run(register.open_case, heading="Skrivelser")
+        self.case = self.run(register_cases.open_case, heading="Skrivelser")
 
     def run(self, service, **values):
         answer = service(self.session, actor=self.actor, **values)
@@ -60,14 +62,14 @@ class Desk:
         return saved_mail.register(self.session, self.actor, message, self.case.id)
 
     def note(self, content):
-        return self.run(register.register_record, case_id=self.case.id, content=content)
+        return self.run(register_records.register_record, case_id=self.case.id, content=content)
 
     def report(self, record):
         self.run(reporting.report_record, record=record, meeting_id=self.meeting.id, approves_title=True)
         return record
 
     def mark(self, record):
-        self.run(register.mark_case, case_id=record.case_id, serial=record.serial, mark=MARK)
+        self.run(register_marks.mark_case, case_id=record.case_id, serial=record.serial, mark=MARK)
 
     def plan_later(self):
         return meetings.create_meeting(self.session, self.world, held_on=date(2017, 3, 24))
@@ -186,7 +188,7 @@ def test_rule_o3_a_mark_follows_the_records_own_files_whenever_it_is_set(desk, d
     desk.summon()
 
     desk.mark(late)
-    desk.run(register.unmark_case, case_id=desk.case.id, serial=early.serial)
+    desk.run(register_marks.unmark_case, case_id=desk.case.id, serial=early.serial)
 
     assert [provision for _, provision in desk.list_annexes()] == ["", MARK.provision, ""]
     assert not secrecy.list_grounds(desk.session, desk.list_items()[0])
@@ -209,11 +211,11 @@ def test_rule_o3_a_quoted_record_makes_the_item_secret_until_it_is_reported_by_n
 def test_the_item_follows_a_move_and_a_correction(desk):
     desk.report(desk.receive("Yttrande", {"Tabell.txt": b"Siffror"}))
     desk.report(desk.note("Årsbok"))
-    case = desk.run(register.open_case, heading="Budget")
+    case = desk.run(register_cases.open_case, heading="Budget")
 
     letter, note = (desk.run(move_record, case_id=desk.case.id, serial=n, to_case_id=case.id) for n in (1, 2))
     facts = RecordFacts(direction=letter.direction, dated=letter.dated, counterpart="Åsa", content="Remissvar")
-    desk.run(register.correct_record, case_id=case.id, serial=1, facts=facts)
+    desk.run(register_records.correct_record, case_id=case.id, serial=1, facts=facts)
     assert desk.list_annexes()[0] == (f"Handling {case.number}-1", "")
     desk.report(letter)
     desk.report(note)
@@ -231,7 +233,7 @@ def test_an_erased_or_voided_record_leaves_the_agenda(desk):
     erased, voided, remaining = (desk.report(desk.receive(subject)) for subject in ("Krusbär", "Import", "Inbjudan"))
 
     desk.run(erase_record, record_id=erased.id, ground=Ground(GroundKind.PLAN, "3.1"))
-    desk.run(register.void_imported, record_ids=[voided.id])
+    desk.run(register_cases.void_imported, record_ids=[voided.id])
 
     assert (desk.list_annexes(), desk.list_waiting()) == ([as_annex(remaining)], [])
     assert not find_passage(desk.session, desk.actor, Passage("Krusbär")).groups

@@ -6,8 +6,8 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.documents.screening.models import FileScan
 from app.kernel.core import clock
 from app.meetings.agenda.queries import agenda
@@ -32,7 +32,7 @@ def mark_annex(office, _session, _meeting):
 
 def mark_case(office, db_session, meeting):
     item = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
-    register.mark_case(
+    register_marks.mark_case(
         db_session, actor=None, case_id=item.case_id, mark=Confidentiality(OSL, "Förbundet", date(2017, 2, 15))
     )
 

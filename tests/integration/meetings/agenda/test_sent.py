@@ -6,8 +6,8 @@ import copy
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.meetings.agenda import queries, services
@@ -165,7 +165,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         content=files.read_content(sent.file_version),
         data=legacy_data,
     )
-    register.register_record(
+    register_records.register_record(
         db_session,
         actor=director,
         case_id=seed.case_id,

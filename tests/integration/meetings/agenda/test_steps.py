@@ -6,7 +6,7 @@ from datetime import datetime
 
 import pytest
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.kernel.core.clock import STOCKHOLM
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import AgendaItem
@@ -127,7 +127,7 @@ def test_opening_the_meeting_is_the_primary_button_only_on_its_day(as_user, db_s
 
 
 def test_case_number_is_a_link_only_for_authorized_readers(as_user, db_session, world, seed):
-    case = register.open_case(db_session, actor=None, heading="Hyra av lokal")
+    case = register_cases.open_case(db_session, actor=None, heading="Hyra av lokal")
     db_session.query(AgendaItem).filter_by(meeting_id=seed.id, position=5).one().case = case
     make.send_summons(db_session, world, seed)
 

@@ -7,8 +7,8 @@ import pytest
 from flask import url_for
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.models import RecordFile
+from app.association.register.services import cases as register_cases
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.screening.services.scanning import scan_next_file
@@ -290,7 +290,7 @@ def test_a_marked_item_says_who_reads_it_and_offers_its_removed_annex(
 def test_marking_a_case_names_those_who_got_its_item_by_email(
     db_session, world, director, meeting, item, office, outbox
 ):
-    case = register.open_case(db_session, actor=director, heading="Tvist")
+    case = register_cases.open_case(db_session, actor=director, heading="Tvist")
     path = f"/diarium/{case.id}/sekretess"
     assert STATEMENT not in office.get(path).words
     item.case_id = case.id

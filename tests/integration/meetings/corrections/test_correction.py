@@ -11,9 +11,9 @@ from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.organisation.models import Seat
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record
+from app.association.register.services import marks as register_marks
 from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock as kernel_clock
@@ -388,7 +388,7 @@ def test_rule_o3_a_rattelse_in_a_secret_case_is_reported_to_the_board_without_it
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     proposal = sign_correction(db_session, world, meeting, OF_DECISION)
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", cycle.HELD)
-    register.mark_case(db_session, actor=None, case_id=proposal.paragraph.case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=None, case_id=proposal.paragraph.case_id, mark=mark)
 
     correction = countersign_as_attester(db_session, world, meeting, proposal.sha256)
 

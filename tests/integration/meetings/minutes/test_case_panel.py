@@ -133,9 +133,9 @@ def test_the_case_of_a_meeting_leads_to_it(db_session, world, as_user):
 
 
 def test_case_without_meetings_shows_no_meeting_panel(db_session, world, as_user):
-    from app.association.register import services
+    from app.association.register.services import cases as register_cases
 
-    case = services.open_case(db_session, actor=None, heading="Ansökan från Älvby kommun")
+    case = register_cases.open_case(db_session, actor=None, heading="Ansökan från Älvby kommun")
 
     page = as_user(world.director).get(f"/diarium/{case.id}")
 

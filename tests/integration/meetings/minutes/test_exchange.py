@@ -142,9 +142,9 @@ def test_import_reuses_existing_people_and_cases(app, db_session, shared_databas
     session = reset_database(app, db_session, shared_database)
     existing_person = people.create_person(session, "Bo Almqvist", email="bo.almqvist@alvbygden.example")
     case = json.loads(content)["cases"][0]
-    from app.association.register import services as register_services
+    from app.association.register.services import cases as register_cases
 
-    register_services.adopt_case(
+    register_cases.adopt_case(
         session, actor=None, number=case["number"], heading=case["heading"], opened_on=date(2016, 1, 1)
     )
 

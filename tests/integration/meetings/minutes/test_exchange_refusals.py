@@ -294,11 +294,11 @@ def test_the_same_meeting_on_another_day_is_refused(db_session, attested):
 
 
 def test_case_number_used_by_another_case_is_refused(db_session, attested):
-    from app.association.register import services as register
+    from app.association.register.services import cases as register_cases
 
     document = json.loads(attested)
     number, day = document["cases"][0]["number"], HELD
-    register.adopt_case(db_session, actor=None, number=number, heading="Annat", opened_on=day)
+    register_cases.adopt_case(db_session, actor=None, number=number, heading="Annat", opened_on=day)
     db_session.commit()
 
     messages = list_import_problems(db_session, attested)

@@ -16,8 +16,10 @@ from lxml import etree
 from sqlalchemy import text
 
 from app.association.accounts.models import OutsideAttempt
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import CompletionRequest
@@ -124,12 +126,12 @@ def test_a_package_has_marked_records_and_evidence_but_no_drafts_or_tokens(db_se
         return files.store(db_session, actor=None, content=filename.encode(), **names)
 
     year, token = clock.today().year, "Ab3_" * 10 + "xyz"
-    case = register.open_case(db_session, actor=None, heading="Intyg <b>")
+    case = register_cases.open_case(db_session, actor=None, heading="Intyg <b>")
     letter, evidence = store("handling", "Brev från Åsa.Tx T"), store("underskrift", "e-legitimering.json")
     facts = {"direction": RecordDirection.IN, "counterpart": "Åsa Ek", "file_version_ids": [letter.id]}
-    record = register.register_record(db_session, actor=None, case_id=case.id, content="Brev", **facts)
+    record = register_records.register_record(db_session, actor=None, case_id=case.id, content="Brev", **facts)
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(year, 1, 2))
-    register.mark_case(db_session, actor=None, case_id=case.id, serial=1, mark=mark)
+    register_marks.mark_case(db_session, actor=None, case_id=case.id, serial=1, mark=mark)
     create_application(
         db_session, applicant=people.create_person(db_session), answers={"initiative": {"name": "Osänt"}}
     )
@@ -198,10 +200,10 @@ def test_a_saved_email_and_its_attachment_are_only_in_the_year_of_their_record(d
     )
     files.link_attachments(db_session, message, [attachment])
     files.link_attachments(db_session, later_message, [later_attachment])
-    case = register.open_case(db_session, actor=None, heading="Fråga")
+    case = register_cases.open_case(db_session, actor=None, heading="Fråga")
     for file, day in ((message, date(2016, 12, 31)), (later_message, date(2017, 1, 1))):
         facts = {"content": "Brev", "dated": day, "file_version_ids": [file.id]}
-        register.register_record(db_session, actor=None, case_id=case.id, **facts)
+        register_records.register_record(db_session, actor=None, case_id=case.id, **facts)
     db_session.flush()
 
     table = db.Base.metadata.tables["attached_file"]

@@ -7,8 +7,8 @@ import io
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
 from app.kernel.database import audit_chain
 from app.records.erasure.domain import Ground, GroundKind
 from app.site.search import wiring as search
@@ -22,7 +22,7 @@ GROUND = Ground(GroundKind.NOT_A_RECORD, "Uppladdad av misstag")
 @pytest.fixture
 def letter(db_session, office, director):
     """Registered through the form, and sealed, with its file in the search index."""
-    case = register.open_case(db_session, actor=director, heading="Fråga om en insats")
+    case = register_cases.open_case(db_session, actor=director, heading="Fråga om en insats")
     office.post(
         f"/diarium/{case.id}/ny-handling",
         data={

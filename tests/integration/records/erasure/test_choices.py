@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation.models import NoticeBoard
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.meetings.agenda.services.agenda import add_item
 from app.records.erasure.queries import hits
@@ -22,7 +22,7 @@ def list_ticks(page):
 
 
 def open_cases(session, actor, *headings):
-    return [register.open_case(session, actor=actor, heading=heading) for heading in headings]
+    return [register_cases.open_case(session, actor=actor, heading=heading) for heading in headings]
 
 
 def test_only_the_ticked_place_and_its_copies_are_blanked(db_session, office, world, director):

@@ -12,7 +12,7 @@ import pytest
 from sqlalchemy import select, update
 from sqlalchemy.exc import DBAPIError
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.documents.files import services as files
 from app.documents.files.domain import MESSAGE_KIND
 from app.documents.files.models import PdfCopy
@@ -104,7 +104,7 @@ def test_a_passage_goes_from_an_application_and_all_its_copies_through_the_pages
     request = completions.request_completion(
         db_session, points=[("budget", RICH)], due_on=date(2017, 3, 1), **applicant | {"actor": director}
     )
-    unrelated = register.open_case(db_session, actor=director, heading=f"Brev: {SENTENCE}")
+    unrelated = register_cases.open_case(db_session, actor=director, heading=f"Brev: {SENTENCE}")
     settle(db_session)
     caplog.set_level(logging.DEBUG)
     assert {"completion_point.text_blocks", "word files", "files", "search_passage.text"} <= traces.find_traces(
@@ -210,7 +210,7 @@ def test_an_uploaded_file_leads_to_its_own_erasure(db_session, office, director,
 def test_too_many_hits_cannot_be_blanked(db_session, director, monkeypatch):
     monkeypatch.setattr(scanning, "MAX_ROWS", 1)
     for number in range(2):
-        register.open_case(db_session, actor=director, heading=f"{NAME} {number}")
+        register_cases.open_case(db_session, actor=director, heading=f"{NAME} {number}")
 
     findings = find(db_session, director)
 

@@ -10,8 +10,9 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.models import Record
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.domain import ERASED_CONTENT
 from app.kernel.core.errors import DomainError
@@ -109,10 +110,10 @@ def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(db_sessi
     file = letter.files[0].file_version
     path = tampering.get_stored_path(file.sha256)
     record_args = {"actor": director, "case_id": letter.case_id, "content": "Kopia"}
-    sharing = register.register_record(db_session, file_version_ids=[file.id], **record_args)
+    sharing = register_records.register_record(db_session, file_version_ids=[file.id], **record_args)
     names = {"kind": "handling", "title": "Kopia", "filename": "a.txt", "media_type": "text/plain"}
     twin = files.store(db_session, actor=director, content=CERTIFICATE, **names)
-    separate = register.register_record(db_session, file_version_ids=[twin.id], **record_args)
+    separate = register_records.register_record(db_session, file_version_ids=[twin.id], **record_args)
 
     erase(db_session, director, letter)
     assert files.read_content(file) == CERTIFICATE
@@ -145,13 +146,13 @@ def test_minutes_and_their_decisions_are_never_erased(db_session, office, world,
 
 
 def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(db_session, office, world, director):
-    case = register.open_case(db_session, actor=director, heading=f"Om {NAME}", counterpart=NAME)
+    case = register_cases.open_case(db_session, actor=director, heading=f"Om {NAME}", counterpart=NAME)
     url = f"/diarium/{case.id}/tidigare-lydelser/gallra"
     answers = {"kind": "decision", "reference": "§ 4"}
     credentials = build_signing_credentials(db_session, world.director, PASSWORD)
     assert office.post(url, data=answers | credentials).status_code == 422  # nothing earlier
     case_args = {"actor": director, "case_id": case.id, "version": case.version_id}
-    register.edit_case(db_session, heading="Fråga om en deltagare", **case_args)
+    register_cases.edit_case(db_session, heading="Fråga om en deltagare", **case_args)
 
     links = office.get(f"/diarium/{case.id}").tree.iter("a")
     assert url in {link.get("href") for link in links}
@@ -201,8 +202,8 @@ def test_a_record_or_its_file_is_not_erased_twice(db_session, world, director, l
 
 
 def test_an_earlier_releases_log_entry_is_erased_with_its_own_record_only(db_session, director):
-    case = register.open_case(db_session, actor=director, heading="Fråga om en insats")
-    record = register.register_record(db_session, actor=director, case_id=case.id, content="Intyg")
+    case = register_cases.open_case(db_session, actor=director, heading="Fråga om en insats")
+    record = register_records.register_record(db_session, actor=director, case_id=case.id, content="Intyg")
     logged = {"actor": director, "action": "registry.register_record", "subject": case}
     audit_log.record(db_session, **logged, sentence=f"registrerade {NAME}", serial=record.serial, counterpart=NAME)
     audit_log.record(db_session, **logged, sentence="registrerade Svar", serial=record.serial + 1, counterpart="Bo")

@@ -7,8 +7,10 @@ from datetime import date
 import pytest
 from sqlalchemy import select, update
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.decisions.circulation import services as circulation
 from app.decisions.circulation.domain import Audience
 from app.decisions.public_minutes import services as public_minutes
@@ -86,20 +88,20 @@ def test_email_alone_gives_a_task_only_if_an_earlier_release_sent_it(db_session,
 @pytest.mark.parametrize(("is_marked_first", "references"), [(False, ["Handling 2016/0001-1"]), (True, [])])
 def test_a_released_record_is_found_unless_a_reason_was_given(db_session, world, is_marked_first, references):
     office = cycle.office(world)
-    case = register.open_case(db_session, actor=office, heading="Intyg")
+    case = register_cases.open_case(db_session, actor=office, heading="Intyg")
     file = files.store_message(db_session, actor=office, title="Intyg", filename="a.txt", content=b"Sjuk", sources=[])
-    record = register.register_record(
+    record = register_records.register_record(
         db_session, actor=office, case_id=case.id, content="Intyg", file_version_ids=[file.id]
     )
     db_session.flush()
     mark = {"actor": office, "case_id": case.id, "serial": 1, "mark": Confidentiality(PROVISION, "Förbundet", TODAY)}
     if is_marked_first:
-        register.mark_case(db_session, **mark)
+        register_marks.mark_case(db_session, **mark)
     request = requests.receive_request(db_session, actor=office, received_on=TODAY, subject="Intyget")
     requests.add_records(db_session, actor=office, request_id=request.id, record_ids=[record.id])
     answer = Answer(Outcome.GIVEN, Delivery.EMAIL, "press@tidningen.example", frozenset({record.id}))
     answer_request(db_session, actor=office, request_id=request.id, answer=answer, release_reason="Prövat.")
-    register.mark_case(db_session, **mark)
+    register_marks.mark_case(db_session, **mark)
 
     send_as_release_4(db_session)
 

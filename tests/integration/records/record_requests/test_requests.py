@@ -11,8 +11,10 @@ from sqlalchemy import select
 
 from app.association.bounces import services as bounces
 from app.association.register import queries as register_queries
-from app.association.register import services as register
 from app.association.register.domain import CaseState, Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.decisions.delegated import queries as delegated
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
@@ -42,13 +44,13 @@ GROUND = Ground(GroundKind.DECISION, "§ 4")
 
 @pytest.fixture
 def add_record(db_session, director):
-    case = register.open_case(db_session, actor=director, heading="Lokaler")
+    case = register_cases.open_case(db_session, actor=director, heading="Lokaler")
 
     def add(content, text=None):
         names = {"kind": "handling", "title": content, "filename": f"{content}.txt"}
         file = text and files.store(db_session, actor=director, media_type="text/plain", content=text.encode(), **names)
         db_session.flush()
-        record = register.register_record(
+        record = register_records.register_record(
             db_session, actor=director, case_id=case.id, content=content, file_version_ids=[file.id] if file else []
         )
         db_session.flush()
@@ -122,7 +124,7 @@ def test_secrecy_is_assessed_again_for_every_request(office, db_session, directo
     record = add_record("Intyg", "Intyg" if is_marked else "Gäller 121212-1212")
     if is_marked:
         mark = Confidentiality(LAW, "Förbundet", date(2017, 2, 1))
-        register.mark_case(db_session, actor=director, case_id=record.case_id, mark=mark)
+        register_marks.mark_case(db_session, actor=director, case_id=record.case_id, mark=mark)
     form = BY_EMAIL | {"outcome": "given", "record_ids": record.id}
 
     for sent in (0, 1):

@@ -11,7 +11,8 @@ from sqlalchemy import select
 
 from app.association.bounces import services as bounces
 from app.association.register import queries as register_queries
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
@@ -50,14 +51,14 @@ def add_letter(db_session, director):
     """Register a letter with a file in a case of its own, closed unless told otherwise."""
 
     def add(content="Brev", *, kind="handling", is_closed=True):
-        case = register.open_case(db_session, actor=director, heading="Fråga")
+        case = register_cases.open_case(db_session, actor=director, heading="Fråga")
         names = {"title": content, "filename": "brev.txt", "media_type": "text/plain"}
         file = files.store(db_session, actor=director, kind=kind, content=content.encode(), **names)
-        record = register.register_record(
+        record = register_records.register_record(
             db_session, actor=director, case_id=case.id, content=content, file_version_ids=[file.id]
         )
         if is_closed:
-            register.close_case(db_session, actor=director, case_id=case.id)
+            register_cases.close_case(db_session, actor=director, case_id=case.id)
         db_session.flush()
         return record
 
@@ -212,8 +213,8 @@ def test_the_plan_proposes_only_what_waits_for_a_decision():
 def test_requested_records_and_application_cases_are_not_due(db_session, director, add_letter, dispose_all):
     free, awaited = add_letter("Ett"), add_letter("Två")
     application = create_application(db_session, state=ApplicationState.SUBMITTED)
-    register.register_record(db_session, actor=director, case_id=application.case_id, content="Brev")
-    register.close_case(db_session, actor=director, case_id=application.case_id)
+    register_records.register_record(db_session, actor=director, case_id=application.case_id, content="Brev")
+    register_cases.close_case(db_session, actor=director, case_id=application.case_id)
     request = requests.receive_request(db_session, actor=director, received_on=date(2017, 2, 15), subject="Brevet")
     requests.add_records(db_session, actor=director, request_id=request.id, record_ids=[awaited.id])
 

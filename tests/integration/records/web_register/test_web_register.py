@@ -9,8 +9,10 @@ import pytest
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.web_register import queries
@@ -25,8 +27,8 @@ MARK = Confidentiality("28 kap. 1 § OSL", "Förbundet", DAY)
 @pytest.fixture
 def add_record(db_session, director):
     def add(content, counterpart="Anna Privat"):
-        case = register.open_case(db_session, actor=director, heading="Ärende")
-        record = register.register_record(
+        case = register_cases.open_case(db_session, actor=director, heading="Ärende")
+        record = register_records.register_record(
             db_session,
             actor=director,
             case_id=case.id,
@@ -83,8 +85,8 @@ def test_a_mark_or_a_personnummer_beats_the_tick(office, db_session, director, a
     in_case, itself, numbered = map(add_record, ("Ett", "Två", "Intyg 121212-1212"))
     tick(office, in_case, itself, numbered)
 
-    register.mark_case(db_session, actor=director, case_id=in_case.case_id, mark=MARK)
-    register.mark_case(db_session, actor=director, case_id=itself.case_id, serial=1, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=in_case.case_id, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=itself.case_id, serial=1, mark=MARK)
 
     rows = queries.list_public_rows(db_session, 2017)
     assert rows == [PublicRow(f"2017/000{serial}-1", DAY) for serial in (3, 2, 1)]
@@ -112,7 +114,7 @@ def test_a_correction_or_an_erasure_takes_the_words_off_the_web(office, db_sessi
     tick(office, corrected, erased)
 
     facts = RecordFacts(RecordDirection.IN, DAY, "Anna", "Brev om Anna")
-    register.correct_record(db_session, actor=director, case_id=corrected.case_id, serial=1, facts=facts)
+    register_records.correct_record(db_session, actor=director, case_id=corrected.case_id, serial=1, facts=facts)
     ground = Ground(GroundKind.NOT_A_RECORD, "Annas intyg")
     erase_record(db_session, actor=director, record_id=erased.id, ground=ground)
 

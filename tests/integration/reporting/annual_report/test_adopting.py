@@ -6,8 +6,8 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
+from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import lifecycle, stating
 from app.decisions.matters.services.invariants import list_violations
@@ -121,7 +121,7 @@ def test_document_follows_agenda_item_and_item_gets_newest_file(db_session, dire
     assert proposal.meeting_on == date(2017, 3, 1)
     item = agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
-    register.treatment_changed(db_session, director, proposal.case_id)
+    register_hooks.treatment_changed(db_session, director, proposal.case_id)
     assert proposal.meeting_on is None
     assert refusal(adopting.place_on_agenda, proposal, meeting_id=999) == "no_meeting"
 

@@ -7,8 +7,8 @@ from io import BytesIO
 import docx
 from PIL import Image
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell
 from app.kernel.core.actor import Role
@@ -204,8 +204,8 @@ def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_s
     assert office.get(path).value("events") == "Omskrivet."
 
     mark = {"actor": director, "mark": Confidentiality("26 kap. 1 § OSL", "Förbundet", TODAY)}
-    register.mark_case(db_session, **mark, case_id=initiative.case_id, serial=1)
+    register_marks.mark_case(db_session, **mark, case_id=initiative.case_id, serial=1)
     assert services.build_draft(db_session, document).pages[0].printed_texts == {}
-    register.mark_case(db_session, **mark, case_id=initiative.case_id)
+    register_marks.mark_case(db_session, **mark, case_id=initiative.case_id)
     assert "Bron" not in snapshots.serialize_document(services.load_paper(db_session, document))
     assert office.get(path).status_code == 404

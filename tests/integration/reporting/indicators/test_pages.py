@@ -7,8 +7,8 @@ import docx
 import pytest
 from openpyxl import load_workbook
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import marks as register_marks
 from app.devtools.demo.reporting import invented
 from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
@@ -174,7 +174,7 @@ def test_public_initiative_page_shows_accepted_reports(db_session, new_client, o
         assert "Avslutade dolt" in everybody.get(page).words
 
     mark = Confidentiality("OSL 26 kap. 1 §", "Förbundet", date(2017, 8, 21))
-    register.mark_case(db_session, actor=office, case_id=initiative.case_id, mark=mark)
+    register_marks.mark_case(db_session, actor=office, case_id=initiative.case_id, mark=mark)
     assert initiative.name not in everybody.get("/resultat").words
 
 

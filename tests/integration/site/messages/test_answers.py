@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.association.register.services import mark_case
+from app.association.register.services.marks import mark_case
 from app.documents.screening.models import FindingApproval
 from app.documents.screening.queries import list_file_findings, list_unapproved_findings
 from app.funding.applications.domain import OpinionState

@@ -10,7 +10,9 @@ from sqlalchemy import select
 
 from app.association.outgoing.queries import find_case_id_of_sent
 from app.association.register.models import Case, Record
-from app.association.register.services import close_case, mark_case, open_case, register_record
+from app.association.register.services.cases import close_case, open_case
+from app.association.register.services.marks import mark_case
+from app.association.register.services.records import register_record
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.models import Call

@@ -16,8 +16,10 @@ from sqlalchemy.orm import Session
 from werkzeug.exceptions import HTTPException
 
 from app.association.accounts.models import User
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import hash_finding_key
 from app.decisions.public_minutes.queries import list_paragraphs_mentioning, list_published_minutes
@@ -226,12 +228,14 @@ def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_s
 
 def test_the_web_register_masks_a_secret_name_in_another_cases_record(db_session, director):
     initiative = reports.create_initiative(db_session, director, NAME)
-    other = register.open_case(db_session, actor=director, heading="Konferens")
-    record = register.register_record(db_session, actor=director, case_id=other.id, content=f"Inbjudan till {NAME}")
+    other = register_cases.open_case(db_session, actor=director, heading="Konferens")
+    record = register_records.register_record(
+        db_session, actor=director, case_id=other.id, content=f"Inbjudan till {NAME}"
+    )
     record.is_public = True
     secret = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
 
-    register.mark_case(db_session, actor=director, case_id=initiative.case_id, mark=secret)
+    register_marks.mark_case(db_session, actor=director, case_id=initiative.case_id, mark=secret)
 
     contents = {row.content for row in web_register.list_public_rows(db_session, 2017)}
     assert contents - {""} == {f"Inbjudan till {UNNAMED}"}

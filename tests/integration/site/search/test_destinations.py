@@ -14,7 +14,8 @@ from app.association.accounts.models import User
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.domain.settings import SETTINGS
 from app.association.organisation.models import Body
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.decisions.governing.domain import GoverningKind
 from app.decisions.governing.models import GoverningDocument
 from app.decisions.own_duties.domain import Recurrence
@@ -102,7 +103,7 @@ def test_a_grant_is_one_hit_that_comes_first(demonstrated):
 
 @pytest.mark.both_databases
 def test_notes_styrdokument_and_duties_follow_seats_and_secrecy(db_session, director):
-    case = register.open_case(db_session, actor=None, heading="Samverkan")
+    case = register_cases.open_case(db_session, actor=None, heading="Samverkan")
     group, other_group = (Body(name=name, kind=BodyKind.PREPARATORY) for name in ("Norr", "Söder"))
     meeting = GroupMeeting(body=group, held_on=date(2017, 3, 1), case=case)
     document = GoverningDocument(name="Zebrapolicy", kind=GoverningKind.OTHER, case=case, is_public=False)
@@ -120,7 +121,7 @@ def test_notes_styrdokument_and_duties_follow_seats_and_secrecy(db_session, dire
     assert find_kinds(outsider) == {Kind.GOVERNING}
     assert find_kinds(replace(member, seats=frozenset())) == find_kinds(None) == set()
 
-    register.mark_case(db_session, actor=director, case_id=case.id, mark=MARK)
+    register_marks.mark_case(db_session, actor=director, case_id=case.id, mark=MARK)
 
     assert find_kinds(member) == set()
     assert find_kinds(director) == {Kind.GROUP_MEETING, Kind.GOVERNING, Kind.DUTY}

@@ -7,8 +7,10 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
+from app.association.register.services import records as register_records
 from app.documents.file_text import queries as page_text
 from app.documents.files import services as files
 from app.documents.files.domain import DOC, HEIC, PDF
@@ -55,11 +57,11 @@ def download(browser):
 
 
 def register_file(session, content, filename="brev.pdf", media_type=PDF):
-    case = register.open_case(session, actor=None, heading="Lokaler")
+    case = register_cases.open_case(session, actor=None, heading="Lokaler")
     names = {"kind": "handling", "title": "Brev", "filename": filename, "media_type": media_type}
     file = files.store(session, actor=None, content=content, **names)
     record_args = {"actor": None, "case_id": case.id, "file_version_ids": [file.id]}
-    return register.register_record(
+    return register_records.register_record(
         session, content="Brev", direction=RecordDirection.IN, counterpart="Kommunen", **record_args
     )
 
@@ -68,7 +70,7 @@ def register_file(session, content, filename="brev.pdf", media_type=PDF):
 def annex(db_session, world, director):
     meeting_args = {"actor": director, "meeting": meetings.create_meeting(db_session, world)}
     item = agenda.add_item(db_session, heading="Lokaler", **meeting_args)
-    item.case_id = register.open_case(db_session, actor=None, heading="Lokaler").id
+    item.case_id = register_cases.open_case(db_session, actor=None, heading="Lokaler").id
     upload = {"filename": "rapport.pdf", "content": REPORT}
     return annexes.add_annex(db_session, item_id=item.id, **upload, **meeting_args), item
 
@@ -224,7 +226,7 @@ def test_earlier_minutes_without_paragraphs_are_found_by_their_body(db_session, 
     assert download(member) == [content]
     assert search(as_user(world.group_users[0])) == []
 
-    register.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=MARK)
+    register_marks.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=MARK)
     assert search(member) == []
 
 

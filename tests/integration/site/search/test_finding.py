@@ -10,9 +10,10 @@ import pytest
 from sqlalchemy import delete, select
 
 from app.association.accounts import services as accounts
-from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.register.models import Case
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.kernel.core.actor import Role
 from app.site.search import queries, services
 from app.site.search.domain import Kind
@@ -45,11 +46,11 @@ def find(db_session, world):
 
 
 def open_case(session, heading: str, **values) -> Case:
-    return register.open_case(session, actor=None, heading=heading, **values)
+    return register_cases.open_case(session, actor=None, heading=heading, **values)
 
 
 def add_record(session, parent_case: Case, content: str, **values) -> None:
-    register.register_record(
+    register_records.register_record(
         session,
         actor=None,
         case_id=parent_case.id,
@@ -192,7 +193,7 @@ def test_edited_case_is_found_only_by_its_new_words(db_session, find):
     edited_case = open_case(db_session, "Föräldrakurs")
     assert find("föräldrakursen")
 
-    register.edit_case(
+    register_cases.edit_case(
         db_session, actor=None, case_id=edited_case.id, version=edited_case.version_id, heading="Språkkafé"
     )
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
+from app.association.register.services import records as register_records
 from app.kernel.core.actor import Role
 from app.site.search import services
 from app.site.search.queries import phrases
@@ -17,7 +18,7 @@ def world(db_session, clock):
 
 
 def open_case(session, heading: str):
-    return register.open_case(session, actor=None, heading=heading)
+    return register_cases.open_case(session, actor=None, heading=heading)
 
 
 def test_the_field_in_the_header_leads_to_the_page(office):
@@ -41,7 +42,7 @@ def test_hit_shows_its_kind_and_highlights_the_inflected_word(office, db_session
 
 def test_kinds_are_links_with_their_numbers(office, db_session):
     owner = open_case(db_session, "Språkkafé")
-    register.register_record(db_session, actor=None, case_id=owner.id, content="Om språkkaféet")
+    register_records.register_record(db_session, actor=None, case_id=owner.id, content="Om språkkaféet")
 
     page = office.get("/sok?q=språkkafé")
     narrowed = office.get("/sok?q=språkkafé&visa=handlingar")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
-from app.association.register import services as register
+from app.association.register.services import cases as register_cases
 from app.kernel.database import db
 from app.meetings.agenda.services import agenda, annexes
 from app.records.erasure import services as erasure
@@ -32,8 +32,8 @@ def list_terms(session, beginning):
 
 
 def test_the_misspelt_words_are_replaced_if_that_gives_hits(db_session, office):
-    case = register.open_case(db_session, actor=None, heading="Rehabilitering enligt Wikanderson och Ekströmmer")
-    register.open_case(db_session, actor=None, heading="Lokalhyra")
+    case = register_cases.open_case(db_session, actor=None, heading="Rehabilitering enligt Wikanderson och Ekströmmer")
+    register_cases.open_case(db_session, actor=None, heading="Lokalhyra")
     expected = {
         "rehabilitring": "rehabilitering",
         "Vikanderson": "Wikanderson",
@@ -88,7 +88,7 @@ def test_an_erased_word_is_not_offered_and_is_left_nowhere(db_session, director,
 
 
 def test_a_term_stays_until_its_last_use_is_gone(db_session):
-    first, second = (register.open_case(db_session, actor=None, heading="Zebra") for _ in range(2))
+    first, second = (register_cases.open_case(db_session, actor=None, heading="Zebra") for _ in range(2))
     assert list_terms(db_session, "zebra") == {"zebra"}
 
     with db.trial(db_session):

@@ -4,8 +4,9 @@ from datetime import date
 
 import pytest
 
-from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services import cases as register_cases
+from app.association.register.services import marks as register_marks
 from app.funding.applications import queries
 from app.funding.applying.services import attachments, completions, detaching
 from app.kernel.core.errors import DomainError
@@ -57,7 +58,7 @@ def file_url(db_session, office_actor, application, record):
 def test_a_mark_or_a_move_detaches_the_file_unless_the_office_keeps_it(
     db_session, office, owner, record, file_url, action, left_out, status
 ):
-    other = register.open_case(db_session, actor=None, heading="Uppföljning")
+    other = register_cases.open_case(db_session, actor=None, heading="Uppföljning")
     path = f"/diarium/{record.case_id}/handling/{record.serial}/{action}"
     assert owner.get(file_url).data == b"Om Lingonmyr"
     page = office.get(path)
@@ -83,9 +84,9 @@ def test_a_mark_on_the_applications_own_case_leaves_its_files(office, owner, app
 def test_a_marked_case_takes_files_from_post_but_not_from_a_marked_record(
     db_session, office_actor, application, record
 ):
-    register.mark_case(db_session, actor=office_actor, case_id=record.case_id, mark=MARK)
+    register_marks.mark_case(db_session, actor=office_actor, case_id=record.case_id, mark=MARK)
     attach_from_post(db_session, office_actor, application, record)
-    register.mark_case(db_session, actor=office_actor, case_id=record.case_id, serial=record.serial, mark=MARK)
+    register_marks.mark_case(db_session, actor=office_actor, case_id=record.case_id, serial=record.serial, mark=MARK)
 
     with pytest.raises(DomainError, match=r"saved_mail\.marked"):
         attach_from_post(db_session, office_actor, application, record)
@@ -134,10 +135,10 @@ def test_a_submitted_file_stays_detached_through_a_completion_and_the_submission
 def test_putting_back_a_marked_file_says_what_it_does(db_session, office, office_actor, application, record, file_url):
     path = f"/ansokningar/{application.id}/koppla-bort-bilaga"
     office.post(f"{file_url}/ta-bort")
-    register.mark_case(db_session, actor=office_actor, case_id=record.case_id, mark=MARK)
+    register_marks.mark_case(db_session, actor=office_actor, case_id=record.case_id, mark=MARK)
     assert "Lägg tillbaka" in office.get(path).words, "the applicant reads a marked case's own files"
 
-    register.mark_case(db_session, actor=office_actor, case_id=record.case_id, serial=record.serial, mark=MARK)
+    register_marks.mark_case(db_session, actor=office_actor, case_id=record.case_id, serial=record.serial, mark=MARK)
 
     words = office.get(path).words
     assert (PROVISION in words, "Lämna ut till den sökande" in words, "Lägg tillbaka" in words) == (True, True, False)

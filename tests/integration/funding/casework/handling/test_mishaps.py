@@ -7,7 +7,7 @@ import pytest
 from app.association.organisation.models import Body
 from app.association.register import queries as register
 from app.association.register.domain import CaseState
-from app.association.register.services import open_case
+from app.association.register.services.cases import open_case
 from app.decisions.matters.services import stating
 from app.decisions.matters.services.appeals import hold_changed
 from app.funding.applications import queries

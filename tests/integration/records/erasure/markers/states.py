@@ -9,8 +9,8 @@ from types import SimpleNamespace
 from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
+from app.association.register.services import cases as register_cases
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.finance.budget import services as budgets
 from app.funding.agreements import services as agreements
@@ -119,7 +119,7 @@ def add_imported_initiative(session: Session) -> None:
     grant = EarlierGrant(
         "Omstarten", "Norsjö kommun", {YEAR + 1: 900_000}, date(YEAR + 1, 1, 1), date(YEAR + 1, 12, 31)
     )
-    case = register.open_case(session, actor=_get_office(session), heading=grant.name)
+    case = register_cases.open_case(session, actor=_get_office(session), heading=grant.name)
     import_initiative(session, actor=_get_office(session), grant=grant, case_id=case.id)
 
 

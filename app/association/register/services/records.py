@@ -1,0 +1,211 @@
+"""Registers and corrects the records of a case."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register import domain, queries
+from app.association.register.models import Case, Record, RecordFile
+from app.association.register.services.followers import FormerRecord, record_changed
+from app.documents.files import services as files
+from app.documents.word.marks import Mark
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, counters
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+    from app.documents.kinds import DocumentKind
+    from app.documents.word import Properties, Value
+
+
+_record_audit = audit_log.Recorder("registry")
+
+
+def build_record_counter_name(case: Case) -> str:
+    return f"record:{case.id}"
+
+
+def allocate_serial(session: Session, case: Case) -> int:
+    return counters.allocate(session, build_record_counter_name(case))
+
+
+def register_record(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    content: str,
+    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
+    dated: date | None = None,
+    counterpart: str = "",
+    file_version_ids: Sequence[int] = (),
+    moved_in: bool = False,
+    is_public: bool = False,
+) -> Record:
+    """Register a record with its facts and files in a case (rule O2); today by default.
+
+    What is ``moved_in`` was registered elsewhere first, and is not late here. Set ``is_public``
+    only for a content without typed words: the public register shows it unreviewed.
+
+    Raises:
+        DomainError: on ``dated``, ``counterpart`` or ``content``.
+        NotFound: when there is no such case.
+    """
+    today = clock.today()
+    facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
+    domain.check_record(facts, today=today)
+    record = add_record(session, actor, queries.get_case(session, case_id), facts, file_version_ids, moved_in=moved_in)
+    record.is_public = is_public
+    return record
+
+
+def register_document(
+    session: Session,
+    kind: DocumentKind,
+    context: Mapping[str, Value],
+    properties: Properties | None = None,
+    *,
+    actor: Actor | None,
+    filename: str,
+    case_id: int,
+    content: str,
+    after: FileVersion | None = None,
+    mark: Mark | None = None,
+    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
+    dated: date | None = None,
+    counterpart: str = "",
+    is_public: bool = False,
+) -> FileVersion:
+    """Render and store a document, and register it as ``content`` in a case."""
+    version = files.render_and_store(
+        session, kind, context, properties, actor=actor, filename=filename, after=after, mark=mark
+    )
+    register_record(
+        session,
+        actor=actor,
+        case_id=case_id,
+        content=content,
+        direction=direction,
+        dated=dated,
+        counterpart=counterpart,
+        file_version_ids=[version.id],
+        is_public=is_public,
+    )
+    return version
+
+
+def add_record(
+    session: Session,
+    actor: Actor | None,
+    case: Case,
+    facts: domain.RecordFacts,
+    file_ids: Sequence[int],
+    *,
+    moved_in: bool = False,
+    serial: int | None = None,
+) -> Record:
+    """Add and audit a record, allocating the case's next serial unless one is given."""
+    record = Record(
+        case=case,
+        serial=serial or allocate_serial(session, case),
+        registered_at=clock.now(),
+        registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        moved_in=moved_in,
+        files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(file_ids)],
+        direction=facts.direction,
+        dated=facts.dated,
+        counterpart=facts.counterpart,
+        content=facts.content,
+    )
+    session.add(record)
+    sentence = f"registrerade handlingen {case.number}-{record.serial}"
+    details = {"serial": record.serial, "direction": record.direction, "dated": record.dated.isoformat()}
+    _record_audit(session, actor, case, "register_record", sentence, **details)
+    return record
+
+
+def add_file(record: Record, file: FileVersion) -> None:
+    """Add a file that has been taken out of one which the record holds."""
+    record.files.append(RecordFile(file_version=file))
+
+
+def correct_record(
+    session: Session, *, actor: Actor | None, case_id: int, serial: int, facts: domain.RecordFacts
+) -> None:
+    """Change a record's facts; new content retitles its files and makes it non-public.
+
+    The log names the fields and keeps no earlier wording.
+
+    Raises:
+        DomainError: as :func:`register_record`; ``registry.record_erased``.
+    """
+    record = queries.get_record(session, case_id=case_id, serial=serial)
+    session.refresh(record, with_for_update={"of": Record})
+    if record.erased_at is not None:
+        raise DomainError("registry.record_erased")
+    domain.check_record(facts, today=clock.today())
+    values = asdict(facts)
+    before = {name: str(getattr(record, name)) for name in values}
+    changes = domain.diff_fields(before, {name: str(value) for name, value in values.items()})
+    if not changes:
+        return
+    for name, value in values.items():
+        setattr(record, name, value)
+    if "content" in changes:
+        record.is_public = False
+        retitle_files(record, before["content"], facts.content)
+        record_changed(session, actor, record, FormerRecord(record.id, record.number, before["content"]))
+    fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
+    logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
+    sentence = f"rättade handlingen {record.number}: {fields}"
+    _record_audit(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
+
+
+def set_record_public(session: Session, actor: Actor | None, record: Record, *, is_public: bool) -> None:
+    """Store whether the record's content may be printed: in the public register, and where it is reported."""
+    if record.is_public == is_public:
+        return
+    record.is_public = is_public
+    action, verb = ("show", "visade") if is_public else ("hide", "dolde")
+    sentence = f"{verb} handling {record.number} i det publika diariet"
+    audit_log.Recorder("web_register")(session, actor, record.case, action, sentence)
+    record_changed(session, actor, record, FormerRecord(record.id, record.number, record.content))
+
+
+def retitle_files(record: Record, old_title: str, new_title: str) -> None:
+    """Retitle the uploaded files whose title was copied from the record's old content."""
+    for link in record.files:
+        document = link.file_version.document
+        if document.kind == "handling" and document.title == old_title:
+            document.title = new_title
+
+
+def register_decision(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    meeting_on: date,
+    body_name: str,
+    paragraph_label: str,
+    file_version_id: int | None = None,
+) -> Record:
+    """Register an attested § in its case. The caller then calls ``decision_recorded``.
+
+    Raises:
+        NotFound: when there is no such case.
+    """
+    content = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
+    facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
+    files = () if file_version_id is None else (file_version_id,)
+    record = add_record(session, actor, queries.get_case(session, case_id), facts, files)
+    record.is_public = True
+    session.flush()
+    return record
