@@ -10,7 +10,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_charter
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain.rulings import MatterRuling
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.models import NoteConfirmation

@@ -8,7 +8,7 @@ from app.association.organisation.domain import SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
 from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES
 from app.association.organisation.routes import board_size, court, features, leaving, numbers, papers, parts, terms
-from app.association.organisation.services import rescue
+from app.association.organisation.services import association, rescue
 from app.association.organisation.services.leaving import carry_out_departures
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
@@ -28,7 +28,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(LEAVING_SENTENCES)
     tasks.subscribe(leaving.list_handover_tasks)
     worker.periodic_tasks.subscribe(carry_out_departures)
-    certificate_name.subscribe(services.get_association_name)
+    certificate_name.subscribe(association.get_association_name)
     app.before_request(routes.redirect_to_set_up)
     app.register_blueprint(routes.pages)
     app.cli.add_command(set_up_code)

@@ -19,7 +19,7 @@ from app.association.organisation.domain import BodyKind, build_letterhead, form
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import may_email
-from app.association.organisation.services import get_association_name
+from app.association.organisation.services.association import get_association_name
 from app.association.register import queries as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import DelegateCorrection, Delegation, UrgentDecision

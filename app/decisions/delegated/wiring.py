@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.organisation.services import number_series
+from app.association.organisation.services.numbering import number_series
 from app.association.register.services.hooks import case_deadlines, case_panels
 from app.association.register.services.readers import exposures
 from app.decisions.delegated import domain, routes, services

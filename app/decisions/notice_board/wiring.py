@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from flask import Flask
 
-from app.association.organisation.services import board_used
+from app.association.organisation.services.notice_boards import board_used
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.notice_board import domain, queries, routes, services
 from app.decisions.notice_board.routes import public

@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation import services as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.services import association as association_services
 from app.association.organisation.services.duties import Duty
 from app.association.outgoing.services import require_review
 from app.association.register import queries as register
@@ -233,7 +233,7 @@ def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_re
 def _freeze(session: Session, question: models.PerCapsulamDecision) -> None:
     """Store the question's serialized text, its SHA-256 and the time of sending."""
     question.frozen = domain.serialize_question(
-        association=organisation.get_association_name(session),
+        association=association_services.get_association_name(session),
         body=question.body.name,
         case_number=question.case.number if question.case else "",
         heading=question.heading,

@@ -2,8 +2,8 @@
 
 from flask import Flask
 
-from app.association.organisation.services import number_series
 from app.association.organisation.services.duties import duties
+from app.association.organisation.services.numbering import number_series
 from app.association.register.services.hooks import case_panels
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited

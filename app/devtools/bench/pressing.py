@@ -15,7 +15,7 @@ from werkzeug.datastructures import MultiDict
 
 from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.association.organisation.queries import get_charter
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.devtools import bench
 from app.devtools.bench import BenchRow
 from app.devtools.demo.people import load_association

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain import PROVISION_EXAMPLE
 from app.devtools.demo import frozen_on, workday_on_or_before
 from app.kernel.core.actor import Actor

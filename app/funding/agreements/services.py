@@ -13,7 +13,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.grant_terms import PaymentRhythm
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as files

@@ -14,7 +14,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
 from app.association.accounts.services import matching
 from app.association.organisation import queries as organisation
-from app.association.organisation.services import SeatValues, add_seat
+from app.association.organisation.services.seats import SeatValues, add_seat
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.reminders.services import arrivals

@@ -3,9 +3,9 @@
 from flask import Flask
 
 from app.association.bounces.services import addressed_at, outdated, written_anew
-from app.association.organisation.services import seat_used
 from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
+from app.association.organisation.services.seats import seat_used
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services import followers

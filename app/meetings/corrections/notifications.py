@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import entry_links
 from app.association.organisation.queries import SeatRow, may_email
-from app.association.organisation.services import get_association_name
+from app.association.organisation.services.association import get_association_name
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.meetings.corrections.models import CorrectionProposal

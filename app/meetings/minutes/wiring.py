@@ -2,8 +2,9 @@
 
 from flask import Flask
 
-from app.association.organisation.services import number_series, numbers_given, seat_used
 from app.association.organisation.services.duties import duties
+from app.association.organisation.services.numbering import number_series, numbers_given
+from app.association.organisation.services.seats import seat_used
 from app.association.register.services.hooks import case_panels, decisions_read
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors

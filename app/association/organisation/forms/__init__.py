@@ -16,7 +16,7 @@ from app.association.organisation import domain
 from app.association.organisation.domain import BodyKind, PartyType
 from app.association.organisation.domain.numbers import HIGHEST, Numbered, NumberSeries, parse_serial
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
-from app.association.organisation.services import SeatValues
+from app.association.organisation.services.seats import SeatValues
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError

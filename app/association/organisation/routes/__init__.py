@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.routes import redirect_within_site, start_session
 from app.association.accounts.services import PersonFacts, sessions
-from app.association.organisation import domain, forms, queries, services
+from app.association.organisation import domain, forms, queries
 from app.association.organisation.domain import staffing
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
@@ -29,6 +29,7 @@ from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_bo
 from app.association.organisation.forms.addresses import AddressRow, create_address_fields, read_addresses
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.forms.settings import SettingsForm
+from app.association.organisation.services import association as association_services
 from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.features import choose_features
 from app.association.organisation.services.stepping_in import list_offers
@@ -171,10 +172,10 @@ def edit() -> ViewResponse:
     stored = queries.get_association(db.session())
     form = forms.AssociationForm(obj=stored)
     if form.validate_on_submit() and form.run_service(
-        services.edit_association,
+        association_services.edit_association,
         actor=require_actor(),
         version=form.expected_version,
-        facts=form.to_dataclass(services.AssociationFacts),
+        facts=form.to_dataclass(association_services.AssociationFacts),
     ):
         return flash_and_redirect("Förbundets uppgifter är sparade.", "association.index")
     return form.render("association/organisation/edit.html")
@@ -198,7 +199,7 @@ def settings() -> ViewResponse:
     if form.is_submitted() and not may_manage:
         abort(403)
     if form.validate_on_submit() and form.run_service(
-        services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
+        association_services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
     ):
         flask.flash("Inställningarna är sparade.", "success")
         return redirect_within_site(back)
@@ -390,7 +391,9 @@ def set_up_check() -> ViewResponse:
 def _collect_answers() -> dict[str, Any]:
     """Return the answers of all set-up steps as arguments for the service."""
     return {
-        "facts": _load_step_form(forms.SetUpAssociationForm, "forbundet").to_dataclass(services.AssociationFacts),
+        "facts": _load_step_form(forms.SetUpAssociationForm, "forbundet").to_dataclass(
+            association_services.AssociationFacts
+        ),
         "members": _load_step_form(forms.SetUpMembersForm, "medlemmar").to_members(),
         "board_name": _load_step_form(forms.SetUpBoardForm, "styrelsen").board_name.data,
         "appeal_court": _load_step_form(forms.SetUpBoardForm, "styrelsen").appeal_court.data or "",
@@ -406,7 +409,7 @@ def _create_association(
     if form.password.data != form.again.data:
         raise DomainError("accounts.passwords_differ", field="again")
     answers, features_form = _collect_answers(), _load_step_form(FeaturesForm, "delar")
-    services.set_up(session, password=form.password.data or "", **answers)
+    association_services.set_up(session, password=form.password.data or "", **answers)
     user = db.or_404(accounts.find_user_by_email(session, answers["director"].email))
     actor = sessions.build_actor(user)
     members = zip(queries.list_members(session), address_rows, strict=True)

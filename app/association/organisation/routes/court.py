@@ -5,9 +5,10 @@ from dataclasses import replace
 from flask import flash, request, url_for
 
 from app.association.accounts.routes import redirect_within_site
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.routes import pages
+from app.association.organisation.services import association
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, LongTextField
@@ -38,7 +39,7 @@ def court() -> ViewResponse:
         form.general_errors.append("Någon har redan angett förvaltningsrätten. Den ändras under Inställningar.")
     elif form.validate_on_submit():
         changed = replace(charter, appeal_court=form.appeal_court.data or "")
-        if form.run_service(services.change_settings, actor=require_actor(), charter=changed):
+        if form.run_service(association.change_settings, actor=require_actor(), charter=changed):
             flash("Förvaltningsrätten är sparad.", "success")
             return redirect_within_site(back)
     return form.render("association/organisation/court.html", back=back)

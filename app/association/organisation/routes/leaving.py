@@ -10,7 +10,8 @@ from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.forms.leaving import HandoverForm, LastDayForm, describe_seat
 from app.association.organisation.routes import pages
-from app.association.organisation.services import FIRST_YEAR, LAST_YEAR, duties, leaving
+from app.association.organisation.services import duties, leaving
+from app.association.organisation.services.numbering import FIRST_YEAR, LAST_YEAR
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task

@@ -4,9 +4,10 @@ from itertools import groupby
 
 from flask import request
 
-from app.association.organisation import queries, routes, services
+from app.association.organisation import queries, routes
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.organisation.forms import NextNumbersForm
+from app.association.organisation.services import numbering
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, counters, db
@@ -29,7 +30,7 @@ def set_next_numbers() -> ViewResponse:
     """Save the next numbers that were changed."""
     form = _build_form()
     if form.validate_on_submit() and form.run_service(
-        services.set_next_numbers, actor=require_actor(), next_numbers=form.list_changed()
+        numbering.set_next_numbers, actor=require_actor(), next_numbers=form.list_changed()
     ):
         new_numbers = [series.format_number(number) for series, number in form.list_changed()]
         message = f"Nästa nummer blir {', '.join(new_numbers)}." if new_numbers else "Inget nummer är ändrat."
@@ -54,7 +55,7 @@ def _get_year_or_404() -> int:
 
 def _build_form() -> NextNumbersForm:
     session = db.session()
-    all_series = services.list_number_series(session, _get_year_or_404())
+    all_series = numbering.list_number_series(session, _get_year_or_404())
     return NextNumbersForm.for_series(
         [(series, counters.get_last(session, series.counter) + 1) for series in all_series], _get_year_or_404()
     )

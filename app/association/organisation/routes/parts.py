@@ -9,7 +9,7 @@ from flask import Response, flash, render_template, request, url_for
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import match_typed_person
-from app.association.organisation import domain, forms, queries, services
+from app.association.organisation import domain, forms, queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.seats import find_next_vacancy
 from app.association.organisation.forms.addresses import (
@@ -27,7 +27,9 @@ from app.association.organisation.forms.leaving import (
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
-from app.association.organisation.services import closing, duties, leaving
+from app.association.organisation.services import closing, duties, leaving, notice_boards, numbering
+from app.association.organisation.services import members as member_services
+from app.association.organisation.services import seats as seat_services
 from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.stepping_in import propose_substitute_for_leaver
 from app.kernel.core import clock
@@ -47,7 +49,7 @@ def new_member() -> ViewResponse:
     # Before the board is registered, a member that is added was most likely forgotten in the set-up.
     if not form.is_submitted() and queries.get_board_register(db.session()).tenures:
         form.joined_on.data = clock.today()
-    if form.run_on_submit(services.add_member):
+    if form.run_on_submit(member_services.add_member):
         message = f"{form.name.data} är nu medlem."
         return flash_and_redirect(message, "association.index", _anchor="medlemmar")
     return form.render("association/organisation/member.html", stored=None)
@@ -59,7 +61,7 @@ def edit_member(member_id: int) -> ViewResponse:
     """Change a member organisation, or note that it has left."""
     member = queries.get_row(db.session(), MemberOrganisation, member_id)
     form = forms.MemberEditForm(obj=member)
-    if form.run_on_submit(services.edit_member, member_id=member_id):
+    if form.run_on_submit(member_services.edit_member, member_id=member_id):
         _warn_of_remaining_seats(member_id, form.left_on.data)
         return flash_and_redirect("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
     return form.render("association/organisation/member.html", stored=member)
@@ -100,7 +102,7 @@ def order_members() -> ViewResponse:
     """Put the member organisations in another order, by a button or by dragging."""
     member_ids = [member.id for member in queries.list_members(db.session())]
     with db.transaction() as session:
-        services.order_members(session, actor=require_actor(), order=_parse_requested_order(member_ids))
+        member_services.order_members(session, actor=require_actor(), order=_parse_requested_order(member_ids))
     if wants_json():
         return "", 204
     return redirect_to("association.index", _anchor="medlemmar")
@@ -126,7 +128,7 @@ def new_body() -> ViewResponse:
     """Add a body."""
     form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
-        created_body := form.run_for_result(services.add_body, actor=require_actor(), **form.service_kwargs)
+        created_body := form.run_for_result(member_services.add_body, actor=require_actor(), **form.service_kwargs)
     ):
         message = f"{created_body.name} har lagts till. Lägg till dem som ingår i organet."
         return flash_and_redirect(message, "association.body", body_id=created_body.id)
@@ -161,7 +163,7 @@ def new_notice_board() -> ViewResponse:
     """Add a board on which the association announces (rule F7)."""
     form = forms.NewNoticeBoardForm()
     form.set_choices(_list_possible_board_owners())
-    if form.run_on_submit(services.add_notice_board):
+    if form.run_on_submit(notice_boards.add_notice_board):
         return flash_and_redirect("Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor")
     return form.render("association/organisation/notice_board.html", stored=None)
 
@@ -173,7 +175,7 @@ def edit_notice_board(board_id: int) -> ViewResponse:
     board = queries.get_row(db.session(), NoticeBoard, board_id)
     form = forms.NoticeBoardForm(obj=board)
     form.set_choices(_list_possible_board_owners(board.member_organisation_id))
-    if form.run_on_submit(services.edit_notice_board, board_id=board_id):
+    if form.run_on_submit(notice_boards.edit_notice_board, board_id=board_id):
         return flash_and_redirect("Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor")
     return form.render("association/organisation/notice_board.html", stored=board)
 
@@ -196,7 +198,7 @@ def member_board(member_id: int) -> ViewResponse:
     boards = queries.list_notice_boards(session, clock.today())
     form.set_choices(board for board in boards if not (board.digital or board.member_organisation_id))
     if form.validate_on_submit() and form.run_service(
-        services.set_member_board,
+        notice_boards.set_member_board,
         actor=require_actor(),
         member_id=member_id,
         board_id=form.board_id.data or None,
@@ -310,7 +312,7 @@ def newcomer(body_id: int) -> ViewResponse:
         form.same_as.choices = match.choices
     if form.validate_on_submit() and (
         seat := form.run_for_result(
-            services.add_newcomer,
+            seat_services.add_newcomer,
             actor=require_actor(),
             facts=form.to_dataclass(PersonFacts),
             values=form.to_values(body_id),
@@ -362,7 +364,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
         if stored is None:
-            if form.run_service(services.add_seat, actor=require_actor(), values=values):
+            if form.run_service(seat_services.add_seat, actor=require_actor(), values=values):
                 return place.redirect_back("Uppdraget är tillagt.")
         elif response := _save_seat(form, place, stored, values):
             return response
@@ -378,7 +380,7 @@ def _find_substitute(seat: Seat) -> queries.SeatRow | None:
     return at_end or propose_substitute_for_leaver(db.session(), seat_id=seat.id, last_day=max(day, seat.valid_from))
 
 
-def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatValues) -> Response | None:
+def _save_seat(form: Form, place: _Place, stored: Seat, values: seat_services.SeatValues) -> Response | None:
     """Save a seat. If it now ends earlier, go on to what still points at its holder."""
     ends_earlier = values.person_id == stored.person_id and (values.valid_to or date.max) < (
         stored.valid_to or date.max
@@ -432,7 +434,7 @@ def remove_seat(seat_id: int) -> ViewResponse:
     """Confirm and then remove a seat that was entered by mistake."""
     seat = queries.get_row(db.session(), Seat, seat_id)
     name, place, form = seat.person.name, _Place(seat.body), Form()
-    if form.run_on_submit(services.remove_seat, seat_id=seat_id):
+    if form.run_on_submit(seat_services.remove_seat, seat_id=seat_id):
         return place.redirect_back(f"Uppdraget för {name} är borttaget.")
     return form.render("association/organisation/seat_remove.html", place=place, seat_id=seat_id, name=name)
 
@@ -458,7 +460,7 @@ def add_paragraph_pattern() -> ViewResponse:
         if request.form.get("do") == "show":
             return _render_patterns(form, preview=_preview_pattern(form, pattern))
         if form.run_service(
-            services.add_paragraph_pattern,
+            numbering.add_paragraph_pattern,
             actor=require_actor(),
             body_id=form.body.data,
             from_year=form.from_year.data or 0,
@@ -473,7 +475,7 @@ def add_paragraph_pattern() -> ViewResponse:
 def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
     """Remove a § number pattern that has not been used."""
     form = _build_pattern_form()
-    if form.run_service(services.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id):
+    if form.run_service(numbering.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id):
         return flash_and_redirect("Mönstret är borttaget.", "association.paragraph_patterns")
     return _render_patterns(form)
 

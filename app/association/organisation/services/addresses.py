@@ -5,7 +5,8 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import models, queries, services
+from app.association.organisation import models, queries
+from app.association.organisation.services import members, notice_boards
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 
@@ -26,14 +27,14 @@ def save_addresses(session: Session, *, actor: Actor, addresses: Mapping[int, Ad
         if email != row.email:
             _change_email(session, actor, row.member_id, email)
         if registrar_email is not None and registrar_email != (row.registrar_email or ""):
-            services.set_member_board(
+            notice_boards.set_member_board(
                 session, actor=actor, member_id=row.member_id, board_id=row.board_id, registrar_email=registrar_email
             )
 
 
 def _change_email(session: Session, actor: Actor, member_id: int, email: str) -> None:
     member = queries.get_row(session, models.MemberOrganisation, member_id)
-    services.edit_member(
+    members.edit_member(
         session,
         actor=actor,
         member_id=member_id,

@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, Seat
-from app.association.organisation.services import edit_body, is_seat_used, remove_seat
+from app.association.organisation.services.members import edit_body
+from app.association.organisation.services.seats import is_seat_used, remove_seat
 from app.association.organisation.services.terms import end_seat
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

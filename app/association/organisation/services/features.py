@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.domain.features import check_features, list_labels
-from app.association.organisation.services import add_body
+from app.association.organisation.services.members import add_body
 from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature, is_shown
 from app.kernel.database import audit_log

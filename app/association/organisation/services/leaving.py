@@ -10,11 +10,12 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as account_services
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain.leaving import OFFICES, LaterSeats, Outcome, find_successor_id
 from app.association.organisation.models import Departure, Handover, Seat
 from app.association.organisation.queries import SeatRow
 from app.association.organisation.services import duties, stepping_in, terms
+from app.association.organisation.services import seats as seat_services
 from app.association.organisation.services.duties import Duty, OpenDuty
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -121,7 +122,7 @@ def _propose_successor_id(seats: Sequence[SeatPlan], *, has_had_office: bool) ->
 
 
 def _is_used(session: Session, seat: SeatRow) -> bool:
-    return seat.valid_from <= clock.today() and services.is_seat_used(session, session.get_one(Seat, seat.id))
+    return seat.valid_from <= clock.today() and seat_services.is_seat_used(session, session.get_one(Seat, seat.id))
 
 
 def list_later_seats(session: Session, seat: Seat) -> list[SeatRow]:
@@ -219,18 +220,18 @@ def _remove_later_seat(session: Session, actor: Actor, row: SeatRow, *, error_fi
     values = {name: getattr(seat, name) for name in ("role", "body_id", "member_organisation_id", "order_of_call")}
     values |= {"valid_from": seat.valid_from.isoformat(), "valid_to": seat.valid_to and seat.valid_to.isoformat()}
     if seat.valid_from <= clock.today():
-        services.remove_seat(session, actor=actor, seat_id=seat.id)
+        seat_services.remove_seat(session, actor=actor, seat_id=seat.id)
     else:
         sentence = f"tog bort uppdraget för {seat.person.name} som skulle ha börjat {seat.valid_from}"
         _record_audit(session, actor, seat.person, "seat_removed", sentence)
-        services.delete_seat(session, seat)
+        seat_services.delete_seat(session, seat)
     return {"is_added": False, "removed": values}
 
 
 def _add_removed_seat(session: Session, actor: Actor, person_id: int, stored: Mapping[str, Any]) -> None:
     days = {name: _parse_day(stored[name]) for name in ("valid_from", "valid_to")}
     values: dict[str, Any] = {**stored, **days, "role": Role(stored["role"])}
-    services.add_seat(session, actor=actor, values=services.SeatValues(person_id=person_id, **values))
+    seat_services.add_seat(session, actor=actor, values=seat_services.SeatValues(person_id=person_id, **values))
 
 
 def _add_handover(
@@ -364,13 +365,13 @@ def _restore_seat(session: Session, actor: Actor, change: Mapping[str, Any]) -> 
     if seat is None or seat.valid_to != _parse_day(change["after"]):
         return
     if not change["is_added"]:
-        values = db.from_row(services.SeatValues, seat, valid_to=_parse_day(change["before"]))
-        services.edit_seat(session, actor=actor, seat_id=seat.id, values=values)
+        values = db.from_row(seat_services.SeatValues, seat, valid_to=_parse_day(change["before"]))
+        seat_services.edit_seat(session, actor=actor, seat_id=seat.id, values=values)
         return
     # A summons to a coming meeting is no obstacle: she was summoned as substitute too.
     yesterday = clock.today() - timedelta(days=1)
     so_far = Seat(person_id=seat.person_id, body_id=seat.body_id, valid_from=seat.valid_from, valid_to=yesterday)
-    if any(services.seat_used(session, so_far)):
+    if any(seat_services.seat_used(session, so_far)):
         raise DomainError("leaving.has_served", name=seat.person.name)
     _record_audit(session, actor, seat.person, "seat_taken_back", f"ångrade att {seat.person.name} blev ledamot")
     session.delete(seat)
@@ -397,7 +398,7 @@ def save_seat(
     *,
     actor: Actor,
     seat_id: int,
-    values: services.SeatValues,
+    values: seat_services.SeatValues,
     ends_committee_seats: bool,
     steps_in: bool,
     later_seats: LaterSeats = LaterSeats.KEEP,
@@ -415,7 +416,7 @@ def save_seat(
     if later_seats is LaterSeats.REMOVE:
         for seat in later:
             _remove_later_seat(session, actor, seat, error_field="later_seats")
-    edit = terms.edit_seat_with_committees if ends_committee_seats else services.edit_seat
+    edit = terms.edit_seat_with_committees if ends_committee_seats else seat_services.edit_seat
     edit(session, actor=actor, seat_id=seat_id, values=values)
     if values.valid_to is None or not steps_in:
         return ""

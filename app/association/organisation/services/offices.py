@@ -9,7 +9,7 @@ from app.association.organisation import queries
 from app.association.organisation.domain import compute_term_end, offices
 from app.association.organisation.domain.offices import Office, Period
 from app.association.organisation.queries import SeatRow
-from app.association.organisation.services import SeatValues, add_seat, edit_seat
+from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db

@@ -4,7 +4,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as account_services
-from app.association.organisation import queries, services
+from app.association.organisation import queries
+from app.association.organisation.services import seats
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -30,5 +31,5 @@ def add_administrator(session: Session, *, email: str, name: str) -> str:
         facts = account_services.PersonFacts(given_name, family_name, email)
         person_id = account_services.create_person(session, actor=None, facts=facts).id
     if person_id not in office_ids:
-        services.add_seat(session, actor=None, values=services.SeatValues(person_id, Role.ADMINISTRATOR, today))
+        seats.add_seat(session, actor=None, values=seats.SeatValues(person_id, Role.ADMINISTRATOR, today))
     return account_services.invite(session, actor=None, person_id=person_id, email=email)

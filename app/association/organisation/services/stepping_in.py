@@ -10,7 +10,7 @@ from app.association.organisation import models, queries
 from app.association.organisation.domain.board_size import ONE_DAY
 from app.association.organisation.domain.stepping_in import list_entitled_substitutes
 from app.association.organisation.queries import SeatRow
-from app.association.organisation.services import SeatValues, add_seat, edit_seat
+from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db

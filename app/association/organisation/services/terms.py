@@ -11,7 +11,7 @@ from app.association.organisation import models, queries
 from app.association.organisation.domain import COMMITTEES, ROLE_WORDS, terms
 from app.association.organisation.domain.seats import MOST_HOLDERS
 from app.association.organisation.queries import SeatRow
-from app.association.organisation.services import SeatValues, add_seat, edit_seat
+from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError

@@ -7,8 +7,9 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import queries as organisation
-from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.services import members as member_services
+from app.association.organisation.services import seats as seat_services
 from app.imports.existing_data.domain import mentions, people, terms
 from app.imports.existing_data.domain.rows import ImportRow, Question
 from app.imports.existing_data.queries import load_import_context
@@ -77,13 +78,13 @@ def _save_person_and_seat(saving: SaveContext, row: ImportRow) -> None:
     role, body_id = Role(row["role"]), None
     if name := _resolve_body_name(session, row):
         matching_bodies = (body for body in organisation.list_bodies(session) if body.name == name)
-        body = next(matching_bodies, None) or organisation_services.add_body(
+        body = next(matching_bodies, None) or member_services.add_body(
             session, actor=actor, name=name, kind=people.guess_body_kind(name)
         )
         body_id = body.id
         if body.kind is BodyKind.PREPARATORY and role is Role.REGULAR:
             role = Role.MEMBER
-    values = organisation_services.SeatValues(
+    values = seat_services.SeatValues(
         person_id,
         role,
         valid_from=row["valid_from"] or clock.today(),
@@ -94,7 +95,7 @@ def _save_person_and_seat(saving: SaveContext, row: ImportRow) -> None:
         order_of_call=max(row["order_of_call"] or 0, 0),
     )
     try:
-        organisation_services.add_seat(session, actor=actor, values=values)
+        seat_services.add_seat(session, actor=actor, values=values)
     except DomainError as error:
         error.field = error.field and error.field.removesuffix("_id")
         raise
@@ -110,11 +111,11 @@ def _find_or_create_member(saving: SaveContext, member_name: str) -> int | None:
     party = people.guess_party_type(name)
     if party is None:
         raise DomainError("moving_in.no_such_member", field="member_organisation", name=name)
-    return organisation_services.add_member(saving.session, actor=saving.actor, name=name, party_type=party).id
+    return member_services.add_member(saving.session, actor=saving.actor, name=name, party_type=party).id
 
 
 def _list_undo_blockers(session: Session, created_ids: CreatedIds) -> Iterator[str]:
-    for name in organisation_services.list_used_seat_holders(session, created_ids.get("seat", ())):
+    for name in seat_services.list_used_seat_holders(session, created_ids.get("seat", ())):
         yield f"{name} har kallats, deltagit eller arbetat med stöd av sitt uppdrag."
 
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import Charter, format_pattern_for_display, parse_typed_pattern
+from app.association.organisation.services import association as association_services
 from app.association.register import queries as cases
 from app.association.register.domain import (
     Confidentiality,
@@ -115,7 +115,7 @@ def _save_register_row(saving: SaveContext, row: ImportRow) -> None:
     if row.group == "numbering":
         pattern = parse_typed_pattern(row["pattern"], "serial")
         charter = replace(organisation.get_charter(session), case_pattern=pattern)
-        organisation_services.change_settings(session, actor=actor, charter=charter)
+        association_services.change_settings(session, actor=actor, charter=charter)
         return
     if case := _find_matching_case(session, row):
         _add_to_case(saving, case, row)
@@ -208,7 +208,7 @@ def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds)
     """Restore the default case number pattern if the import added a setting."""
     if "setting" in created_ids:  # Through the service, so that it is logged
         charter = replace(organisation.get_charter(session), case_pattern=Charter().case_pattern)
-        organisation_services.change_settings(session, actor=actor, charter=charter)
+        association_services.change_settings(session, actor=actor, charter=charter)
 
 
 KIND = Kind(

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.documents.files.domain import format_size
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

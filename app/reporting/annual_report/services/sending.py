@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.services import get_association_name
+from app.association.organisation.services.association import get_association_name
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.screening import services as screening

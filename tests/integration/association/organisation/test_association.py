@@ -9,9 +9,10 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind, PartyType
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
+from app.association.organisation.services import members as member_services
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
@@ -196,17 +197,17 @@ class TestBodies:
         assert queries.get_board(db_session).name == "Förbundsstyrelsen"
         for kind, ended_on in ((BodyKind.PRESIDIUM, None), (BodyKind.BOARD, date(2017, 1, 1))):
             with pytest.raises(DomainError) as refused:
-                services.edit_body(
+                member_services.edit_body(
                     db_session, actor=office, body_id=world.board.id, name="Styrelsen", kind=kind, ended_on=ended_on
                 )
             assert refused.value.code == "association.board_kept"
 
     def test_there_is_one_board(self, db_session: Session, world: World, office: Actor) -> None:
         with pytest.raises(DomainError) as refused:
-            services.add_body(db_session, actor=office, name="Ny", kind=BodyKind.BOARD)
+            member_services.add_body(db_session, actor=office, name="Ny", kind=BodyKind.BOARD)
         assert refused.value.code == "association.one_board"
         with pytest.raises(DomainError) as refused:
-            services.edit_body(
+            member_services.edit_body(
                 db_session, actor=office, body_id=world.group.id, name="LSG", kind=BodyKind.BOARD, ended_on=None
             )
         assert refused.value.code == "association.one_board"

@@ -6,10 +6,11 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import PartyType
 from app.association.organisation.domain.board_size import BoardSize
 from app.association.organisation.models import Seat
+from app.association.organisation.services import association as association_services
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.stepping_in import propose_substitute, step_in
 from app.kernel.core.actor import Role
@@ -64,7 +65,7 @@ def test_a_wrong_number_is_refused_or_can_be_replaced(db_session, office):
 def test_a_changed_setting_leaves_the_days_that_were_confirmed(db_session, world, clock):
     for day, seats in (("2017-02-15", 6), ("2017-06-01", 8)):
         clock.stop(f"{day}T12:00")
-        services.change_settings(
+        association_services.change_settings(
             db_session, actor=None, charter=replace(queries.get_charter(db_session), board_seats=seats)
         )
     assert [queries.count_board_seats(db_session, day).seats for day in (LAST_DAY, date(2017, 6, 1))] == [6, 8]

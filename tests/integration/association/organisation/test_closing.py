@@ -5,8 +5,9 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.services import members as member_services
 from app.funding.applications.models import GroupMeeting
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -48,7 +49,7 @@ def test_a_group_loses_its_seats_and_later_meetings_and_is_notified_once(office,
 
 
 def test_a_closed_presidium_has_no_later_meetings(office, db_session, world, director):
-    body = services.add_body(db_session, actor=director, name="Presidiet", kind=BodyKind.PRESIDIUM)
+    body = member_services.add_body(db_session, actor=director, name="Presidiet", kind=BodyKind.PRESIDIUM)
     meetings = [make.create_meeting(db_session, world, body_id=body.id, held_on=day) for day in (LAST_DAY, LATER)]
 
     close(office, body)

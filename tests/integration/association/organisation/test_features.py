@@ -8,8 +8,9 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.queries import get_association
+from app.association.organisation.services import association as association_services
 from app.association.organisation.services.features import choose_features, unless_hidden
 from app.association.reminders import services as reminders
 from app.kernel.core.actor import Role
@@ -87,7 +88,7 @@ def test_a_feature_is_refused_without_those_it_requires(browser, db_session, fea
 
 def test_hidden_settings_keep_their_values_when_the_others_are_saved(browser, db_session):
     stored = replace(queries.get_charter(db_session), move_percent=25)
-    services.change_settings(db_session, actor=None, charter=stored)
+    association_services.change_settings(db_session, actor=None, charter=stored)
     choose_features(db_session, actor=None, features={Feature.MEETINGS})
 
     page = browser.get("/forbundet/installningar")

@@ -7,9 +7,12 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import Charter, PartyType
 from app.association.organisation.domain.seats import list_shortcomings
+from app.association.organisation.services import association as association_services
+from app.association.organisation.services import members as member_services
+from app.association.organisation.services import notice_boards as notice_board_services
 from app.kernel.core.errors import DomainError
 from tests.factories.people import create_member_boards, create_notice_board
 
@@ -17,7 +20,7 @@ TODAY = date(2017, 2, 15)
 
 
 def add_member(session, name, party_type=PartyType.MUNICIPALITY, **values):
-    return services.add_member(session, actor=None, name=name, party_type=party_type, **values)
+    return member_services.add_member(session, actor=None, name=name, party_type=party_type, **values)
 
 
 def test_new_region_gets_a_notice_board_and_a_matching_name_is_not_a_link(db_session):
@@ -45,7 +48,7 @@ def test_a_board_belongs_to_a_kommun_or_region_that_has_no_other(db_session, wor
         (world.members[3], region_board.id, "association.board_member_taken"),
     ):
         with pytest.raises(DomainError) as refused:
-            services.set_member_board(db_session, actor=None, member_id=member.id, board_id=board_id)
+            notice_board_services.set_member_board(db_session, actor=None, member_id=member.id, board_id=board_id)
         assert refused.value.code == code
 
 
@@ -76,7 +79,7 @@ def test_rule_f11_a_term_is_four_years_at_most(db_session):
     too_long = replace(Charter(), term_years=5)
 
     with pytest.raises(DomainError) as refused:
-        services.change_settings(db_session, actor=None, charter=too_long)
+        association_services.change_settings(db_session, actor=None, charter=too_long)
 
     assert refused.value.field == "term_years"
     assert [warning.place for warning in list_shortcomings({}, [], too_long, TODAY)][-1] == "term"

@@ -7,7 +7,9 @@ from dataclasses import replace
 
 import pytest
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
+from app.association.organisation.services import association as association_services
+from app.association.organisation.services import numbering
 from app.association.register.services import cases as register_cases
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters, db
@@ -40,7 +42,7 @@ def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(db_sessi
 
 def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(db_session, world, client, sign_in):
     charter = replace(queries.get_charter(db_session), per_capsulam=True)
-    services.change_settings(db_session, actor=cycle.office(world), charter=charter)
+    association_services.change_settings(db_session, actor=cycle.office(world), charter=charter)
     sign_in(client, world.director)
 
     save_numbers(client, case_2016="2016-14", delegation_urgent_2016="3", per_capsulam_2016="2/16")
@@ -84,7 +86,7 @@ def test_the_auditor_reads_and_changes_nothing(world, client, sign_in):
 @pytest.mark.both_databases
 def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_session, world):
     actor = cycle.office(world)
-    series = services.list_number_series(db_session, 2016)[0]
+    series = numbering.list_number_series(db_session, 2016)[0]
     db_session.commit()
 
     def work(turn: int) -> int | None:
@@ -92,7 +94,7 @@ def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_ses
             with app.app_context(), db.new_session() as session, db.committing(session):
                 if turn % 2:
                     return counters.allocate(session, series.counter)
-                services.set_next_numbers(session, actor=actor, next_numbers=[(series, turn // 3 + 1)])
+                numbering.set_next_numbers(session, actor=actor, next_numbers=[(series, turn // 3 + 1)])
         except DomainError:
             pass
         return None
@@ -104,10 +106,10 @@ def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_ses
 
 
 def test_rule_num_only_a_changed_number_is_logged(db_session, world):
-    series = services.list_number_series(db_session, 2016)[0]
+    series = numbering.list_number_series(db_session, 2016)[0]
 
     for _ in range(2):
-        services.set_next_numbers(db_session, actor=cycle.office(world), next_numbers=[(series, 57)])
+        numbering.set_next_numbers(db_session, actor=cycle.office(world), next_numbers=[(series, 57)])
 
     entries = audit_log.list_entries(db_session, world.association)
     changes = [entry.details for entry in entries if entry.action == "association.next_number"]

@@ -6,8 +6,9 @@ import pytest
 from sqlalchemy import insert
 from sqlalchemy.exc import DBAPIError
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.models import ParagraphPattern
+from app.association.organisation.services import numbering
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import services as minutes_services
 from tests.factories import cycle
@@ -19,7 +20,7 @@ PAGE = "/forbundet/installningar/paragrafnummer"
 
 
 def add_pattern(session, world, from_year, pattern="§ {number}/{year}", body=None):
-    return services.add_paragraph_pattern(
+    return numbering.add_paragraph_pattern(
         session, actor=cycle.office(world), body_id=(body or world.board).id, from_year=from_year, pattern=pattern
     )
 
@@ -57,7 +58,7 @@ def test_rule_num_pattern_in_use_cannot_be_removed(db_session, world):
     cycle.create_frozen_minutes(db_session, world)
 
     def remove(row):
-        services.remove_paragraph_pattern(db_session, actor=cycle.office(world), pattern_id=row.id)
+        numbering.remove_paragraph_pattern(db_session, actor=cycle.office(world), pattern_id=row.id)
 
     assert catch_refusal(remove, in_use) == ("association.pattern_in_use", None)
     remove(later)

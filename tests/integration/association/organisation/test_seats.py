@@ -9,8 +9,9 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.models import Seat
+from app.association.organisation.services import seats as seat_services
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from tests.factories import people as factory
@@ -147,19 +148,19 @@ class TestSeats:
     ) -> None:
         person = world.chair.person_id
         for body_id, role in ((world.group.id, Role.REGULAR), (None, Role.CHAIR)):
-            values = services.SeatValues(person, role, date(2017, 1, 1), body_id=body_id)
+            values = seat_services.SeatValues(person, role, date(2017, 1, 1), body_id=body_id)
             with pytest.raises(DomainError) as refused:
-                services.add_seat(db_session, actor=office, values=values)
+                seat_services.add_seat(db_session, actor=office, values=values)
             assert refused.value.code == "association.role_not_here"
 
     def test_rule_f9_a_seat_in_the_board_belongs_to_a_member_for_the_service_too(
         self, db_session: Session, world: World, office: Actor
     ) -> None:
-        values = services.SeatValues(
+        values = seat_services.SeatValues(
             world.group_users[0].person_id, Role.SUBSTITUTE, date(2017, 1, 1), body_id=world.board.id
         )
         with pytest.raises(DomainError) as refused:
-            services.add_seat(db_session, actor=office, values=values)
+            seat_services.add_seat(db_session, actor=office, values=values)
         assert refused.value.field == "member_organisation_id"
 
     def test_rule_sub_substitutes_come_in_order_of_call_after_the_regulars(

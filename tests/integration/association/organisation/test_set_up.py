@@ -12,9 +12,10 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.accounts.services import PersonFacts
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Association, MemberOrganisation
+from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
@@ -224,9 +225,9 @@ def test_a_set_up_association_is_not_set_up_again(
         assert new_client().get(f"/kom-igang{page}").status_code == 404
     assert submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD).status_code == 404
     with pytest.raises(DomainError) as refused:
-        services.set_up(
+        association_services.set_up(
             db_session,
-            facts=services.AssociationFacts("Ett till", "222000-0000", "Älvby"),
+            facts=association_services.AssociationFacts("Ett till", "222000-0000", "Älvby"),
             members=[("Älvby kommun", PartyType.MUNICIPALITY)],
             board_name="Styrelsen",
             director=PersonFacts("Maj", "Lindell", "maj@alvbygden.example"),

@@ -9,10 +9,11 @@ from datetime import date
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
 from app.association.organisation.domain import SETTING_NAMES, Charter
 from app.association.organisation.domain.settings import BY_HEADING
 from app.association.organisation.models import Setting
+from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Actor
 from tests.conftest import Clock
 from tests.factories.people import World
@@ -86,7 +87,7 @@ class TestSettings:
     ) -> None:
         boxes = {name: True for name in SETTING_NAMES if isinstance(getattr(Charter(), name), bool)}
         stored = replace(Charter(summons_days=9, case_pattern="SF-{year}-{serial:03d}"), **boxes)
-        services.change_settings(db_session, actor=None, charter=stored)
+        association_services.change_settings(db_session, actor=None, charter=stored)
         urls = client.get("/forbundet/installningar").tree.xpath("//main//a[contains(@href, 'visa=')]/@href")
 
         for url, settings in zip(urls, BY_HEADING.values(), strict=True):

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from app.association.accounts import services as accounts
 from app.association.accounts.services import entry_links
 from app.association.organisation import queries as organisation
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.personal_links.models import UncheckedPost
 from app.association.personal_links.queries import LinkStatus, get_link_status
 from app.association.personal_links.services import checking, replace_returned_links

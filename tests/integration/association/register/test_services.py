@@ -11,7 +11,7 @@ from sqlalchemy.exc import DBAPIError, IntegrityError
 
 from app.association.organisation.domain import Charter
 from app.association.organisation.models import Setting
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register import queries
 from app.association.register.domain import CaseState, Confidentiality, EarlierCase, RecordDirection, RecordFacts
 from app.association.register.models import Case, Record

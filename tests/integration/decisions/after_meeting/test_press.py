@@ -13,9 +13,10 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.accounts.models import User
-from app.association.organisation import services as organisation
 from app.association.organisation.queries import get_charter
-from app.association.organisation.services import SeatValues
+from app.association.organisation.services import association as association_services
+from app.association.organisation.services import seats as seat_services
+from app.association.organisation.services.seats import SeatValues
 from app.association.register.models import Record, RecordFile
 from app.decisions.circulation.domain import Audience
 from app.decisions.circulation.models import Circulation
@@ -68,7 +69,7 @@ def world(db_session, clock):
 
 
 def set_court(session, court):
-    organisation.change_settings(session, actor=None, charter=replace(get_charter(session), appeal_court=court))
+    association_services.change_settings(session, actor=None, charter=replace(get_charter(session), appeal_court=court))
 
 
 @pytest.fixture
@@ -301,7 +302,7 @@ def test_a_reader_without_an_account_gets_in_and_one_who_cannot_is_named(
 ):
     attest_with_background(db_session, world, SECRET, held_on=date(2017, 2, 24))
     auditor = create_person(db_session, "Rut Revisor", email="rut@revision.example")
-    organisation.add_seat(db_session, actor=None, values=SeatValues(auditor.id, Role.AUDITOR, date(2017, 1, 1)))
+    seat_services.add_seat(db_session, actor=None, values=SeatValues(auditor.id, Role.AUDITOR, date(2017, 1, 1)))
     db_session.get_one(User, world.auditor.id).closed_at = kernel_clock.now()
 
     after = press(as_user(world.director), PAGE)

@@ -7,9 +7,11 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import services as organisation
 from app.association.organisation.domain import PartyType
 from app.association.organisation.queries import get_charter
+from app.association.organisation.services import association as association_services
+from app.association.organisation.services import members as member_services
+from app.association.organisation.services import notice_boards as notice_board_services
 from app.decisions.notice_board import domain, queries, routes, services
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
@@ -91,7 +93,7 @@ def test_boards_and_members_that_come_later_leave_earlier_notices_alone(db_sessi
     for member in world.members:
         member.joined_on = None
     create_member_boards(db_session, world)
-    organisation.add_member(db_session, actor=None, name="Malå kommun", party_type=PartyType.MUNICIPALITY)
+    member_services.add_member(db_session, actor=None, name="Malå kommun", party_type=PartyType.MUNICIPALITY)
 
     assert last_day(db_session, version) == date(2016, 12, 12)
     assert queries.list_missing_boards(db_session, meeting.id) == []
@@ -139,7 +141,7 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
     assert queries.list_members_without_board(db_session, version.id) == [world.members[2], world.members[4]]
     assert question not in client.get("/forbundet").text
     with pytest.raises(DomainError, match="board_member_fixed"):
-        organisation.set_member_board(db_session, actor=None, member_id=world.members[4].id, board_id=board.id)
+        notice_board_services.set_member_board(db_session, actor=None, member_id=world.members[4].id, board_id=board.id)
 
 
 def test_the_page_warns_until_the_court_of_appeal_is_set(db_session, world, client, sign_in):
@@ -149,14 +151,16 @@ def test_the_page_warns_until_the_court_of_appeal_is_set(db_session, world, clie
 
     def warns(court):
         charter = replace(get_charter(db_session), appeal_court=court)
-        organisation.change_settings(db_session, actor=None, charter=charter)
+        association_services.change_settings(db_session, actor=None, charter=charter)
         return client.get(PAGE).tree.find(link) is not None
 
     assert (warns(""), warns("Förvaltningsrätten i Umeå")) == (True, False)
 
 
 def test_the_court_is_asked_for_at_the_lock_and_reaches_the_registrars(db_session, world, as_user, outbox):
-    organisation.change_settings(db_session, actor=None, charter=replace(get_charter(db_session), appeal_court=""))
+    association_services.change_settings(
+        db_session, actor=None, charter=replace(get_charter(db_session), appeal_court="")
+    )
     create_member_boards(db_session, world)
     meeting = cycle.create_closed_meeting(db_session, world)
     office = as_user(world.director)

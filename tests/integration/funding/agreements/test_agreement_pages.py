@@ -12,7 +12,7 @@ from sqlalchemy import select
 
 from app.association.accounts.models import Person
 from app.association.organisation.queries import get_charter
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services.marks import mark_case
 from app.documents.files.services import erasing

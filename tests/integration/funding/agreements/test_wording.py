@@ -7,7 +7,7 @@ import docx
 import pytest
 
 from app.association.organisation.queries import get_charter
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.documents.files import services as files
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import get_agreement_context

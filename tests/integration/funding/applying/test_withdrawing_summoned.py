@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import submissions
 from app.funding.casework.services import intake

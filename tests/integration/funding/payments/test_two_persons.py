@@ -11,9 +11,10 @@ from sqlalchemy import delete
 from app.association.accounts import services as accounts
 from app.association.accounts.models import Totp
 from app.association.accounts.services import PersonFacts, factors
-from app.association.organisation import services as organisation
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import list_person_seats
+from app.association.organisation.services import association as association_services
+from app.association.organisation.services import seats as seat_services
 from app.association.reminders.services import send_due_reminders
 from app.funding.approvers import queries
 from app.funding.approvers.domain import list_confirmers
@@ -37,8 +38,8 @@ def give_login(desk, new_client, sign_in):
         session, actor = desk.session, desk.actors[giver]
         facts = PersonFacts(given_name="Maja", family_name="Lindell", email=email)
         person = accounts.create_person(session, actor=actor, facts=facts)
-        seat = organisation.SeatValues(person.id, Role.ADMINISTRATOR, date(2017, 1, 1))
-        organisation.add_seat(session, actor=actor, values=seat)
+        seat = seat_services.SeatValues(person.id, Role.ADMINISTRATOR, date(2017, 1, 1))
+        seat_services.add_seat(session, actor=actor, values=seat)
         link = accounts.invite(session, actor=actor, person_id=person.id, email=email)
         token = link.rpartition("/")[2]
         accounts.use_invitation(session, token=token, password=PASSWORD, user_agent="")
@@ -133,8 +134,8 @@ def test_a_login_cannot_shed_its_giver_by_changing_seats(desk, give_login):
     double = give_login(desk.clerk)
     actor = desk.actors[double]
     (given_seat,) = list_person_seats(desk.session, actor.person_id)
-    own_seat = organisation.SeatValues(actor.person_id, Role.DIRECTOR, date(2017, 1, 1))
-    organisation.add_seat(desk.session, actor=actor, values=own_seat)
+    own_seat = seat_services.SeatValues(actor.person_id, Role.DIRECTOR, date(2017, 1, 1))
+    seat_services.add_seat(desk.session, actor=actor, values=own_seat)
     desk.session.delete(desk.session.get_one(Seat, given_seat.id))
     possible_users = queries.find_unconfirmed(desk.session)[actor.person_id]
     assert possible_users == {actor.person_id, desk.world.administrator.person_id}
@@ -196,9 +197,9 @@ def test_approval_takes_a_second_factor_and_leads_to_adding_one(desk):
 
 
 def test_association_founder_is_first_approver(db_session):
-    organisation.set_up(
+    association_services.set_up(
         db_session,
-        facts=organisation.AssociationFacts("Förbundet", "222000-1933", "Älvby"),
+        facts=association_services.AssociationFacts("Förbundet", "222000-1933", "Älvby"),
         members=[],
         board_name="Styrelsen",
         director=PersonFacts("Ebba", "Ek", "ebba@example.org"),

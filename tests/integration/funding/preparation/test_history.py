@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from app.association.organisation.queries import get_charter, get_person_roles
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.models import Record
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.queries import find_section_row

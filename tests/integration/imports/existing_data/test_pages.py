@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.services import add_body
+from app.association.organisation.services.members import add_body
 from app.imports.existing_data.domain import drafts
 from app.imports.existing_data.models import Move
 from app.imports.existing_data.services import KINDS, drafting, saving, undo

@@ -12,7 +12,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_charter
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.models import Record
 from app.decisions.extracts.models import DispatchRecipient
 from app.kernel.core.clock import today

@@ -14,7 +14,7 @@ from sqlalchemy import select
 from app.association.accounts import services as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks

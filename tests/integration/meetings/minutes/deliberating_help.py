@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import time
 from typing import Any
 
-from app.association.organisation import services as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.services import association as association_services
 from app.kernel.database import editing
 from app.meetings.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts, Option
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
@@ -70,7 +70,7 @@ def save_dissent(seed_meeting: SeedMeeting, key: str, at: time = time(10), **val
 def allow_qualified_majority(seed_meeting: SeedMeeting) -> None:
     """Let the charter name a decision that needs a qualified majority (rule F15)."""
     charter = Charter(qualified_majorities="Ändring av arbetsordningen: två tredjedelar")
-    organisation.change_settings(seed_meeting.session, actor=seed_meeting.actor, charter=charter)
+    association_services.change_settings(seed_meeting.session, actor=seed_meeting.actor, charter=charter)
 
 
 def get_content_version(seed_meeting: SeedMeeting, part: ActKind, index: int = 0) -> int:

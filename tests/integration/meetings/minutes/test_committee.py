@@ -8,8 +8,8 @@ from datetime import date
 import pytest
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation import services as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import WaitingReason
@@ -30,7 +30,7 @@ def committee(db_session, world, clock):
     create_seat(db_session, world.chair.person, Role.CHAIR, body=body)
     create_seat(db_session, world.director.person, Role.REGULAR, body=body)
     charter = replace(organisation_queries.get_charter(db_session), decision_words="Styrelsen beslutar:")
-    organisation.change_settings(db_session, actor=make.director(world), charter=charter)
+    association_services.change_settings(db_session, actor=make.director(world), charter=charter)
     db_session.commit()
     return body
 

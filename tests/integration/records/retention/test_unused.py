@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.accounts.models import User
-from app.association.organisation.services import SeatValues, add_seat
+from app.association.organisation.services.seats import SeatValues, add_seat
 from app.funding.applications.models import Application, ApplicationSection, Call
 from app.funding.applying.models import Question
 from app.funding.calls.services import sign_ups

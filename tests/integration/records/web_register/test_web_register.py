@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.services import change_settings
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks

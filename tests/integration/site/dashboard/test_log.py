@@ -8,7 +8,8 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from app.association.organisation import queries, services
+from app.association.organisation import queries
+from app.association.organisation.services import association as association_services
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
 from app.meetings.agenda.services import agenda
@@ -37,7 +38,7 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
     before = queries.get_charter(db_session)
     raised = replace(before, move_percent=50, per_capsulam=True, closing_items="Övrigt")
     for charter in (raised, raised, before):
-        services.change_settings(db_session, actor=actor, charter=charter)
+        association_services.change_settings(db_session, actor=actor, charter=charter)
     frame.set_frame(db_session, actor=actor, year=2017, ore=100)
     clock.stop("2018-01-01T00:30")
     frame.set_frame(db_session, actor=actor, year=2018, ore=100)

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
-from app.association.organisation.services import SeatValues, add_seat
+from app.association.organisation.services.seats import SeatValues, add_seat
 from app.association.register.models import Case
 from app.funding.applications.models import GroupMeeting
 from app.kernel.core import clock as kernel_clock

@@ -1,0 +1,126 @@
+"""Sets the patterns of § numbers, and the next number of each series."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import domain, models, queries
+from app.association.organisation.domain import Series, parse_pattern_fields
+from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.database import audit_log, counters
+
+_record_audit = audit_log.Recorder("association")
+
+
+FIRST_YEAR, LAST_YEAR = 1990, 2200
+
+numbers_given: Hook[[Session], Sequence[Series]] = Hook()
+"""Answers with the (body id, year) in which §§ have got numbers; those are never changed."""
+
+
+def list_numbered_series(session: Session) -> list[Series]:
+    """Return every body and year in which §§ have got numbers."""
+    return sorted({series for answer in numbers_given(session) for series in answer})
+
+
+def add_paragraph_pattern(
+    session: Session, *, actor: Actor, body_id: int, from_year: int, pattern: str
+) -> models.ParagraphPattern:
+    """Let a body number its §§ in its own way from a year on (rule NUM).
+
+    Raises:
+        DomainError: on ``pattern`` one that cannot be written with; on ``from_year``
+            ``association.year_out_of_range``, ``association.pattern_exists``,
+            ``association.numbers_given``.
+    """
+    domain.check_pattern("pattern", pattern)
+    if not FIRST_YEAR <= from_year <= LAST_YEAR:
+        raise DomainError("association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR)
+    body, stored = (queries.get_body(session, body_id), queries.get_charter(session).paragraph_patterns)
+    if any((existing.body_id, existing.from_year) == (body_id, from_year) for existing in stored):
+        raise DomainError("association.pattern_exists", field="from_year", body=body.name, year=from_year)
+    new_pattern = domain.BodyPattern(body_id, from_year, pattern)
+    if affected_series := domain.list_reformatted_series(stored, [*stored, new_pattern], list_numbered_series(session)):
+        year = affected_series[-1][1]
+        raise DomainError("association.numbers_given", field="from_year", body=body.name, year=year, first=year + 1)
+    row = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
+    session.add(row)
+    sentence = f"lade till {_describe_pattern(row)} för {body.name}"
+    _record_audit(session, actor, row, "add_pattern", sentence, body_id=body_id, pattern=pattern)
+    return row
+
+
+def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int) -> None:
+    """Remove a body's own pattern while no § has got a number by it (rule NUM).
+
+    Raises:
+        DomainError: ``association.pattern_in_use``.
+    """
+    row = queries.get_row(session, models.ParagraphPattern, pattern_id)
+    body, stored = (queries.get_body(session, row.body_id), queries.get_charter(session).paragraph_patterns)
+    remaining = [pattern for pattern in stored if pattern.id != row.id]
+    if affected_series := domain.list_reformatted_series(stored, remaining, list_numbered_series(session)):
+        raise DomainError("association.pattern_in_use", body=body.name, year=affected_series[0][1])
+    sentence = f"tog bort {_describe_pattern(row)} för {body.name}"
+    facts = {"body_id": body.id, "pattern": row.pattern}
+    _record_audit(session, actor, row, "remove_pattern", sentence, **facts)
+    session.delete(row)
+
+
+def check_default_pattern_change(session: Session, charter: domain.Charter) -> None:
+    """Reject a change of the default § pattern once it has been used (NUM).
+
+    Raises:
+        DomainError: ``association.own_pattern_in_use`` on ``paragraph_pattern``.
+    """
+    current = queries.get_charter(session)
+    readable = parse_pattern_fields(current.paragraph_pattern) is not None
+    if charter.paragraph_pattern == current.paragraph_pattern or not readable:
+        return
+    used_series = [
+        series
+        for series in list_numbered_series(session)
+        if domain.find_body_pattern(current.paragraph_patterns, *series) is None
+    ]
+    if used_series:
+        raise DomainError(
+            "association.own_pattern_in_use",
+            field="paragraph_pattern",
+            body=queries.get_body(session, used_series[-1][0]).name,
+            year=used_series[-1][1],
+        )
+
+
+def _describe_pattern(row: models.ParagraphPattern) -> str:
+    return f"mönstret {domain.fill_pattern(row.pattern, '1', row.from_year)} från {row.from_year}"
+
+
+number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook()
+"""Answers with the series that a package takes numbers from in a year."""
+
+
+def list_number_series(session: Session, year: int) -> list[NumberSeries]:
+    """Return every series of a year: §§ with the board's first, cases, then other decisions."""
+    all_series = [series for answer in number_series(session, year) for series in answer]
+    return sorted(all_series, key=lambda series: list(Numbered).index(series.numbered))
+
+
+def set_next_numbers(session: Session, *, actor: Actor, next_numbers: Sequence[tuple[NumberSeries, int]]) -> None:
+    """Set the next number of each series; it may be lowered if unused (rule NUM).
+
+    Raises:
+        DomainError: on the series' key, ``association.number_used`` or ``number_out_of_range``.
+    """
+    association = queries.get_association(session)
+    for series, number in next_numbers:
+        counter = counters.lock(session, series.counter)
+        check_next_number(series, number, used=counter.used)
+        before, counter.said = counter.last + 1, number - 1
+        if number != before:
+            change = f"från {series.format_number(before)} till {series.format_number(number)}"
+            sentence = f"ändrade {series.label[0].lower()}{series.label[1:]} {change}"
+            facts = {"series": series.counter, "before": before, "after": number}
+            _record_audit(session, actor, association, "next_number", sentence, **facts)
