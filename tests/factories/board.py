@@ -9,7 +9,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain.rulings import MatterRuling
 from app.documents.confirmations.domain import ASSOCIATION

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Date, Select, false, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session, aliased, joinedload
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, count_days_late
 from app.association.register.models import FOLLOWS_RECORD, Case, CaseLink, Record, RecordFile, RecordMove
@@ -261,7 +261,7 @@ def resolve_search_text(session: Session, text: str) -> str:
     """Rewrite a case number in a search text to the form that the register stores."""
     if not any(char.isdigit() for char in text):
         return text
-    pattern = organisation.get_charter(session).case_pattern
+    pattern = settings_queries.get_charter(session).case_pattern
     by_own_pattern, by_default_pattern = (
         domain.normalize_search_text(candidate, text) for candidate in (pattern, Charter().case_pattern)
     )

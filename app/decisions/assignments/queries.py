@@ -8,10 +8,10 @@ from sqlalchemy import ColumnElement, Date, Select, bindparam, case, exists, fun
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.organisation.models import Body, Seat
-from app.association.organisation.queries import has_given_up
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.departures import has_given_up
 from app.association.register.models import Case
 from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow
 from app.decisions.assignments.models import Commission
@@ -71,7 +71,7 @@ def _fetch_commissions(session: Session, statement: Statement | BoundStatement) 
     rows = db.fetch_rows(session, statement).mappings().all()
     if not rows:
         return []
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     return [_build_row(charter, **row) for row in rows]
 
 

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from sqlalchemy import Select, exists, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
+from app.association.organisation.queries import seats as seat_queries
 from app.decisions.circulation.domain import Audience, Recipient
 from app.decisions.circulation.models import Circulation
 from app.documents.files.models import FileVersion
@@ -24,7 +24,7 @@ from app.meetings.signing.models import AttestedDocument
 
 def map_recipients(session: Session, meeting: Meeting, today: date) -> dict[Audience, list[Recipient]]:
     """Return those who hold the seats today. Only the board's minutes go outside the body."""
-    seats = organisation.list_all_seats_on(session, today)
+    seats = seat_queries.list_all_seats_on(session, today)
     people = {seat.person_id: Recipient(seat.name, seat.email, person_id=seat.person_id) for seat in seats}
     in_body = {seat.person_id: people[seat.person_id] for seat in seats if seat.body_id == meeting.body_id}
     if meeting.body.kind is not BodyKind.BOARD:

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.offices import covers
+from app.association.organisation.queries import seats as seat_queries
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.delegated.models import DelegatedDecision
 from app.kernel.core import clock
@@ -19,10 +20,10 @@ from app.meetings.agenda.models import WaitingMatter
 _LATE_REGISTRATION = timedelta(days=180)  # how long somebody who has left is still offered
 
 
-def list_deciding_seats(session: Session) -> list[organisation.SeatRow]:
+def list_deciding_seats(session: Session) -> list[seat_queries.SeatRow]:
     """List every seat, at any time, that the board may delegate to: the office's and its own (FinsamL 10 §)."""
-    office = [seat for seat in organisation.list_seats_outside_bodies(session) if seat.role in OFFICE_ROLES]
-    return [*office, *organisation.list_body_seats(session, body_id=organisation.get_board(session).id)]
+    office = [seat for seat in seat_queries.list_seats_outside_bodies(session) if seat.role in OFFICE_ROLES]
+    return [*office, *seat_queries.list_body_seats(session, body_id=organisation.get_board(session).id)]
 
 
 def map_deciders(session: Session, day: date | None = None) -> dict[int, str]:

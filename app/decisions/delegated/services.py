@@ -18,7 +18,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.domain.offices import covers
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.association.organisation.services.association import get_association_name
 from app.association.register import queries as register
 from app.association.register.domain import DecisionRecorded

@@ -13,7 +13,9 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MAX_TERM_YEARS, REGULAR_SEATS, BodyKind, compute_term_end
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Body
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.decisions.elections import domain
 from app.decisions.elections.domain import Election
 from app.decisions.elections.models import ElectionAnswer
@@ -76,8 +78,8 @@ def load_elections(session: Session) -> BoardElections:
     paragraphs = [list(group) for _, group in groupby(rows, key=lambda row: row.paragraph_id)]
     if not any(any(read_elections(clause)) for group in paragraphs for clause in _list_corrected_clauses(group)):
         return BoardElections()
-    seats = organisation.list_body_seats(session, body_id=organisation.get_board(session).id)
-    charter = organisation.get_charter(session)
+    seats = seat_queries.list_body_seats(session, body_id=organisation.get_board(session).id)
+    charter = settings_queries.get_charter(session)
     elections = [election for group in paragraphs for election in _read_paragraph(group, seats)]
     shown = [
         election

@@ -11,7 +11,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.association.register.domain import CasePanel
 from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build_task
 from app.decisions.circulation.services.sensitivity import format_front_place, list_extract_findings

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.decisions.circulation.services.sensitivity import list_extract_findings
@@ -225,7 +226,7 @@ def _build_extract_email(
         span=extract.paragraphs,
         held_on=meeting.held_on,
         attested_on=max(attestation.attested_on for attestation in version.attestations),
-        how_to_appeal=organisation.get_charter(session).how_to_appeal,
+        how_to_appeal=settings_queries.get_charter(session).how_to_appeal,
         is_corrected=bool(_list_corrections(extract)),
     )
 

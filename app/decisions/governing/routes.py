@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services.hooks import map_decision_urls
 from app.decisions.governing import forms, queries
@@ -72,7 +73,7 @@ def index() -> ViewResponse:
         withheld = [row.document for row in rows if row.document.is_public and row.document not in published]
     applying = {row.document for row in rows}
     board_id = organisation.get_board(session).id
-    seats = organisation.list_seats_on(session, body_id=board_id, day=day)
+    seats = seat_queries.list_seats_on(session, body_id=board_id, day=day)
     return form.render(
         "decisions/governing/index.html",
         day=day,

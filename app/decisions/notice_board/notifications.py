@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.models import NotifiedDay
 from app.kernel.core.settings import absolute_url, has_public_address
@@ -29,7 +30,7 @@ def format_notice(session: Session, minutes: AttestedMinutes) -> str:
         "decisions/notice_board/email/_notice.txt",
         minutes=minutes,
         title=domain.format_notice_title(minutes.body_name, minutes.meeting_on, immediate=immediate),
-        how_to_appeal=organisation.get_charter(session).how_to_appeal,
+        how_to_appeal=settings_queries.get_charter(session).how_to_appeal,
     )
 
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Record
 from app.association.register.queries import may_have_row
 from app.decisions.own_duties import domain
@@ -104,7 +104,7 @@ def list_occurrences(session: Session, duties: Sequence[OwnDuty], through: date)
 
 
 def _iter_paragraphs(session: Session, ids: Sequence[int]) -> Iterator[tuple[int, DutyParagraph]]:
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     statement = select(Paragraph.id, Paragraph.number, Meeting).join(Meeting, Meeting.id == Paragraph.meeting_id)
     for paragraph_id, number, meeting in session.execute(statement.where(Paragraph.id.in_(ids))):
         year = meeting.held_on.year

@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register import queries as register
 from app.association.register.domain import CasePanel
 from app.decisions.own_duties import domain, queries, services
@@ -32,7 +33,7 @@ pages = Blueprint("own_duties", __name__, url_prefix="/uppgifter")
 
 
 def _map_office() -> dict[str, str]:
-    seats = organisation.list_office_seats(db.session(), clock.today())
+    seats = seat_queries.list_office_seats(db.session(), clock.today())
     return {"0": "Kansliet"} | {str(seat.person_id): seat.name for seat in seats}
 
 
@@ -188,7 +189,7 @@ def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             due_on = last_day
             rule = "ange om styrelsens beslut avslutar uppgiften" if number in unanswered else ""
             if agenda_day := agenda_days.get(number):
-                due_on = agenda_day - timedelta(days=organisation.get_charter(session).summons_days)
+                due_on = agenda_day - timedelta(days=settings_queries.get_charter(session).summons_days)
                 rule = "ska med i kallelsen"
             if number in unanswered or due_on - today <= domain.TASK_LEAD_TIME:
                 href = url_for("own_duties.show", duty_id=duty.id, _anchor=f"gang-{number}")

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import describe_assurance
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.decisions.per_capsulam import queries
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, describe_votes
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision
@@ -29,12 +29,12 @@ def build_decision_context(
 
     ``roles`` are the regulars' on the day of the decision, by person: a chair may be new.
     """
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     answers = queries.list_counted_answers(question)
     respondents, voters_label = "varje ordinarie ledamot", "ordinarie ledamöter"
     if any(voter.serves for voter in question.holders):
         respondents, voters_label = (f"{respondents}, eller en ersättare på ledig plats,", "tillfrågade")
-    size = organisation_queries.count_board_seats(session, clock.today())
+    size = settings_queries.count_board_seats(session, clock.today())
     vacant = size.seats - len(answers)
     source = "" if size.is_confirmed else BY_THE_REGISTER
     vacancy_text = f" {question.body.name} hade {describe_vacant_seats(vacant)}{source}." if vacant > 0 else ""

@@ -28,7 +28,7 @@ from app.kernel.http.widgets import LongSelect
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
-    from app.association.organisation.queries import SeatRow
+    from app.association.organisation.queries.seats import SeatRow
     from app.decisions.per_capsulam.models import PerCapsulamDecision
 
 

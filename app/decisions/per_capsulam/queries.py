@@ -10,8 +10,9 @@ from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 from sqlalchemy.orm.interfaces import ORMOption
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as organisation_queries
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.decisions.per_capsulam import domain
 from app.decisions.per_capsulam.domain import Answer, AskingFacts, PcState
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamPaper, PerCapsulamVoter
@@ -112,7 +113,7 @@ def find_by_file_version(session: Session, file_version_id: int) -> PerCapsulamD
 
 def list_regulars(session: Session, body_id: int) -> list[SeatRow]:
     """Return the regulars of a body today, the chair first."""
-    seats = organisation_queries.list_seats_on(session, body_id=body_id, day=clock.today())
+    seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
     return [seat for seat in seats if seat.role in domain.REGULARS]
 
 
@@ -140,7 +141,7 @@ class Places:
 
 def load_places(session: Session, question: PerCapsulamDecision) -> Places:
     """Work out who holds each of a question's places as the board sits today."""
-    sitting = organisation_queries.list_seats_on(session, body_id=question.body_id, day=clock.today())
+    sitting = seat_queries.list_seats_on(session, body_id=question.body_id, day=clock.today())
     roles = {seat.person_id: seat.role for seat in sitting}
     seated: list[PerCapsulamVoter] = []
     departed: list[PerCapsulamVoter] = []
@@ -189,7 +190,7 @@ def find_missing_prerequisite(session: Session, seat: SeatRow) -> str:
 
 def load_asking_facts(session: Session, question: PerCapsulamDecision, *, nobody_recused: bool) -> AskingFacts:
     """Load the facts that are checked before a question is sent."""
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     seats = list_regulars(session, question.body_id)
     lacking = ((seat.name, find_missing_prerequisite(session, seat)) for seat in seats)
     return AskingFacts(
@@ -199,7 +200,7 @@ def load_asking_facts(session: Session, question: PerCapsulamDecision, *, nobody
         deadline=question.deadline,
         today=clock.today(),
         regulars=len(seats),
-        seats=organisation_queries.count_board_seats(session, clock.today()).seats,
+        seats=settings_queries.count_board_seats(session, clock.today()).seats,
         chaired=find_tie_breaker(seats) is not None,
         unreachable=tuple(f"{name} ({missing})" for name, missing in lacking if missing),
         nobody_recused=nobody_recused,

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.services import build_case_choices
@@ -188,7 +188,7 @@ def index() -> ViewResponse:
         "decisions/per_capsulam/index.html",
         decisions=queries.list_questions(session, drafts=may_prepare),
         states=STATE_WORDS,
-        turned_on=organisation_queries.get_charter(session).per_capsulam,
+        turned_on=settings_queries.get_charter(session).per_capsulam,
         may_prepare=may_prepare,
     )
 
@@ -197,7 +197,7 @@ def index() -> ViewResponse:
 @requires(policies.PREPARE_PER_CAPSULAM)
 def new() -> ViewResponse:
     """Warn that the form is legally uncertain, and create a draft question."""
-    if not organisation_queries.get_charter(db.session()).per_capsulam:
+    if not settings_queries.get_charter(db.session()).per_capsulam:
         return redirect_to("per_capsulam.index")
     form = between.build_form(forms.QuestionForm, {})
     form.prevent_double_submit = True
@@ -291,7 +291,7 @@ def send(decision_id: int) -> ViewResponse:
     ):
         message = f"Frågan skickas nu till {len(voters)} ledamöter."
         return flash_and_redirect(message, "per_capsulam.decision", decision_id=decision_id)
-    vacant = organisation_queries.count_board_seats(db.session(), clock.today()).seats - len(voters)
+    vacant = settings_queries.count_board_seats(db.session(), clock.today()).seats - len(voters)
     vacancy_text = describe_vacant_seats(vacant) if vacant > 0 else ""
     review = review_ruling(
         find_undecided_matter(db.session(), question.case_id), MatterRuling.from_json(question.ruling)

@@ -10,6 +10,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.duties import Duty
 from app.association.outgoing.services import require_review
@@ -67,7 +69,7 @@ def create_question(session: Session, *, actor: Actor, facts: QuestionFacts) -> 
         DomainError: ``per_capsulam.off`` while the association has not turned the form on, and
             what :func:`check_question` raises.
     """
-    if not organisation_queries.get_charter(session).per_capsulam:
+    if not settings_queries.get_charter(session).per_capsulam:
         raise DomainError("per_capsulam.off")
     question = models.PerCapsulamDecision(
         body_id=organisation_queries.get_board(session).id,
@@ -437,7 +439,7 @@ def _queue_outcome(session: Session, question: models.PerCapsulamDecision, email
         return
     places = queries.load_places(session, question)
     addressees = {voter.person.email: voter.name for voter in places.seated}
-    office = organisation_queries.list_office_seats(session, clock.today())
+    office = seat_queries.list_office_seats(session, clock.today())
     addressees |= {seat.email: seat.name for seat in office}
     for address, name in addressees.items():
         notifications.queue_email(session, question, email, address=address, name=name)
@@ -449,7 +451,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
-    if not domain.has_quorum(len(question.counted), organisation_queries.count_board_seats(session, today).seats):
+    if not domain.has_quorum(len(question.counted), settings_queries.count_board_seats(session, today).seats):
         _end_without_decision(session, actor, question, PcEvent.STOP, _NO_QUORUM)
         return
     ruling = MatterRuling.from_json(question.ruling)
@@ -494,7 +496,7 @@ def on_minutes_attested(session: Session, actor: Actor | None, attested: Atteste
 
 def _build_voter(
     question: models.PerCapsulamDecision,
-    seat: organisation_queries.SeatRow,
+    seat: seat_queries.SeatRow,
     *,
     led_by: int | None,
     replaces: models.PerCapsulamVoter | None = None,
@@ -561,7 +563,7 @@ def _add_and_ask_voter(
     session: Session,
     actor: Actor | None,
     question: models.PerCapsulamDecision,
-    seat: organisation_queries.SeatRow,
+    seat: seat_queries.SeatRow,
     predecessor: models.PerCapsulamVoter | None,
 ) -> None:
     """Add and e-mail a voter, notify a substitute who is replaced, and log it."""
@@ -602,7 +604,7 @@ def _iter_findings(question: models.PerCapsulamDecision) -> Iterator[Finding]:
 def list_decision_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, where the association decides per capsulam (rule NUM)."""
     prompt, format_number = "Nästa beslut per capsulam", partial(format_label, year=year)
-    is_enabled = organisation_queries.get_charter(session).per_capsulam
+    is_enabled = settings_queries.get_charter(session).per_capsulam
     return (
         [NumberSeries(domain.build_counter_name(year), Numbered.OUTSIDE, prompt, format_number)] if is_enabled else []
     )

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services.readers import COPIED_TO_WEB, Exposure, Rows
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries
@@ -301,7 +301,7 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 def get_default_unpublish_day(session: Session) -> date | None:
     """Return the default unpublish day for minutes published today; None for never."""
-    return domain.compute_unpublish_day(clock.today(), organisation.get_charter(session).published_months)
+    return domain.compute_unpublish_day(clock.today(), settings_queries.get_charter(session).published_months)
 
 
 def publish_minutes(

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
 from app.association.organisation.domain.grant_terms import PaymentRhythm
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.devtools import bench
 from app.devtools.bench import BenchRow

@@ -5,7 +5,7 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import PROVISION_EXAMPLE
 from app.devtools.demo import frozen_on, workday_on_or_before
@@ -22,7 +22,7 @@ def play_public_records(session: Session, office: Actor, today: date) -> None:
     """Publish the register, set a retention term, and answer a records request in part."""
     day = workday_on_or_before(today - timedelta(days=20))
     with frozen_on(day):
-        charter = replace(organisation.get_charter(session), register_on_web=True)
+        charter = replace(settings_queries.get_charter(session), register_on_web=True)
         change_settings(session, actor=office, charter=charter)
         term = Term(2, "Arkivmyndighetens gallringsbeslut", day)
         retention.set_term(session, actor=office, key=Disposable.SUMMONSES, term=term)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.finance.budget.models import ContributionEntry, ContributionYear, MemberView
 from app.kernel.core import clock

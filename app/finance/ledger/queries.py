@@ -8,7 +8,8 @@ from typing import Self
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter, get_hidden_features
+from app.association.organisation.queries import get_hidden_features
+from app.association.organisation.queries.settings import get_charter
 from app.finance.activities.queries import read_activities
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import BookLine, StatementSection

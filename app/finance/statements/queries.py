@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import select
 from sqlalchemy.orm import Session, selectinload
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.finance.books import queries as books
 from app.finance.books.domain.outcome import BookOutcome, Contingencies
 from app.finance.budget import queries as budget
@@ -296,7 +296,7 @@ def _run_checks(
         yield from checks.check_unallocated_costs(tables, year)
     if outcome.whole_year:
         yield from checks.check_contributions_booked(outcome, budget.list_shares_for_year(session, year))
-        yield from checks.check_equity_limit(tables, organisation.get_charter(session).equity_percent)
+        yield from checks.check_equity_limit(tables, settings_queries.get_charter(session).equity_percent)
 
 
 def _check_placements(session: Session, year_books: Books) -> Iterator[domain.FailedCheck]:
@@ -397,7 +397,7 @@ def _load_participation(
     session: Session, active_initiatives: Sequence[Initiative], year: int, as_of: date
 ) -> Participation:
     """Load the year's reported participants and goals, hiding small groups (rule SMALL)."""
-    min_group_size = organisation.get_charter(session).smallest_group
+    min_group_size = settings_queries.get_charter(session).smallest_group
     schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)]
     year_situation = load_situation(session, schedules, year=year, today=clock.today(), least=min_group_size)
     schedule_by_id = {schedule.initiative.id: schedule for schedule in schedules}

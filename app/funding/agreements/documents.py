@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments

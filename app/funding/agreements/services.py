@@ -13,6 +13,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.grant_terms import PaymentRhythm
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
@@ -145,7 +146,7 @@ def add_report_days(
 
 def choose_report_dates(session: Session, *, actor: Actor, dates: str) -> None:
     """Store the first answer to when the association wants reports. After that it is changed among the settings."""
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     if charter.report_dates != dates and report_plans.has_association_chosen(session):
         raise DomainError("agreement.report_dates_chosen")
     change_settings(session, actor=actor, charter=replace(charter, report_dates=dates))
@@ -153,7 +154,7 @@ def choose_report_dates(session: Session, *, actor: Actor, dates: str) -> None:
 
 def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
     """Store the first answer to how the association pays. After that it is changed among the settings."""
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     if charter.payment_rhythm not in {"", rhythm}:
         raise DomainError("agreement.rhythm_chosen")
     change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=rhythm.value))
@@ -161,7 +162,7 @@ def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhyt
 
 def take_back_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
     """Open the question again, unless somebody has chosen another way since. What has been offered stays as it is."""
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     if charter.payment_rhythm not in {"", rhythm}:
         raise DomainError("agreement.rhythm_chosen")
     change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=""))

@@ -7,7 +7,8 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import build_letterhead
-from app.association.organisation.queries import get_association, may_email
+from app.association.organisation.queries import get_association
+from app.association.organisation.queries.departures import may_email
 from app.documents.files.domain import clean_filename_part
 from app.funding.applications import queries
 from app.funding.applications.domain import WriterPart

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import LoginState, get_sender_name, list_people
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
 from app.funding.applications import queries

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
 from app.association.accounts.services import matching
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.seats import SeatValues, add_seat
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
@@ -238,7 +238,7 @@ def is_office_address(session: Session, email: str) -> bool:
 
     The office checks and approves what applicants ask for, so it is never on their side.
     """
-    office = organisation.list_office_seats(session, clock.today())
+    office = seat_queries.list_office_seats(session, clock.today())
     user = accounts.find_user_by_email(session, email)
     if user is not None:
         return any(seat.person_id == user.person_id for seat in office)
@@ -247,7 +247,7 @@ def is_office_address(session: Session, email: str) -> bool:
 
 def ensure_applicant_seat(session: Session, actor: Actor | None, person_id: int) -> None:
     today = clock.today()
-    seats = organisation.get_person_roles(session, person_id, today)
+    seats = seat_queries.get_person_roles(session, person_id, today)
     if not any(role is Role.APPLICANT for role, _ in seats):
         values = SeatValues(person_id=person_id, role=Role.APPLICANT, valid_from=today)
         add_seat(session, actor=actor, values=values)

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
 from app.documents.word.vocabulary import BLOCK_KEYS
@@ -335,7 +336,7 @@ def _describe_deviation(position: Position | None, proposed: Ruling | None) -> s
 
 
 def _get_proposal_lead_in(session: Session) -> str:
-    return organisation.get_charter(session).proposal_words.strip().rstrip(":")
+    return settings_queries.get_charter(session).proposal_words.strip().rstrip(":")
 
 
 def _build_summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:

@@ -13,6 +13,7 @@ from app.association.accounts.models import Person, User
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
+from app.association.organisation.queries import departures as departure_queries
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
@@ -541,7 +542,7 @@ def select_open_opinions_by_person(after: date) -> Select[*tuple[Any, ...]]:
         is_asked(other),
         other.person_id != Seat.person_id,
         or_(other.valid_to.is_(None), other.valid_to > after),
-        ~organisation.has_left(other.person_id, after),
+        ~departure_queries.has_left(other.person_id, after),
     )
     was_seated = or_(Seat.valid_to.is_(None), Seat.valid_to >= func.date(Preparation.assigned_at))
     return (

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import get_stopped_keys
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
@@ -105,7 +105,7 @@ def iter_awaited(
     An owner who is far behind gets one e-mail, so later reports follow only after those that are ``stopped``.
     An own project has no owner to remind.
     """
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
     behind = [schedule for schedule in schedules if schedule.owed and not schedule.initiative.is_own]
     map_recipients = cache(partial(queries.list_recipients, session, [schedule.initiative for schedule in behind]))

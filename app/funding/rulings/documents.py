@@ -6,8 +6,9 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import strip_abbreviation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.wording import states_reasons
 from app.decisions.matters.queries.appeals import is_record_annulled
 from app.documents.word import parse_prose
@@ -66,9 +67,7 @@ _NEXT = {
 
 def get_office_signatory(session: Session) -> dict[str, str]:
     """Return the director's name and title, or "Kansliet" if there is no director."""
-    seats = memo.memoize(
-        session, "office today", lambda: organisation_queries.list_office_seats(session, clock.today())
-    )
+    seats = memo.memoize(session, "office today", lambda: seat_queries.list_office_seats(session, clock.today()))
     director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
     if director is None:
         return {"namn": "Kansliet", "roll": ""}
@@ -101,7 +100,7 @@ def build_letter_context(
 ) -> Context:
     """Build the BESLUTSMEDDELANDE template data for a decision in effect."""
     ruling = queries.read_ruling(row)
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     # The answer to a change goes to the owner that asked for it, also when another takes over.
     addressed_application = (application.extends if application.topic else None) or application
     organisation = application_queries.get_answers(session, addressed_application.id).get("organisation", {})

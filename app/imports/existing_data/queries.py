@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session, selectinload
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Association
+from app.association.organisation.queries import settings as settings_queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.imports.existing_data.domain.drafts import MoveState
@@ -29,7 +30,7 @@ def load_import_context(session: Session) -> Context:
     association = organisation.find_association(session)
     if association is None:
         return Context()
-    bodies, charter = organisation.list_bodies(session), organisation.get_charter(session)
+    bodies, charter = organisation.list_bodies(session), settings_queries.get_charter(session)
     return Context(
         association=association.name,
         board=organisation.get_board(session).name,

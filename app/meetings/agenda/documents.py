@@ -11,6 +11,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
@@ -42,7 +44,7 @@ def build_summons_context(
     page shows. Annexes whose checksums are ``outdated`` count as changed.
     """
     association = organisation_queries.get_association(session)
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     body = meeting.body
     if body.kind is not BodyKind.BOARD:
         charter = charter.adapt_to_body(body.name)
@@ -104,7 +106,7 @@ def format_convener(session: Session, meeting: Meeting, association: Association
     person = find_convener(session, meeting)
     if person is None:
         return association.name
-    seats = organisation_queries.list_person_seats(session, person.id)
+    seats = seat_queries.list_person_seats(session, person.id)
     day = meeting.held_on
     current_seats = [
         seat for seat in seats if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)

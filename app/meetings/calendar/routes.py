@@ -13,6 +13,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.personal_links.queries import is_hash_returned
 from app.documents.files.domain import DOCX
 from app.kernel.core import clock
@@ -77,7 +79,7 @@ def latest() -> ViewResponse:
 def year(year: int) -> ViewResponse:
     """Show a year's meetings with their deadlines, the annual wheel and the yearly duties."""
     session, today = db.session(), clock.today()
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     plan = _find_board_plan(session, year)
     board_id = organisation.get_board(session).id
     days = queries.list_year_days(session, plan, body_id=board_id, year=year)
@@ -327,7 +329,7 @@ def own_feed(token: str) -> Response:
     session = db.session()
     owner = _load_feed_owner(session, token)
     meetings = queries.list_feed_meetings(session, owner, clock.today() - _FEED_HISTORY)
-    charter = organisation.get_charter(session) if is_office(owner, None) else None
+    charter = settings_queries.get_charter(session) if is_office(owner, None) else None
     others = [
         event for events in services.feed_events(session, owner, clock.today() - _FEED_HISTORY) for event in events
     ]
@@ -337,7 +339,7 @@ def own_feed(token: str) -> Response:
 def _load_feed_owner(session: Session, token: str) -> Actor:
     """Return the feed's owner as an Actor with today's seats, which decide its contents."""
     person = accounts.get_person_entity(session, queries.get_feed_owner_id(session, token))
-    return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
+    return seat_queries.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 
 
 def _make_calendar_response(

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import LinkKind
 from app.documents.files.services import render_document
@@ -230,7 +231,7 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
     context = documents.build_plan_context(
         plan,
         queries.list_year_days(session, plan, body_id=plan.body_id, year=plan.year),
-        organisation.get_charter(session),
+        settings_queries.get_charter(session),
         association,
         [*queries.list_duties(session, plan.year), *queries.list_own_duties(session, plan.year)],
         today=clock.today(),

@@ -6,7 +6,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import entry_links
-from app.association.organisation.queries import SeatRow, may_email
+from app.association.organisation.queries.departures import may_email
+from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.association import get_association_name
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import Email, queue_rendered, render_email

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
 from app.kernel.core.actor import Actor, Role, has_meeting_seat, has_role, is_auditor, is_office, permission
@@ -95,7 +95,7 @@ def index(day: date) -> ViewResponse:
     """List a meeting's rättelser, and the §§ that can be corrected."""
     meeting = _get_attested_meeting_or_404(day)
     session = db.session()
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     pattern = charter.get_paragraph_pattern(meeting.body_id, day.year)
     attested_numbers = _list_attested_numbers(session, meeting)
     rows = [row for row in minutes.list_paragraphs(session, meeting.id) if row.number in attested_numbers]
@@ -414,7 +414,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     ]
     if not rows:
         return CasePanel()
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     links = tuple(
         PanelLink(
             f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}",

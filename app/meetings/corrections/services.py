@@ -12,6 +12,8 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection, list_missing_correctors
 from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
 from app.association.register.services import hooks as register_hooks
@@ -184,7 +186,7 @@ def _list_recused_ids(session: Session, meeting: Meeting, paragraph: Paragraph) 
     return {attendee.person_id for attendee in facts.attendees if is_recused_in_any_part(attendee, place)}
 
 
-def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[organisation.SeatRow, CorrectorRole]:
+def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[seat_queries.SeatRow, CorrectorRole]:
     """Map those who may sign a rättelse of a §'s decision to their roles.
 
     They are the body's chair and the chairs and justerare of the minutes, if they still have a
@@ -197,7 +199,7 @@ def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[orga
         signer_roles = {signer.person_id: signer.role for signer in appointed} | signer_roles
     recused_ids = set() if number == FIRST_PAGE else _list_recused_ids(session, meeting, paragraph)
     correctors = {}
-    for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
+    for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
         signed_as = signer_roles.get(seat.person_id)
         if seat.person_id in recused_ids:
             continue
@@ -561,7 +563,7 @@ def _may_quote(session: Session, correction: Correction) -> bool:
 def _build_notes(session: Session, rows: Sequence[queries.CorrectionRow]) -> list[ParagraphNote]:
     if not rows:
         return []
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     return [
         ParagraphNote(
             paragraph_id=row.paragraph_id,

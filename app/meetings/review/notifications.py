@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services import entry_links
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.association.reminders.services import ReminderEmail
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor

@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, contains_eager
 
 from app.association.accounts.models import Person
-from app.association.organisation.queries import select_silenced_addresses
+from app.association.organisation.queries.departures import select_silenced_addresses
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.prepared import Statement, prepared

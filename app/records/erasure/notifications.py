@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database.erasure_log import Erasure
@@ -14,7 +15,7 @@ from app.records.erasure.domain import Ground, GroundKind
 
 def list_recipients(session: Session) -> dict[str, str]:
     """Return {address: name} of the board's chair, or of the vice chairs if the chair has none."""
-    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
+    seats = seat_queries.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
     for role in (Role.CHAIR, Role.VICE_CHAIR):
         if names := {seat.email: seat.name for seat in seats if seat.role is role and seat.email}:
             return names

@@ -8,7 +8,7 @@ from typing import Any
 from flask import Blueprint, Response, render_template, request
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http import ui
@@ -45,7 +45,7 @@ def notice() -> ViewResponse:
     terms = retention.get_terms(session)
     return render_template(
         "records/personal_data/notice.html",
-        charter=organisation.get_charter(session),
+        charter=settings_queries.get_charter(session),
         kinds=[(kind, describe_term(kind, terms)) for kind in KINDS],
     )
 

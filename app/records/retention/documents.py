@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, WholeDocument
 from app.kernel.core import clock
 from app.records.retention import domain, queries
@@ -24,7 +25,7 @@ def _build_document(title: str, subtitle: str, state: str, *chapters: Chapter) -
 
 
 def _build_external_records_chapter(session: Session) -> Chapter:
-    text = organisation.get_charter(session).records_kept_elsewhere
+    text = settings_queries.get_charter(session).records_kept_elsewhere
     return Chapter("Handlingar utanför Klubba", (text or _MISSING,))
 
 
@@ -35,7 +36,7 @@ def _describe_contact(session: Session) -> str:
 
 
 def build_plan(session: Session) -> WholeDocument:
-    terms, charter = queries.get_terms(session), organisation.get_charter(session)
+    terms, charter = queries.get_terms(session), settings_queries.get_charter(session)
     rows = [(kind.name, *domain.describe_plan_line(kind, terms)) for kind in KINDS]
     effects = [(kind.name, kind.disposal.effect) for kind in KINDS if kind.disposal]
     return _build_document(
@@ -71,7 +72,7 @@ def build_plan(session: Session) -> WholeDocument:
 
 
 def build_description(session: Session) -> WholeDocument:
-    terms, charter = queries.get_terms(session), organisation.get_charter(session)
+    terms, charter = queries.get_terms(session), settings_queries.get_charter(session)
     members = ", ".join(member.name for member in organisation.list_members(session, clock.today()))
     rows = [(kind.name, kind.purpose, domain.describe_term(kind, terms)) for kind in KINDS]
     on_web = " Diariet finns också på förbundets webbplats." if charter.register_on_web else ""
@@ -124,7 +125,7 @@ def _describe_personal_data(kind: RecordKind) -> str:
 
 
 def build_processing_record(session: Session) -> WholeDocument:
-    terms, charter = queries.get_terms(session), organisation.get_charter(session)
+    terms, charter = queries.get_terms(session), settings_queries.get_charter(session)
     columns = ("Uppgift", "Beskrivning")
     parties = (
         ("Ansvarig", _describe_contact(session)),

@@ -2,7 +2,7 @@
 
 from flask import Blueprint, Response, abort, make_response, render_template
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import KEEP_REGISTER
 from app.kernel.core import clock
 from app.kernel.database import db, editing
@@ -36,7 +36,7 @@ def _choose_year(year: int | None) -> tuple[int, list[int]]:
 def show(year: int | None = None) -> Response:
     """Show the public register for a year."""
     session = db.session()
-    if not organisation.get_charter(session).register_on_web:
+    if not settings_queries.get_charter(session).register_on_web:
         abort(404)
     year, years = _choose_year(year)
     page = render_template(
@@ -79,7 +79,7 @@ def review(year: int | None = None) -> ViewResponse:
         "records/web_register/review.html",
         year=year,
         tabs=year_tabs(years, year, "web_register.review"),
-        is_on=organisation.get_charter(session).register_on_web,
+        is_on=settings_queries.get_charter(session).register_on_web,
         notes=notes,
         withheld=list(withheld.values()),
     )

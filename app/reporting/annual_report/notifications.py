@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.entry_links import issue_link, issue_link_by_address
-from app.association.organisation.queries import get_association, list_seats_on
+from app.association.organisation.queries import get_association
+from app.association.organisation.queries.seats import list_seats_on
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import Awaited, ReminderEmail
 from app.kernel.database import db

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.entry_links import issue_link
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -18,7 +18,7 @@ def _build_path(example: GoodExample) -> str:
 
 
 def queue_review_request(
-    session: Session, actor: Actor, example: GoodExample, readers: Sequence[organisation.SeatRow]
+    session: Session, actor: Actor, example: GoodExample, readers: Sequence[seat_queries.SeatRow]
 ) -> None:
     """Issue each reader a link, and queue the e-mail asking for a review."""
     email = render_email("reporting/goals/email/review_request.txt", sender=actor.name, year=example.year)
@@ -35,6 +35,6 @@ def queue_example_returned(session: Session, actor: Actor, example: GoodExample)
     email = render_email(
         "reporting/goals/email/example_returned.txt", reader=actor.name, year=example.year, path=_build_path(example)
     )
-    seats = organisation.list_office_seats(session, clock.today())
+    seats = seat_queries.list_office_seats(session, clock.today())
     writers = [(seat.name, seat.email) for seat in seats if seat.person_id in example.access.writers]
     queue_reminder_email(session, ReminderEmail(writers, email), example)

@@ -12,6 +12,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.models import Document, FileVersion
 from app.finance.books.domain.lines import INDIVIDUAL, StatementSection
 from app.finance.books.domain.outcome import whole_kronor
@@ -98,7 +100,7 @@ class Sources:
 
     def __init__(self, session: Session, plan: GoalYear, as_of: date | None = None) -> None:
         self.session, self.plan, self.year, self.as_of = session, plan, plan.year, as_of
-        self.least = organisation.get_charter(session).smallest_group
+        self.least = settings_queries.get_charter(session).smallest_group
         # True while the figures cover only a part of the year.
         self.runs = self.year >= clock.today().year or as_of is not None
 
@@ -483,14 +485,14 @@ def _select_waiting_examples() -> Statement:
     return select(GoodExample).where(waiting).order_by(GoodExample.id)
 
 
-def list_eligible_readers(session: Session, example: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
+def list_eligible_readers(session: Session, example: GoodExample, *, chair: bool) -> list[seat_queries.SeatRow]:
     """List the chairs, or else the office staff, who did not write the example."""
     if chair:
         board = organisation.get_board(session)
-        seats = organisation.list_seats_on(session, body_id=board.id, day=clock.today())
+        seats = seat_queries.list_seats_on(session, body_id=board.id, day=clock.today())
         seats = [seat for seat in seats if seat.role in CHAIRS]
     else:
-        seats = organisation.list_office_seats(session, clock.today())
+        seats = seat_queries.list_office_seats(session, clock.today())
     return [seat for seat in seats if seat.person_id not in example.access.writers]
 
 

@@ -7,7 +7,7 @@ from functools import cache, partial
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, build_count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
@@ -137,7 +137,7 @@ def _build_initiative_chapters(
         total_text = format_kronor(ledger.total(Measure.GRANTED))
         summary += f" Förbundet har beviljat {format_kronor(year_ore)} för {year} och {total_text} sammanlagt."
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
-    min_group_size = organisation.get_charter(session).smallest_group
+    min_group_size = settings_queries.get_charter(session).smallest_group
     results = reports.compute_public_results(session, schedule, least=min_group_size)
     reported = (
         _build_reported_parts(initiative.id, results)

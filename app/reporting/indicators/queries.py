@@ -6,7 +6,7 @@ from dataclasses import fields
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.funding.initiatives import queries as initiatives
 from app.kernel.database import db, memo
 from app.reporting.indicators.domain import MIN_ANSWERS, KeyFigure
@@ -57,7 +57,7 @@ def compute_results(session: Session, year: int, *, exact: bool = False, public:
 
 
 def _aggregate_year(session: Session, year: int, counted: Sequence[Counted], *, exact: bool) -> Results:
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     linked_ids = {link.initiative_id for survey in counted for link in survey.links if link.initiative_id}
     non_secret = initiatives.map_public_ids(session).values() if linked_ids else ()
     return aggregate_results(

@@ -15,6 +15,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services import demonstration
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION, format_mid_sentence
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.features import dismiss_first_steps
 from app.association.reminders.domain import OBSTACLE_WORDS
 from app.association.reminders.queries import list_sent_reminders
@@ -109,7 +110,7 @@ def index() -> ViewResponse:
         everything=everything,
         follows=follows,
         seated=bool(actor.seats),
-        term="" if actor.seats else organisation.describe_term_gap(session, actor.person_id, day),
+        term="" if actor.seats else seat_queries.describe_term_gap(session, actor.person_id, day),
     )
 
 

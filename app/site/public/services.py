@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import normalize_email
 from app.association.accounts.services import quotas
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.queries import filter_returned
 from app.association.personal_links.services import Holder, LinkKind
@@ -37,7 +38,7 @@ def request_subscription(session: Session, *, email: str, network: str) -> None:
     Raises:
         DomainError: ``decisions.by_mail_off``, ``decisions.asked_too_often``.
     """
-    if not organisation.get_charter(session).decisions_by_mail:
+    if not settings_queries.get_charter(session).decisions_by_mail:
         raise DomainError("decisions.by_mail_off")
     now = clock.now()
     since = now - domain.REQUEST_WINDOW
@@ -105,7 +106,7 @@ def delete_lapsed_subscriptions(session: Session) -> None:
 
     Deletes all of them if the association no longer sends decisions by e-mail.
     """
-    is_enabled = organisation.get_charter(session).decisions_by_mail
+    is_enabled = settings_queries.get_charter(session).decisions_by_mail
     for subscription in queries.list_lapsed_subscriptions(
         session, clock.now() - domain.CONFIRMATION_LINK_LIFETIME if is_enabled else None
     ):

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries

@@ -22,7 +22,7 @@ from app.association.accounts import queries, services
 from app.association.accounts.domain import LAST_SEEN_INTERVAL, KnownBrowser
 from app.association.accounts.forms import InvitationForm, LoginForm, SecondStepForm
 from app.association.accounts.services import published_password, sessions
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -117,7 +117,7 @@ def load_session_user(token: str) -> SessionUser | None:
         if login is None or published_password.is_session_refused(session, login):
             return None
         actor = Actor(login.user_id, login.person_id, login.name)
-        actor = organisation.load_seats(session, actor, clock.today())
+        actor = seat_queries.load_seats(session, actor, clock.today())
     if now - login.last_seen_at >= LAST_SEEN_INTERVAL:
         _mark_seen(login.id)
     flask.g.limited_login = login.limited

@@ -11,7 +11,8 @@ from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import build_json_response, pages, redirect_within_site
 from app.association.accounts.services import factors, passkeys, sessions
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -75,7 +76,7 @@ def _render_account(form: PasswordForm) -> ViewResponse:
         "association/accounts/account.html",
         user=user,
         opened=open_sessions,
-        assignments=organisation.describe_assignments(session, clock.today()).get(actor.person_id, []),
+        assignments=seat_queries.describe_assignments(session, clock.today()).get(actor.person_id, []),
         enrolled=queries.has_second_factor(session, user.id),
         can_sign_by_eid=bool(queries.list_eids(session, user.id)),
         is_eid_login=g.login.opened_with is ProviderKind.EID,
@@ -95,7 +96,7 @@ def second_factors() -> ViewResponse:
     return render_template(
         "association/accounts/second_factors.html",
         factors=queries.load_second_factors(session, require_actor().user_id),
-        asked_at_login=organisation.get_login_factor(session),
+        asked_at_login=settings_queries.get_login_factor(session),
         limited=g.get("limited_login", False),
         onward=_get_onward_url(),
     )

@@ -10,7 +10,7 @@ from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import pages, redirect_within_site
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import list_address_holders
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db
@@ -29,7 +29,7 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 def people() -> ViewResponse:
     """List everybody, by Swedish alphabet."""
     session = db.session()
-    assignments_by_person = organisation.describe_assignments(session, clock.today())
+    assignments_by_person = seat_queries.describe_assignments(session, clock.today())
     rows = [(row, assignments_by_person.get(row.id, [])) for row in queries.list_people(session)]
     may_manage = require_actor().may(domain.MANAGE_PEOPLE)
     return render_template("association/accounts/people.html", rows=rows, may_manage=may_manage)
@@ -45,7 +45,7 @@ def person(person_id: int) -> ViewResponse:
     return render_template(
         "association/accounts/person.html",
         person=person_row,
-        assignments=organisation.describe_assignments(session, clock.today()).get(person_id, []),
+        assignments=seat_queries.describe_assignments(session, clock.today()).get(person_id, []),
         entries=audit_log.list_entries(session, entity),
         may_manage=require_actor().may(domain.MANAGE_PEOPLE),
         bindings=entity.user.bindings if entity.user else [],
@@ -123,8 +123,8 @@ def invite_all() -> ViewResponse:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     session, day = db.session(), clock.today()
     assignments_by_person: dict[int, list[str]] = {}
-    for first_day in (*organisation.list_coming_starts(session, day), day):
-        assignments_by_person |= organisation.describe_assignments(session, first_day)
+    for first_day in (*seat_queries.list_coming_starts(session, day), day):
+        assignments_by_person |= seat_queries.describe_assignments(session, first_day)
     notes_by_state = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
     candidates = [
         row for row in queries.list_people(session) if row.id in assignments_by_person and row.login in notes_by_state
@@ -172,7 +172,7 @@ def close_user(person_id: int) -> ViewResponse:
     if form.run_on_submit(services.close_user, person_id=person_id):
         message = f"Kontot för {person_row.name} är stängt."
         return flash_and_redirect(message, "accounts.person", person_id=person_id)
-    staffed_until = organisation.find_last_staffed_day_without(db.session(), person_id, clock.today())
+    staffed_until = seat_queries.find_last_staffed_day_without(db.session(), person_id, clock.today())
     return form.render("association/accounts/close_login.html", person=person_row, staffed_until=staffed_until)
 
 

@@ -19,7 +19,7 @@ from app.association.accounts.services.sessions import (
     record_audit,
     revoke_all_sessions,
 )
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, Actor
 from app.kernel.core.errors import DomainError
@@ -166,7 +166,7 @@ def is_offered_second_factor(session: Session, user: User) -> bool:
     """Return whether an invitation leads on to a passkey or an app: a new board member may soon have to sign."""
     if user.is_activated:
         return False
-    actor = organisation.load_seats(session, build_actor(user), clock.today())
+    actor = seat_queries.load_seats(session, build_actor(user), clock.today())
     is_board_member = bool(actor.coming_seats) or any(role in BOARD_ROLES for role, _ in actor.seats)
     return is_board_member and not queries.has_second_factor(session, user.id)
 

@@ -15,7 +15,7 @@ from app.association.accounts import queries
 from app.association.accounts.domain import normalize_email
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import PersonFacts, create_person
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -138,7 +138,7 @@ def find_mailbox_owner(session: Session, email: str) -> PersonRow | None:
     owners = list_address_holders(queries.list_people(session), email)
     if not owners:
         return None
-    seats = organisation.list_person_seats(session, owners[0].id)
+    seats = seat_queries.list_person_seats(session, owners[0].id)
     today = clock.today()
     has_seat = any(seat.role is not Role.APPLICANT and (seat.valid_to or today) >= today for seat in seats)
     if len(owners) > 1 or owners[0].user_id is not None or has_seat:

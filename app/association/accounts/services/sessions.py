@@ -11,7 +11,8 @@ from app.association.accounts import domain, queries
 from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
 from app.association.accounts.services import passkeys, strong
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
@@ -77,11 +78,11 @@ def open_session_or_second_step(
     session: Session, user: User, *, user_agent: str, opened_with: ProviderKind | None = None
 ) -> SignedInAs | SecondStep:
     """After the first factor, open a session or require the second, as the settings say."""
-    rule = organisation.get_login_factor(session)
+    rule = settings_queries.get_login_factor(session)
     enrolled = queries.has_second_factor(session, user.id)
     if domain.needs_second_factor(rule, enrolled=enrolled):
         return _create_pending_login(session, user, opened_with)
-    seats = organisation.get_person_roles(session, user.person_id, clock.today())
+    seats = seat_queries.get_person_roles(session, user.person_id, clock.today())
     is_office_user = any(role in OFFICE_ROLES for role, _ in seats)
     limited = domain.must_enrol(rule, enrolled=enrolled, office=is_office_user)
     return open_session(session, user, user_agent=user_agent, limited=limited, opened_with=opened_with)

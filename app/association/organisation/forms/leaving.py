@@ -9,7 +9,7 @@ from wtforms.validators import InputRequired, Optional
 from app.association.accounts.queries import PersonRow
 from app.association.organisation.domain import format_mid_sentence
 from app.association.organisation.domain.leaving import LaterSeats, Outcome
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.duties import Duty
 from app.association.organisation.services.leaving import Answer, Choices, Plan
 from app.kernel.database import editing

@@ -29,6 +29,8 @@ from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_bo
 from app.association.organisation.forms.addresses import AddressRow, create_address_fields, read_addresses
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.forms.settings import SettingsForm
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.features import choose_features
@@ -59,11 +61,11 @@ def index() -> ViewResponse:
     session, day = db.session(), clock.today()
     members = queries.list_members(session)
     bodies = queries.list_bodies(session)
-    seats = queries.list_all_seats_on(session, day)
+    seats = seat_queries.list_all_seats_on(session, day)
     association = queries.get_association(session)
     boards = queries.list_notice_boards(session, day)
     member_boards = queries.list_member_boards(session, day)
-    board_seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    board_seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     return render_template(
         "association/organisation/index.html",
         facts=association,
@@ -81,8 +83,8 @@ def index() -> ViewResponse:
     )
 
 
-def _describe_board_size(session: Session, seats: list[queries.SeatRow], day: date) -> dict[str, Any]:
-    register = queries.get_board_register(session)
+def _describe_board_size(session: Session, seats: list[seat_queries.SeatRow], day: date) -> dict[str, Any]:
+    register = settings_queries.get_board_register(session)
     confirmation = register.find_confirmation(day)
     return {
         "size": register.count_seats(day) if seats else None,
@@ -93,7 +95,7 @@ def _describe_board_size(session: Session, seats: list[queries.SeatRow], day: da
 
 
 def _list_missing_links(
-    session: Session, board_seats: list[queries.SeatRow], members: Sequence[queries.MemberBoard]
+    session: Session, board_seats: list[seat_queries.SeatRow], members: Sequence[queries.MemberBoard]
 ) -> list[PanelLink]:
     """List what the rules say is missing today, each with its place (F1, F9, F11)."""
     board = queries.get_board(session)
@@ -107,7 +109,7 @@ def _list_missing_links(
     for shortcoming in shortcomings:
         leaving = shortcoming.leaver_id and url_if_allowed("association.last_day", person_id=shortcoming.leaver_id)
         links.append(PanelLink(shortcoming.text, leaving or places[shortcoming.place], kind="warning"))
-    if staffing.have_auditors_left(queries.list_seats_outside_bodies(session), clock.today()):
+    if staffing.have_auditors_left(seat_queries.list_seats_outside_bodies(session), clock.today()):
         links.append(PanelLink("Förbundet saknar revisor.", url_for("association.office"), kind="warning"))
     return links
 
@@ -117,10 +119,10 @@ def _list_unfilled_links(
 ) -> list[PanelLink]:
     """List the details that the set-up leaves for later (F7). The page that needs one warns of it."""
     lines = []
-    if not queries.get_charter(session).data_protection_officer:
+    if not settings_queries.get_charter(session).data_protection_officer:
         lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", setting_url("data_protection_officer")))
     if Feature.MEETINGS not in queries.get_hidden_features(session):
-        if not queries.get_charter(session).appeal_court:
+        if not settings_queries.get_charter(session).appeal_court:
             court = url_for("association.court")
             lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
         if not has_boards:
@@ -149,10 +151,10 @@ def _list_address_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str
 
 
 def _list_shortcomings(
-    session: Session, members: Sequence[queries.MemberBoard], seats: Sequence[queries.SeatRow], day: date
+    session: Session, members: Sequence[queries.MemberBoard], seats: Sequence[seat_queries.SeatRow], day: date
 ) -> list[Shortcoming]:
     """``seats`` are all that the board has had, has or will have."""
-    register = queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     shortcomings = list_shortcomings(
         {member.member_id: (member.member_name, member.party_type) for member in members},
         [seat for seat in seats if seat.valid_from <= day <= (seat.valid_to or date.max)],
@@ -185,7 +187,7 @@ def edit() -> ViewResponse:
 @requires(domain.SEE_ASSOCIATION)
 def settings() -> ViewResponse:
     """Show the subject of the setting named in ``visa``, or all subjects. A post changes only the settings shown."""
-    charter = queries.get_charter(db.session())
+    charter = settings_queries.get_charter(db.session())
     hidden = queries.get_hidden_features(db.session())
     setting_name = request.args.get("visa")
     groups = db.or_404(select_subject(setting_name, hidden)) if setting_name else group_shown_settings(hidden)
@@ -452,7 +454,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.get_board(session)
-    governing = queries.list_governing_seats(session, today)
+    governing = seat_queries.list_governing_seats(session, today)
     meeting_seats = [seat for seat in governing if seat.body_id is not None]
     seats = [seat for seat in meeting_seats if seat.body_id == board.id]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
@@ -481,7 +483,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     ]
     tasks += _list_staffing_tasks(governing, today)
     has_meetings = Feature.MEETINGS not in queries.get_hidden_features(session)
-    if sitting and has_meetings and not queries.count_board_seats(session, today).is_confirmed:
+    if sitting and has_meetings and not settings_queries.count_board_seats(session, today).is_confirmed:
         href = url_for("association.index", _anchor="platser")
         tasks.append(Task(text="Bekräfta antalet ordinarie platser i styrelsen", href=href))
     members = queries.list_member_boards(session, today)
@@ -502,9 +504,9 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     return tasks
 
 
-def _list_staffing_tasks(seats: Sequence[queries.SeatWithAccount], today: date) -> Iterator[Task]:
+def _list_staffing_tasks(seats: Sequence[seat_queries.SeatWithAccount], today: date) -> Iterator[Task]:
     href = url_for("association.office")
-    last_day = queries.find_last_staffed_day(seats, today)
+    last_day = seat_queries.find_last_staffed_day(seats, today)
     if today <= last_day < today + staffing.NOTICE:
         rule = f"efter den {format_day(last_day)} kan ingen logga in och sköta förbundet"
         yield Task(text="Ge någon ett uppdrag på kansliet och ett konto", href=href, due=today, rule=rule)
@@ -512,7 +514,7 @@ def _list_staffing_tasks(seats: Sequence[queries.SeatWithAccount], today: date) 
         yield Task(text="Begär att en ny revisor utses", href=href)
 
 
-def _describe_ending_seats(names: list[str], last_day: date, seats: Sequence[queries.SeatRow]) -> str:
+def _describe_ending_seats(names: list[str], last_day: date, seats: Sequence[seat_queries.SeatRow]) -> str:
     if len(names) == 1:
         ending = next(seat for seat in seats if (seat.name, seat.valid_to) == (names[0], last_day))
         if any(seat.person_id == ending.person_id and seat.valid_from > last_day for seat in seats):

@@ -1,8 +1,8 @@
 """Confirming the number of ordinary seats, and letting a substitute step in."""
 
-from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.forms.board_size import BoardSizeForm, SteppingInForm
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.stepping_in import step_in
@@ -16,7 +16,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 @requires(MANAGE_ASSOCIATION)
 def board_size() -> ViewResponse:
     today = clock.today()
-    register = queries.get_board_register(db.session())
+    register = settings_queries.get_board_register(db.session())
     confirmation = register.find_confirmation(today)
     first_day = confirmation.valid_from if confirmation else register.suggest_first_day(today)
     form = BoardSizeForm(data={"seats": register.count_seats(today).seats, "valid_from": first_day})

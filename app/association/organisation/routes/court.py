@@ -5,8 +5,8 @@ from dataclasses import replace
 from flask import flash, request, url_for
 
 from app.association.accounts.routes import redirect_within_site
-from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services import association
 from app.kernel.database import db
@@ -30,7 +30,7 @@ class CourtForm(Form):
 @requires(MANAGE_ASSOCIATION)
 def court() -> ViewResponse:
     """Save a court that is missing, and return to the page that asked for it."""
-    charter = queries.get_charter(db.session())
+    charter = settings_queries.get_charter(db.session())
     back = sanitize_redirect_url(request.args.get("next") or url_for("association.index"))
     form = CourtForm()
     if charter.appeal_court and not form.is_submitted():

@@ -6,9 +6,10 @@ from flask import flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.forms.leaving import HandoverForm, LastDayForm, describe_seat
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services import duties, leaving
 from app.association.organisation.services.numbering import FIRST_YEAR, LAST_YEAR
@@ -33,7 +34,7 @@ def last_day(person_id: int) -> ViewResponse:
     form = LastDayForm(last_day=leaving.find_last_day(session, person_id))
     if form.validate_on_submit():
         return redirect_to("association.hand_over", person_id=person_id, dag=form.last_day.data)
-    departures = queries.list_departures(session, person_id)
+    departures = departure_queries.list_departures(session, person_id)
     return form.render("association/organisation/last_day.html", person=person, departures=departures)
 
 
@@ -53,9 +54,11 @@ def hand_over(person_id: int) -> ViewResponse:
         flash(f"{person.name} har redan {other_day} som sista dag. Ångra det först, och ange sedan {day}.", "warning")
         return redirect_to("association.last_day", person_id=person_id)
     plan = leaving.build_plan(session, person_id, day)
-    not_offered = {person_id, *queries.list_ids_of_leavers(session)}
+    not_offered = {person_id, *departure_queries.list_ids_of_leavers(session)}
     people = [other for other in accounts.list_people(session) if other.id not in not_offered]
-    departure = next((row for row in queries.list_departures(session, person_id) if row.last_day == day), None)
+    departure = next(
+        (row for row in departure_queries.list_departures(session, person_id) if row.last_day == day), None
+    )
     handovers = departure.handovers if departure else []
     answered = {row.duty: leaving.Answer(row.outcome, row.successor_id) for row in handovers}
     closes = None if departure is None else "yes" if departure.closes_account else "no"
@@ -65,7 +68,7 @@ def hand_over(person_id: int) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         leaving.record_departure, actor=require_actor(), person_id=person_id, last_day=day, choices=form.to_choices()
     ):
-        seats = queries.list_person_seats(session, person_id)
+        seats = seat_queries.list_person_seats(session, person_id)
         if kept := [describe_seat(seat) for seat in seats if (seat.valid_to or date.max) > day]:
             flash(f"{person.name} är fortfarande registrerad som {join_words(dict.fromkeys(kept))}.", "warning")
         message = "Överlämningen är klar."

@@ -26,6 +26,8 @@ from app.association.organisation.forms.leaving import (
 )
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services import closing, duties, leaving, notice_boards, numbering
 from app.association.organisation.services import members as member_services
@@ -47,7 +49,7 @@ def new_member() -> ViewResponse:
     """Add a member organisation."""
     form = forms.MemberForm()
     # Before the board is registered, a member that is added was most likely forgotten in the set-up.
-    if not form.is_submitted() and queries.get_board_register(db.session()).tenures:
+    if not form.is_submitted() and settings_queries.get_board_register(db.session()).tenures:
         form.joined_on.data = clock.today()
     if form.run_on_submit(member_services.add_member):
         message = f"{form.name.data} är nu medlem."
@@ -70,7 +72,7 @@ def edit_member(member_id: int) -> ViewResponse:
 def _warn_of_remaining_seats(member_id: int, left_on: date | None) -> None:
     if left_on is None:
         return
-    seats = queries.list_body_seats(db.session(), body_id=queries.get_board(db.session()).id)
+    seats = seat_queries.list_body_seats(db.session(), body_id=queries.get_board(db.session()).id)
     remaining = (seat for seat in seats if (seat.valid_to or date.max) > left_on)
     if names := sorted({seat.name for seat in remaining if seat.member_organisation_id == member_id}):
         text = f"{join_words(names)} har uppdrag för medlemmen efter {left_on}. Välj Någon slutar på personens sida."
@@ -251,7 +253,7 @@ class _Place:
 def body(body_id: int) -> ViewResponse:
     """Show a body's current, past and future seats."""
     stored_body = queries.get_body(db.session(), body_id)
-    rows = queries.list_body_seats(db.session(), body_id=body_id)
+    rows = seat_queries.list_body_seats(db.session(), body_id=body_id)
     return _render_seats(_Place(stored_body), rows)
 
 
@@ -259,10 +261,10 @@ def body(body_id: int) -> ViewResponse:
 @requires(SEE_ASSOCIATION)
 def office() -> ViewResponse:
     """Show the office, the auditors and the applicants."""
-    return _render_seats(_Place(None), queries.list_seats_outside_bodies(db.session()))
+    return _render_seats(_Place(None), seat_queries.list_seats_outside_bodies(db.session()))
 
 
-def _render_seats(place: _Place, rows: list[queries.SeatRow]) -> str:
+def _render_seats(place: _Place, rows: list[seat_queries.SeatRow]) -> str:
     day = clock.today()
     return render_template(
         "association/organisation/seats.html",
@@ -288,7 +290,7 @@ def newcomer(body_id: int) -> ViewResponse:
     """Add a new person with a seat, then show the form again with the next vacancy."""
     session, day = db.session(), clock.today()
     place, members = _Place(queries.get_body(session, body_id)), queries.list_members(session, day)
-    seats = queries.list_body_seats(session, body_id=body_id)
+    seats = seat_queries.list_body_seats(session, body_id=body_id)
     previous_seat = next((other for other in seats if other.id == request.args.get("efter", type=int)), None)
     first_day, last_day = (
         (previous_seat.valid_from, previous_seat.valid_to) if previous_seat else (day, _suggest_last_day(place))
@@ -351,7 +353,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
         defaults["person_id"] = request.args.get("person", type=int)
     committee_seats = []
     if stored is not None and place.of_board:
-        committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
+        committee_seats = seat_queries.list_committee_seats(session, stored.person_id, clock.today())
     substitute = _find_substitute(stored) if stored else None
     fields: dict[str, Any] = {}
     if later_seats := leaving.list_later_seats(session, stored) if stored else []:
@@ -373,7 +375,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     )
 
 
-def _find_substitute(seat: Seat) -> queries.SeatRow | None:
+def _find_substitute(seat: Seat) -> seat_queries.SeatRow | None:
     """Return who would step in if the seat ended early."""
     day = min(clock.today(), (seat.valid_to or date.max) - timedelta(days=1))
     at_end = seat.valid_to and propose_substitute_for_leaver(db.session(), seat_id=seat.id, last_day=seat.valid_to)
@@ -412,7 +414,7 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: seat_services.Se
 def _needs_handover(person_id: int, last_day: date) -> bool:
     """Not for somebody who goes straight on to a new seat, or whose handover is recorded for another day."""
     session = db.session()
-    first_days = {seat.valid_from for seat in queries.list_person_seats(session, person_id)}
+    first_days = {seat.valid_from for seat in seat_queries.list_person_seats(session, person_id)}
     if last_day + timedelta(days=1) in first_days or leaving.find_conflicting_day(session, person_id, last_day):
         return False
     return bool(duties.list_open_duties(session, person_id, last_day))
@@ -423,9 +425,9 @@ def _suggest_last_day(place: _Place) -> date | None:
     if place.body is None or not place.of_board:
         return None
     day = clock.today()
-    current_seats = queries.list_seats_on(db.session(), body_id=place.body.id, day=day)
+    current_seats = seat_queries.list_seats_on(db.session(), body_id=place.body.id, day=day)
     days = [row.valid_to for row in current_seats if row.valid_to]
-    return max(days) if days else domain.compute_term_end(day, queries.get_charter(db.session()))
+    return max(days) if days else domain.compute_term_end(day, settings_queries.get_charter(db.session()))
 
 
 @pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=GET_POST)
@@ -496,7 +498,7 @@ def _preview_pattern(form: forms.ParagraphPatternForm, pattern: str) -> str:
 
 def _render_patterns(form: forms.ParagraphPatternForm, preview: str = "") -> ViewResponse:
     session = db.session()
-    charter = queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     names = {body.id: body.name for body in queries.list_bodies(session)}
     year = clock.today().year
     return form.render(

@@ -10,6 +10,7 @@ from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION, compute_term_end
 from app.association.organisation.domain.terms import suggest_first_day
 from app.association.organisation.forms.terms import TermForm
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services import terms
 from app.kernel.core import clock
@@ -26,7 +27,7 @@ class _RollBackError(Exception):
 @requires(MANAGE_ASSOCIATION)
 def new_term() -> ViewResponse:
     session = db.session()
-    places, charter = terms.list_places(session), queries.get_charter(session)
+    places, charter = terms.list_places(session), settings_queries.get_charter(session)
     holders = [place.holder for place in places if place.holder]
     first_day = suggest_first_day(holders, charter, clock.today())
     last_day = compute_term_end(first_day, charter)

@@ -10,6 +10,7 @@ from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import settings
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import normalize_organisation_number
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.board_size import follow_setting
 from app.association.organisation.services.members import add_body, add_member
 from app.association.organisation.services.notice_boards import add_notice_board
@@ -121,15 +122,15 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     Raises:
         DomainError: a setting that nothing could work with; names its field.
     """
-    settings.check_charter(charter, queries.get_charter(session))
+    settings.check_charter(charter, settings_queries.get_charter(session))
     check_default_pattern_change(session, charter)
     check_case_pattern(charter.case_pattern)
-    changes = list(settings.describe_changes(queries.get_charter(session), charter))
+    changes = list(settings.describe_changes(settings_queries.get_charter(session), charter))
     if not changes:
         return
     follow_setting(session, charter)
     overrides = domain.diff_from_defaults(charter)
-    for row in queries.list_stored_settings(session):
+    for row in settings_queries.list_stored_settings(session):
         if row.name not in overrides:
             session.delete(row)
         elif row.value == overrides[row.name]:

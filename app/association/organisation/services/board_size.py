@@ -10,6 +10,7 @@ from app.association.organisation import models, queries
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.board_size import BoardRegister, Confirmation
 from app.association.organisation.domain.settings import SETTINGS
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -26,7 +27,7 @@ def confirm_board_seats(session: Session, *, actor: Actor | None, seats: int, va
         DomainError: on ``seats`` or ``valid_from``, when the register shows that the number cannot be right.
     """
     today = clock.today()
-    register = queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     confirmation = Confirmation(valid_from or register.suggest_first_day(today), seats)
     most = SETTINGS["board_seats"].most
     if not 1 <= seats <= most:
@@ -52,7 +53,7 @@ def _require_enough(register: BoardRegister, confirmation: Confirmation, day: da
 def follow_setting(session: Session, charter: Charter) -> None:
     """Take a new number from the settings, before they are saved. Days that are confirmed keep theirs."""
     today = clock.today()
-    register = queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     seats = charter.board_seats
     if seats == register.charter.board_seats:
         return
@@ -69,7 +70,7 @@ def follow_setting(session: Session, charter: Charter) -> None:
 
 def _store(session: Session, new: Confirmation) -> Confirmation:
     """Add a confirmation, and return the latest. It replaces the later ones that it would itself reach."""
-    register = queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     alone = replace(register, confirmations=(new,))
     standing = [
         each

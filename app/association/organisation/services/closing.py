@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.members import edit_body
 from app.association.organisation.services.seats import is_seat_used, remove_seat
 from app.association.organisation.services.terms import end_seat
@@ -41,8 +42,10 @@ def load_open_work(session: Session, actor: Actor, body: Body) -> OpenWork:
     return OpenWork(meetings, applications)
 
 
-def list_seats_after(session: Session, body_id: int, day: date) -> list[queries.SeatRow]:
-    return [seat for seat in queries.list_body_seats(session, body_id=body_id) if (seat.valid_to or date.max) > day]
+def list_seats_after(session: Session, body_id: int, day: date) -> list[seat_queries.SeatRow]:
+    return [
+        seat for seat in seat_queries.list_body_seats(session, body_id=body_id) if (seat.valid_to or date.max) > day
+    ]
 
 
 def require_active(body: Body, held_on: date) -> None:

@@ -12,9 +12,9 @@ from typing import Any, NamedTuple, Protocol
 from sqlalchemy import ColumnElement, Row, Select, exists, false, func, literal, or_, select, true, union_all
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.association.organisation import queries
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.models import Departure, Handover, Seat
+from app.association.organisation.queries import departures as departure_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.panels import PanelLink
@@ -131,8 +131,10 @@ def _select_stranded(_kind_count: int, *, today: date) -> Statement:
 
     seats_end = select(func.max(func.coalesce(Seat.valid_to, _NO_END))).where(Seat.person_id == holder.person_id)
     has_lost_seat = holder.is_by_seat & (seats_end.correlate_except(Seat).scalar_subquery() < today)
-    is_gone = or_(queries.has_left(holder.person_id, today), is_answered(Outcome.WAIT), has_lost_seat)
-    return queries.select_names_with_last_day(select(holder.person_id).where(is_gone, ~is_answered(Outcome.KEEP)))
+    is_gone = or_(departure_queries.has_left(holder.person_id, today), is_answered(Outcome.WAIT), has_lost_seat)
+    return departure_queries.select_names_with_last_day(
+        select(holder.person_id).where(is_gone, ~is_answered(Outcome.KEEP))
+    )
 
 
 def _select_holders(duty: Duty, today: date) -> Select[*tuple[Any, ...]]:

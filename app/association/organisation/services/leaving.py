@@ -13,7 +13,9 @@ from app.association.accounts import services as account_services
 from app.association.organisation import queries
 from app.association.organisation.domain.leaving import OFFICES, LaterSeats, Outcome, find_successor_id
 from app.association.organisation.models import Departure, Handover, Seat
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services import duties, stepping_in, terms
 from app.association.organisation.services import seats as seat_services
 from app.association.organisation.services.duties import Duty, OpenDuty
@@ -62,8 +64,8 @@ class Choices:
 
 def find_last_day(session: Session, person_id: int) -> date | None:
     """Return the last day that is on record: that of a departure, or of her last seat if all have ended."""
-    days = [departure.last_day for departure in queries.list_departures(session, person_id)]
-    ends = [seat.valid_to or date.max for seat in queries.list_person_seats(session, person_id)]
+    days = [departure.last_day for departure in departure_queries.list_departures(session, person_id)]
+    ends = [seat.valid_to or date.max for seat in seat_queries.list_person_seats(session, person_id)]
     if ends and max(ends) < clock.today():
         days.append(max(ends))
     return max(days, default=None)
@@ -71,10 +73,10 @@ def find_last_day(session: Session, person_id: int) -> date | None:
 
 def find_conflicting_day(session: Session, person_id: int, last_day: date) -> date | None:
     """Return another last day that must be taken back first: one still to come, or an earlier one that left nothing."""
-    departures = queries.list_departures(session, person_id)
+    departures = departure_queries.list_departures(session, person_id)
     if any(row.last_day == last_day for row in departures):
         return None
-    ends = [seat.valid_to or date.max for seat in queries.list_person_seats(session, person_id)]
+    ends = [seat.valid_to or date.max for seat in seat_queries.list_person_seats(session, person_id)]
     for row in departures:
         is_final = not row.keeps_duties and all(end <= row.last_day for end in ends)
         if row.last_day >= clock.today() or (is_final and row.last_day < last_day):
@@ -84,11 +86,11 @@ def find_conflicting_day(session: Session, person_id: int, last_day: date) -> da
 
 def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
     """Gather her seats and duties. The successor is the holder of the same office on the next day, or else today."""
-    own_seats = queries.list_person_seats(session, person_id)
-    gone_ids = queries.list_ids_of_leavers(session)
+    own_seats = seat_queries.list_person_seats(session, person_id)
+    gone_ids = departure_queries.list_ids_of_leavers(session)
     next_day = last_day + timedelta(days=1)
     holders = [
-        [seat for seat in queries.list_all_seats_on(session, day) if seat.person_id not in gone_ids]
+        [seat for seat in seat_queries.list_all_seats_on(session, day) if seat.person_id not in gone_ids]
         for day in (next_day, max(next_day, clock.today()))
     ]
     seats = [
@@ -129,7 +131,7 @@ def list_later_seats(session: Session, seat: Seat) -> list[SeatRow]:
     """List the holder's later seats that are not over: in the same body, or in the same role outside bodies."""
     return [
         row
-        for row in queries.list_person_seats(session, seat.person_id)
+        for row in seat_queries.list_person_seats(session, seat.person_id)
         if row.body_id == seat.body_id
         and (seat.body_id or row.role is seat.role)
         and row.valid_from > seat.valid_from
@@ -153,10 +155,10 @@ def record_departure(session: Session, *, actor: Actor, person_id: int, last_day
         DomainError: on a duty's key, on ``closes_account``, ``leaving.other_day``, or as when a seat is edited.
     """
     person = accounts.get_person_entity(session, person_id)
-    queries.lock_person(session, person_id)  # two presses are taken one after the other
+    departure_queries.lock_person(session, person_id)  # two presses are taken one after the other
     if other_day := find_conflicting_day(session, person_id, last_day):
         raise DomainError("leaving.other_day", name=person.name, last_day=other_day)
-    earlier = queries.list_departures(session, person_id)
+    earlier = departure_queries.list_departures(session, person_id)
     departure = next((row for row in earlier if row.last_day == last_day), None)
     if departure is None:
         departure = Departure(person=person, last_day=last_day, seat_changes=[])
@@ -188,7 +190,7 @@ def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Ch
     """End the chosen seats and let substitutes step in, noting what each seat was."""
     last_day = departure.last_day
     before = _map_last_days(session)
-    seats = queries.list_person_seats(session, departure.person.id)
+    seats = seat_queries.list_person_seats(session, departure.person.id)
     removals = [
         _remove_later_seat(session, actor, seat, error_field=f"seat-{seat.id}")
         for seat in seats
@@ -240,7 +242,7 @@ def _add_handover(
     """Store an answer in place of any about the same duty that has moved nothing yet."""
     if answer.successor_id is not None:
         successor = accounts.get_person(session, answer.successor_id)
-        if successor.id == departure.person_id or successor.id in queries.list_ids_of_leavers(session):
+        if successor.id == departure.person_id or successor.id in departure_queries.list_ids_of_leavers(session):
             raise DomainError("leaving.successor_gone", field=duty.key, name=successor.name)
         if duty.needs_login and successor.user_id is None:
             raise DomainError("leaving.successor_without_login", field=duty.key, name=successor.name)
@@ -261,7 +263,7 @@ def _forget_finished_duties(session: Session, departure: Departure, earlier: Seq
 
 def _check_closing(session: Session, actor: Actor, departure: Departure) -> None:
     person = departure.person
-    seats = queries.list_person_seats(session, person.id)
+    seats = seat_queries.list_person_seats(session, person.id)
     if departure.keeps_duties or any((seat.valid_to or date.max) > departure.last_day for seat in seats):
         raise DomainError("leaving.seats_remain", field="closes_account", name=person.name)
     if person.id == actor.person_id and departure.last_day < clock.today():
@@ -279,7 +281,7 @@ def _carry_out(session: Session, actor: Actor | None, departure: Departure) -> N
     session.flush()
     has_passed = departure.last_day < clock.today()
     duties_by_key = {duty.key: duty for duty in duties.list_duties()}
-    gone_ids = queries.list_ids_of_leavers(session)
+    gone_ids = departure_queries.list_ids_of_leavers(session)
     for handover in departure.handovers:
         duty = duties_by_key[handover.duty]
         if handover.is_done or not (has_passed or duty.is_dated):
@@ -300,7 +302,7 @@ def _carry_out(session: Session, actor: Actor | None, departure: Departure) -> N
 def _shut_out(session: Session, actor: Actor | None, departure: Departure) -> None:
     """Stop the links that would create an account, and close hers if asked. Not if she has got a new seat since."""
     person = departure.person
-    if person.id not in queries.list_ids_of_leavers(session):
+    if person.id not in departure_queries.list_ids_of_leavers(session):
         return
     account_services.expire_entry_links(session, person.id)
     if person.user is not None and person.user.closed_at is None:
@@ -339,7 +341,7 @@ def take_back_departure(session: Session, *, actor: Actor, person_id: int, depar
     Raises:
         DomainError: ``leaving.has_served``, or as when a seat is edited.
     """
-    departures = queries.list_departures(session, person_id)
+    departures = departure_queries.list_departures(session, person_id)
     departure = db.or_404(next((row for row in departures if row.id == departure_id), None))
     for change in sorted(departure.seat_changes, key=lambda change: not change["is_added"]):  # make room first
         if "removed" in change:
@@ -408,7 +410,7 @@ def save_seat(
     No seat is extended past a coming departure.
     """
     stored = queries.get_row(session, Seat, seat_id)
-    for row in queries.list_departures(session, stored.person_id):
+    for row in departure_queries.list_departures(session, stored.person_id):
         is_extended = (stored.valid_to or date.max) <= row.last_day < (values.valid_to or date.max)
         if is_extended and row.last_day >= clock.today() and values.person_id == stored.person_id:
             raise DomainError("leaving.other_day", field="valid_to", name=row.person.name, last_day=row.last_day)

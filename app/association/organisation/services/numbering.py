@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import Series, parse_pattern_fields
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
@@ -39,7 +40,7 @@ def add_paragraph_pattern(
     domain.check_pattern("pattern", pattern)
     if not FIRST_YEAR <= from_year <= LAST_YEAR:
         raise DomainError("association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR)
-    body, stored = (queries.get_body(session, body_id), queries.get_charter(session).paragraph_patterns)
+    body, stored = (queries.get_body(session, body_id), settings_queries.get_charter(session).paragraph_patterns)
     if any((existing.body_id, existing.from_year) == (body_id, from_year) for existing in stored):
         raise DomainError("association.pattern_exists", field="from_year", body=body.name, year=from_year)
     new_pattern = domain.BodyPattern(body_id, from_year, pattern)
@@ -60,7 +61,7 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
         DomainError: ``association.pattern_in_use``.
     """
     row = queries.get_row(session, models.ParagraphPattern, pattern_id)
-    body, stored = (queries.get_body(session, row.body_id), queries.get_charter(session).paragraph_patterns)
+    body, stored = (queries.get_body(session, row.body_id), settings_queries.get_charter(session).paragraph_patterns)
     remaining = [pattern for pattern in stored if pattern.id != row.id]
     if affected_series := domain.list_reformatted_series(stored, remaining, list_numbered_series(session)):
         raise DomainError("association.pattern_in_use", body=body.name, year=affected_series[0][1])
@@ -76,7 +77,7 @@ def check_default_pattern_change(session: Session, charter: domain.Charter) -> N
     Raises:
         DomainError: ``association.own_pattern_in_use`` on ``paragraph_pattern``.
     """
-    current = queries.get_charter(session)
+    current = settings_queries.get_charter(session)
     readable = parse_pattern_fields(current.paragraph_pattern) is not None
     if charter.paragraph_pattern == current.paragraph_pattern or not readable:
         return

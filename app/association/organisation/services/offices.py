@@ -8,7 +8,9 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries
 from app.association.organisation.domain import compute_term_end, offices
 from app.association.organisation.domain.offices import Office, Period
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -34,7 +36,7 @@ def give_office(
     own = _list_unbroken_seats(session, person_id, first_day)
     if not own:
         raise DomainError("association.not_regular", field="person_id", day=first_day.isoformat())
-    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     others = [seat for seat in seats if seat.person_id != person_id and seat.role is office.role]
     holder_ids = [seat.person_id for seat in offices.list_holders(others, office, first_day)]
     ends = [last_day or date.max, own[-1].valid_to or date.max]
@@ -53,8 +55,10 @@ def give_office(
 
 
 def _list_unbroken_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
-    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
-    return offices.list_unbroken_seats(seats, person_id, day, compute_term_end(day, queries.get_charter(session)))
+    seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    return offices.list_unbroken_seats(
+        seats, person_id, day, compute_term_end(day, settings_queries.get_charter(session))
+    )
 
 
 def _change_role(session: Session, actor: Actor, seat: SeatRow, role: Role, period: Period) -> None:

@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as account_services
-from app.association.organisation import queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import seats
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -19,7 +19,7 @@ def add_administrator(session: Session, *, email: str, name: str) -> str:
     """
     today = clock.today()
     people = accounts.list_people(session)
-    office_ids = {seat.person_id for seat in queries.list_office_seats(session, today)}
+    office_ids = {seat.person_id for seat in seat_queries.list_office_seats(session, today)}
     if staff := next((row for row in people if row.id in office_ids and row.user_id and not row.closed_at), None):
         raise DomainError("association.office_staffed", name=staff.name)
     matches = (row.id for row in people if email and email.lower() in {row.email.lower(), row.login_email})

@@ -12,6 +12,7 @@ from app.association.accounts.services.matching import find_or_create_person
 from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import staffing
 from app.association.organisation.domain.seats import SeatFacts, check_seat
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.changes import apply_changes
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
@@ -89,13 +90,13 @@ def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) 
 
 def _find_last_staffed_day(session: Session) -> date:
     today = clock.today()
-    return queries.find_last_staffed_day(queries.list_governing_seats(session, today), today)
+    return seat_queries.find_last_staffed_day(seat_queries.list_governing_seats(session, today), today)
 
 
 def _require_office_staff(session: Session, staffed_until: date, field: str | None = None) -> None:
     """Reject a change that leaves nobody in the office, today or soon. ``staffed_until`` is from before the change."""
     today = clock.today()
-    if not queries.list_office_seats(session, today):
+    if not seat_queries.list_office_seats(session, today):
         raise DomainError("association.nobody_left", field=field)
     if staffing.empties_office(before=staffed_until, after=_find_last_staffed_day(session), today=today):
         raise DomainError("association.nobody_left_soon", field=field)
@@ -103,7 +104,7 @@ def _require_office_staff(session: Session, staffed_until: date, field: str | No
 
 def is_seat_used(session: Session, seat: models.Seat) -> bool:
     """Return whether a seat was used at a meeting or, outside bodies, for any action."""
-    acted = seat.body_id is None and queries.has_acted_during_seat(session, seat)
+    acted = seat.body_id is None and seat_queries.has_acted_during_seat(session, seat)
     return acted or any(seat_used(session, seat))
 
 
@@ -112,7 +113,7 @@ def list_used_seat_holders(session: Session, seat_ids: Sequence[int]) -> list[st
 
     Actions by somebody who has another office seat are attributed to that seat.
     """
-    office = queries.list_office_seats(session, clock.today())
+    office = seat_queries.list_office_seats(session, clock.today())
     other_office_ids = {office_seat.person_id for office_seat in office if office_seat.id not in seat_ids}
     seats = (seat for seat_id in seat_ids if (seat := session.get(models.Seat, seat_id)))
     needed = (seat for seat in seats if seat.body_id or seat.person_id not in other_office_ids)
@@ -153,12 +154,12 @@ def _validate_seat(session: Session, values: SeatValues, *, seat_id: int | None)
     """Check a seat's role, member and overlap with others; return the holder's name."""
     person = accounts.get_person(session, values.person_id)
     if values.body_id is None:
-        others = queries.list_seats_outside_bodies(session)
+        others = seat_queries.list_seats_outside_bodies(session)
         others = [row for row in others if row.role is values.role]
         _require_allowed_role(values.role, domain.ROLES_OUTSIDE, "förbundet")
     else:
         body = queries.get_body(session, values.body_id)
-        others = queries.list_body_seats(session, body_id=body.id)
+        others = seat_queries.list_body_seats(session, body_id=body.id)
         _require_allowed_role(values.role, domain.ROLES_IN[body.kind], body.name)
         if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")

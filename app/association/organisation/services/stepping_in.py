@@ -9,7 +9,9 @@ from sqlalchemy.orm import Session
 from app.association.organisation import models, queries
 from app.association.organisation.domain.board_size import ONE_DAY
 from app.association.organisation.domain.stepping_in import list_entitled_substitutes
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -25,9 +27,11 @@ class SteppingIn(NamedTuple):
 
 
 def _list_entitled(session: Session, seat_id: int, last_day: date) -> list[SeatRow]:
-    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     seat = next((row for row in seats if row.id == seat_id), None)
-    return list_entitled_substitutes(seat, last_day, seats, queries.get_board_register(session)) if seat else []
+    return (
+        list_entitled_substitutes(seat, last_day, seats, settings_queries.get_board_register(session)) if seat else []
+    )
 
 
 def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
@@ -37,18 +41,18 @@ def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> Sea
 
 def propose_substitute_for_leaver(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
     """Return who would be next in turn if the holder's later seats were removed too."""
-    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     seat = next((row for row in seats if row.id == seat_id), None)
     if seat is None:
         return None
-    register = queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     left = tuple(row for row in register.tenures if row.person_id != seat.person_id or row.first_day <= last_day)
     return next(iter(list_entitled_substitutes(seat, last_day, seats, replace(register, tenures=left))), None)
 
 
 def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[SteppingIn]:
     """List the resignations in this term that nobody has stepped in for. ``seats`` are all the board's."""
-    register = queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     term_start = register.find_term_start(today)
     ended = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to >= term_start]
     offers: dict[int | None, SteppingIn] = {}  # one for each member at a time

@@ -10,7 +10,9 @@ from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import models, queries
 from app.association.organisation.domain import COMMITTEES, ROLE_WORDS, terms
 from app.association.organisation.domain.seats import MOST_HOLDERS
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -27,8 +29,8 @@ def edit_seat_with_committees(session: Session, *, actor: Actor, seat_id: int, v
     """Change a board seat, and end its holder's committee seats on their last day in the board."""
     person_id = queries.get_row(session, models.Seat, seat_id).person_id
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
-    board_seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
-    for seat in queries.list_committee_seats(session, person_id, clock.today()):
+    board_seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    for seat in seat_queries.list_committee_seats(session, person_id, clock.today()):
         if last_day := terms.find_earlier_board_end(seat, board_seats):
             end_seat(session, actor, seat.id, last_day)
 
@@ -48,9 +50,9 @@ class Place:
 def list_places(session: Session) -> list[Place]:
     """Return the board's places, vacant ones too, in the order of the members."""
     today = clock.today()
-    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     outgoing = terms.select_outgoing(seats, today)
-    first_day = terms.suggest_first_day(outgoing, queries.get_charter(session), today)
+    first_day = terms.suggest_first_day(outgoing, settings_queries.get_charter(session), today)
     # Somebody who only serves out the old term is no successor.
     coming = [seat for seat in seats if seat.valid_from > today and (seat.valid_to or date.max) >= first_day]
     places = []
@@ -170,7 +172,7 @@ def _refuse_duplicate(values: SeatValues, unsaved: Sequence[models.Seat]) -> Non
 
 def _build_term_change(session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date) -> TermChange:
     """Sort the board into leaving, continuing and joining; list other seats to review."""
-    seats = queries.list_body_seats(session, body_id=board_id)
+    seats = seat_queries.list_body_seats(session, body_id=board_id)
     incoming = [seat for seat in seats if (seat.valid_to or date.max) >= first_day]
     outgoing_ids = {seat.person_id for seat in outgoing}
     leaving_ids = outgoing_ids - {seat.person_id for seat in incoming}
@@ -179,7 +181,7 @@ def _build_term_change(session: Session, outgoing: Sequence[SeatRow], board_id: 
     # A presidium or committee is re-elected, so continuing board members may leave it too.
     other_seats = [
         seat
-        for seat in queries.list_all_seats_on(session, first_day)
+        for seat in seat_queries.list_all_seats_on(session, first_day)
         if seat.valid_from < first_day
         and seat.person_id in (outgoing_ids if seat.body_id in committee_ids else leaving_ids)
     ]

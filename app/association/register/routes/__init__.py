@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register import domain, queries
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
 from app.association.register.forms import CaseForm, CorrectRecordForm, FilingForm, FilterForm, MarkForm, RecordForm
@@ -354,5 +355,5 @@ def log(year: int) -> ViewResponse:
 
 def _map_office_names() -> dict[int, str]:
     """Map person id to name for today's office, who may be responsible for a case."""
-    seats = organisation.list_office_seats(db.session(), clock.today())
+    seats = seat_queries.list_office_seats(db.session(), clock.today())
     return {seat.person_id: seat.name for seat in seats}

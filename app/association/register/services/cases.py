@@ -9,8 +9,8 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register import domain, queries
 from app.association.register.models import Case
 from app.association.register.services.followers import records_ended
@@ -63,7 +63,7 @@ def adopt_case(
     _check_heading(heading)
     if queries.find_case(session, number) is not None:
         raise DomainError("registry.number_taken", field="number", number=number)
-    pattern = organisation.get_charter(session).case_pattern
+    pattern = settings_queries.get_charter(session).case_pattern
     if parsed := domain.parse_case_number(pattern, number):
         year, serial = parsed
         counters.continue_from(session, domain.build_counter_name(year), serial)
@@ -130,7 +130,7 @@ def _check_heading(heading: str) -> None:
 
 def _allocate_case_number(session: Session, year: int) -> str:
     """Take numbers from the year's locked counter until one is free (rule O9)."""
-    pattern = organisation.get_charter(session).case_pattern
+    pattern = settings_queries.get_charter(session).case_pattern
     while True:
         serial = counters.allocate(session, domain.build_counter_name(year))
         number = domain.format_case_number(pattern, year=year, serial=serial)
@@ -141,7 +141,7 @@ def _allocate_case_number(session: Session, year: int) -> str:
 
 def list_case_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series that the year's cases are numbered in (rule O9)."""
-    pattern = organisation.get_charter(session).case_pattern
+    pattern = settings_queries.get_charter(session).case_pattern
 
     def format_number(serial: int) -> str:
         return domain.format_case_number(pattern, year=year, serial=serial)
@@ -232,7 +232,7 @@ def void_imported(
 
 def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
     """Return (year, serial) for the case numbers that match the own or a foreign pattern."""
-    pattern = organisation.get_charter(session).case_pattern
+    pattern = settings_queries.get_charter(session).case_pattern
     parsed = (
         domain.parse_case_number(pattern, case.number) or domain.parse_foreign_number(case.number, case.opened_on.year)
         for case in cases

@@ -35,7 +35,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services.entry_links import issue_link_by_address
-from app.association.organisation.queries import get_hidden_features, may_email
+from app.association.organisation.queries import get_hidden_features
+from app.association.organisation.queries.departures import may_email
 from app.association.reminders import queries
 from app.association.reminders.domain import DEFAULT_DAY_OFFSETS, Key, ReminderPlan
 from app.association.reminders.models import Reminder, ReminderMessage, StoppedReminder

@@ -7,6 +7,8 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.reminders import queries
 from app.association.reminders.domain import is_digest_due
 from app.association.reminders.models import Arrival
@@ -44,10 +46,10 @@ def send_arrival_digest(session: Session) -> None:
     arrivals = queries.lock_arrivals(session)
     if not arrivals or not is_office_hours(now) or not is_digest_due([arrival.came_at for arrival in arrivals], now):
         return
-    if organisation.get_charter(session).arrivals_by_mail:
+    if settings_queries.get_charter(session).arrivals_by_mail:
         association = organisation.get_association(session).name
         email = render_email("association/reminders/email/arrivals.txt", association=association, arrivals=arrivals)
-        office = organisation.list_office_seats(session, now.date())
+        office = seat_queries.list_office_seats(session, now.date())
         for address, name in {seat.email.lower(): seat.name for seat in office if seat.email}.items():
             queue_rendered(
                 session,

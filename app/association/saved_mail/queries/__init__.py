@@ -8,6 +8,7 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register import queries as register
 from app.association.register.domain import CaseState
 from app.association.register.models import Record, RecordFile
@@ -84,7 +85,7 @@ def list_attachments(session: Session, original: FileVersion) -> Sequence[FileVe
 def load_office(session: Session) -> Office:
     """Return the association, its mailbox, Klubba's sender and today's office."""
     association = organisation.get_association(session)
-    seats = organisation.list_office_seats(session, clock.today())
+    seats = seat_queries.list_office_seats(session, clock.today())
     mailbox = settings().imap
     _, sender = parseaddr(settings().mail_from)
     addresses = (association.email, sender, mailbox.username if mailbox else "", *(seat.email for seat in seats))

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BY_DELEGATE
 from app.association.register.models import Case, RecordFile
@@ -19,7 +19,7 @@ from app.meetings.minutes.queries.writing import find_day_of_paragraph
 
 def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
     """List the attested §§ that are registered in a case, in the order they were decided."""
-    charter, signed = organisation.get_charter(session), []
+    charter, signed = settings_queries.get_charter(session), []
     for treatment in minutes.list_signed_treatments(session, case_id):
         meeting, paragraph = treatment.meeting, treatment.paragraph
         if paragraph is None or paragraph.record_id is None:

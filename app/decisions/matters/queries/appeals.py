@@ -8,7 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, SQLColumnExpression, exists, func, select
 from sqlalchemy.orm import Session, aliased
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.authority import Origin
 from app.association.register.models import RecordFile
 from app.decisions.delegated.models import DelegatedDecision
@@ -46,7 +46,7 @@ def list_signed_paragraphs(session: Session, meeting: Meeting) -> list[Appealabl
         versions = minutes.list_immediate_versions(session, meeting.id)
         statement = statement.where(Paragraph.number.in_([row.paragraph_number for row in versions if not row.waiting]))
     year = meeting.held_on.year
-    pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
+    pattern = settings_queries.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
     return [
         Appealable(
             row.id,

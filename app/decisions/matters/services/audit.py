@@ -7,7 +7,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register import queries as register_queries
 from app.config import COMMAND
 from app.decisions.matters.domain import FindingKind
@@ -92,7 +93,7 @@ def _build_finding(session: Session, key: str, doubt: Doubt) -> Finding:
         paragraph = minutes.get_paragraph(session, doubt.paragraph_id)
         meeting = agenda_queries.get_meeting(session, paragraph.meeting_id)
         year = meeting.held_on.year
-        pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
+        pattern = settings_queries.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
         finding = replace(
             finding,
             case_number=meeting.case.number,
@@ -180,7 +181,7 @@ def run_check_if_due() -> None:
     now = clock.local_now()
     night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
     with db.new_session(read_only=True) as session:
-        seating = (organisation.get_board_register(session), organisation.list_seat_days(session))
+        seating = (settings_queries.get_board_register(session), seat_queries.list_seat_days(session))
         corrected = (count_broken_postings(session), count_first_page_corrections(session))
         mark = (night, queries.count_rulings_in_listed_cases(session), seating, corrected)
     worker.run_if_changed(run_check, mark)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import list_body_seats
+from app.association.organisation.queries.seats import list_body_seats
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import list_wordings
@@ -73,7 +73,7 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
 
     Only the report that the program wrote names that §.
     """
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     for assignment, paragraph, meeting in list_reported_at_meetings(session):
         day = meeting.held_on
         name = format_label(charter.get_paragraph_pattern(meeting.body_id, day.year), paragraph.number or 0, day.year)

@@ -5,8 +5,9 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain.board_size import BoardSize
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.decisions.matters.queries import evidence
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
@@ -19,7 +20,7 @@ ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är 
 
 
 def describe_missing_quorum(
-    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, seats: Sequence[organisation.SeatRow]
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, seats: Sequence[seat_queries.SeatRow]
 ) -> str:
     """Say that a § decided something with too few serving, unless the matter has been decided again.
 
@@ -46,8 +47,8 @@ def list_per_capsulam_without_quorum(session: Session) -> Iterator[tuple[str, in
     """Yield a sentence and the case of each decision per capsulam that too few answered."""
     for question in evidence.list_decided_per_capsulam(session):
         day = db.require(question.decided_on)
-        size = organisation.count_board_seats(session, day)
-        former_ids = unseated.collect_former_ids(organisation.list_body_seats(session, body_id=question.body_id), day)
+        size = settings_queries.count_board_seats(session, day)
+        former_ids = unseated.collect_former_ids(seat_queries.list_body_seats(session, body_id=question.body_id), day)
         voter_ids = {voter.id for voter in question.holders if voter.person_id not in former_ids}
         answers = sum(answer.voter_id in voter_ids for answer in question.counted)
         if 2 * answers <= size.seats:

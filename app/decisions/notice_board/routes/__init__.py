@@ -13,8 +13,8 @@ from sqlalchemy.orm import Session
 from wtforms import RadioField
 from wtforms.validators import InputRequired
 
-from app.association.organisation import queries as organisation
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.settings import get_charter
 from app.decisions.after_meeting import routes as after_meeting
 from app.decisions.after_meeting.domain import Question, Row, Topic, Wanted, build_task
 from app.decisions.notice_board import domain, notifications, queries, services
@@ -472,7 +472,7 @@ def _build_lack(session: Session, row: queries.WaitingBoard, href: str) -> Panel
 
 def _format_paragraph_label(session: Session, row: queries.WaitingBoard) -> str:
     """Return "§ 62", as the body calls its §§ of that year (rule NUM)."""
-    pattern = organisation.get_charter(session).get_paragraph_pattern(row.body_id, row.held_on.year)
+    pattern = settings_queries.get_charter(session).get_paragraph_pattern(row.body_id, row.held_on.year)
     return terms.format_label(pattern, row.number or 0, row.held_on.year)
 
 

@@ -16,6 +16,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.decisions.notice_board import domain, queries, services
 from app.decisions.notice_board.services import proving
 from app.decisions.notice_board.services.proving import Window
@@ -188,7 +189,7 @@ def index() -> ViewResponse:
         "decisions/notice_board/notice_board.html",
         notices=[{**_build_notice_context(notice), "reading": links.get(notice.id)} for notice in notices],
         meetings=queries.list_coming_meetings(session, today),
-        appeal=organisation.get_charter(session).how_to_appeal,
+        appeal=settings_queries.get_charter(session).how_to_appeal,
     )
     if notices and request.user_agent.string != proving.OWN_USER_AGENT:
         record_board_view()
@@ -243,7 +244,7 @@ def show(posting_id: int) -> ViewResponse:
         posted_notice=_build_notice_context(notice),
         reading=minutes_link,
         decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
-        appeal=organisation.get_charter(session).how_to_appeal,
+        appeal=settings_queries.get_charter(session).how_to_appeal,
     )
 
 

@@ -15,6 +15,7 @@ from sqlalchemy import inspect
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.decisions.notice_board import domain, notifications, queries
 from app.decisions.notice_board.models import Posting, RequiredNotice
 from app.decisions.notice_board.services.last_day import notify_registrars
@@ -391,7 +392,7 @@ def map_unanswered_gaps(session: Session, postings: Sequence[Posting]) -> dict[i
 
 def _map_display_gaps(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
     since = min(posting.posted_at for posting in postings)
-    tolerance = timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours)
+    tolerance = timedelta(hours=settings_queries.get_charter(session).board_shown_tolerance_hours)
     spans, vouched = queries.list_watch_spans(session, since), list[domain.Pause]()
 
     def find_gaps(candidate: Posting) -> Pauses:

@@ -23,6 +23,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import ROLE_WORDS
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import records as register_records
 from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.documents import build_closing_context, build_proof_context
@@ -78,7 +80,7 @@ def create_posting_proof(session: Session, actor: Actor | None, posting: Posting
     context = build_proof_context(
         posting,
         minutes,
-        charter=organisation.get_charter(session),
+        charter=settings_queries.get_charter(session),
         address=get_board_url(),
         signed_by=_resolve_certifier(session, actor),
         replaces_broken=any(row.notice_board_id == posting.notice_board_id and row.broken_at for row in postings),
@@ -115,7 +117,7 @@ def create_closing_proof(
         signed_by=_resolve_certifier(session, actor),
         appeal_until=find_appeal_deadline(session, posting),
         display=load_display_record(session, posting),
-        tolerance=timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours),
+        tolerance=timedelta(hours=settings_queries.get_charter(session).board_shown_tolerance_hours),
         vouched=_describe_vouches(session, posting) if posting.notice_board.digital else (),
     )
     posting.closing_proof_id = register_records.register_document(
@@ -150,7 +152,7 @@ def _resolve_certifier(session: Session, actor: Actor | None) -> tuple[str, str]
     office_roles = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
     if actor and office_roles:
         return actor.name, ROLE_WORDS[office_roles[0]]
-    office = organisation.list_office_seats(session, clock.today())
+    office = seat_queries.list_office_seats(session, clock.today())
     return next(((seat.name, seat.role_word) for seat in office if seat.role is Role.DIRECTOR), ("", ""))
 
 
@@ -259,7 +261,7 @@ def queue_warning_when_unseen(session: Session) -> None:
     earlier_warnings = outbox.messages_about(session, subject_type=WARNING_SUBJECT_TYPE, subject_id=posting_id)
     if now - since < _WARN_AFTER or any(message.created_at >= since for message in earlier_warnings):
         return
-    people = {seat.email: seat.name for seat in organisation.list_office_seats(session, today) if seat.email}
+    people = {seat.email: seat.name for seat in seat_queries.list_office_seats(session, today) if seat.email}
     email = render_email("decisions/notice_board/email/board_unreachable.txt", since=since, link=get_board_url())
     sender = organisation.get_association(session).name
     for address, name in people.items():

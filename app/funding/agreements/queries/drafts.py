@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
 from app.association.organisation.domain.grant_terms import PaymentRhythm
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.register.domain.amounts import list_named_amounts
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines

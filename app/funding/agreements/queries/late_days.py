@@ -5,7 +5,7 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements.domain import Terms
 from app.funding.agreements.queries import drafts
 from app.funding.applications.models import Application

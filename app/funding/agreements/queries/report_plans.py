@@ -8,7 +8,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.queries import is_confirmed
 from app.funding.agreements import domain, queries

@@ -6,7 +6,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.offices import covers, list_named_offices
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.decisions.matters.queries.recusals import Recusal, list_recusals
 from app.funding.agreements import queries
 from app.funding.applications.models import Application
@@ -75,8 +76,8 @@ def _list_signing_seats(session: Session) -> list[SeatRow]:
 
 
 def _load_signing_seats(session: Session) -> list[SeatRow]:
-    board = organisation.list_body_seats(session, body_id=organisation.get_board(session).id)
-    return [seat for seat in (*board, *organisation.list_seats_outside_bodies(session)) if seat.role in _SIGNING_ROLES]
+    board = seat_queries.list_body_seats(session, body_id=organisation.get_board(session).id)
+    return [seat for seat in (*board, *seat_queries.list_seats_outside_bodies(session)) if seat.role in _SIGNING_ROLES]
 
 
 def _find_role(text: str, seats: Sequence[SeatRow]) -> Role | None:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries

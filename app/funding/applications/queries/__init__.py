@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.organisation.queries import has_given_up
+from app.association.organisation.queries.departures import has_given_up
 from app.funding.applications import domain, models
 from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, changes, form
 from app.funding.applications.domain.differences import FieldChange, compare_with_granted

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_association, get_charter
+from app.association.organisation.queries import get_association
+from app.association.organisation.queries.settings import get_charter
 from app.decisions.after_meeting.domain import Action, Preview, Question, Row, Stage, Topic, Wanted, describe_mail
 from app.documents.screening import queries as screening
 from app.funding.agreements import queries as agreement_queries

@@ -6,7 +6,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.decisions.matters.queries.recusals import list_recusals
 from app.funding.approvers.queries import find_handlers, find_unconfirmed, list_approvers
 from app.funding.initiatives import queries as initiatives
@@ -48,7 +49,7 @@ def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozen
 
 def list_presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
-    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
+    seats = seat_queries.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
     return [seat for seat in seats if seat.role in domain.PRESIDIUM]
 
 
@@ -87,4 +88,4 @@ def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool
             seat for person_id, seat in seat_by_person.items() if person_id in confirmed_ids and is_eligible(person_id)
         ]
 
-    return filter_seats(organisation.list_office_seats(session, clock.today())) or filter_seats(list_presidium(session))
+    return filter_seats(seat_queries.list_office_seats(session, clock.today())) or filter_seats(list_presidium(session))

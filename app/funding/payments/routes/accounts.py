@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, abort, flash, render_template, request
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.domain import clean_filename_part
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import queries as initiatives
@@ -122,7 +122,7 @@ def move(initiative_id: int) -> ViewResponse:
         move_keys = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
         if _run_adjustment(form, adjusting.move_between_lines, initiative, ore=form.amount.data or 0, **move_keys):
             return flash_and_redirect("Medlen är flyttade.", ".show", initiative_id=initiative.id)
-    percent = organisation.get_charter(db.session()).move_percent
+    percent = settings_queries.get_charter(db.session()).move_percent
     limits = [
         (
             year,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.services import Source
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
@@ -126,7 +126,7 @@ def move_between_lines(session: Session, entry: Adjustment, *, source: Key, targ
     """
     account = _lock_and_load_account(session, entry)
     _require_no_offered_agreement(session, entry.initiative)
-    rules.validate_move(account, source, target, ore, organisation.get_charter(session).move_percent)
+    rules.validate_move(account, source, target, ore, settings_queries.get_charter(session).move_percent)
     waivers_lost = rules.compute_waivers_lost(account, source, target, ore)
     payment_id = None
     if parts := rules.compute_rebooking(account, source, target, ore):
@@ -510,7 +510,7 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
     for change in queries.list_line_changes(session, initiative):
         if isinstance(row, Payment) and change.payment_id == row.id:
             change.struck_on = change.struck_on or row.struck_on
-    percent = organisation.get_charter(session).move_percent
+    percent = settings_queries.get_charter(session).move_percent
     may_owe = _list_lines_unused_since(session, initiative, row)
     rules.validate_voiding(before, queries.get_account(session, initiative), percent, may_owe)
     _log_adjustment(session, adjustment, "struck", f"makulerade posten {_describe_entry(row)}")

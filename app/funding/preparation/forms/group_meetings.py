@@ -41,7 +41,7 @@ from app.kernel.text.parsing import ParseError, parse_date, parse_near_date
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
-    from app.association.organisation.queries import SeatRow
+    from app.association.organisation.queries.seats import SeatRow
     from app.funding.applications.models import Application, GroupMeeting, Preparation
     from app.funding.preparation.services.sheet import Column
     from app.kernel.database.wordings import EarlierWording

@@ -34,7 +34,7 @@ from app.kernel.text.cleaning import clean_text
 from app.kernel.text.rich_text import RichText
 
 if TYPE_CHECKING:
-    from app.association.organisation.queries import SeatRow
+    from app.association.organisation.queries.seats import SeatRow
     from app.funding.applications.models import GroupMeeting, Preparation
     from app.funding.preparation.services.sheet import Column
 

@@ -9,6 +9,7 @@ from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.funding.applications import routes
 from app.funding.applications.domain import OFFICE_WORDS
 from app.funding.applications.models import GroupMeeting
@@ -128,7 +129,7 @@ def group_meeting(meeting_id: int) -> ViewResponse:
 def _load_sheet_and_form(meeting: GroupMeeting) -> tuple[Sheet, GroupMeetingForm]:
     session, actor = db.session(), require_actor()
     sheet = load_sheet(session, meeting, actor)
-    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(
         meeting, () if meeting.is_consultation else seats, queries.list_points(session, meeting.id)
     )

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 
 from flask import flash, request
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.funding.applications import routes
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.preparation.domain import describe_notified
@@ -42,7 +42,7 @@ def save_meeting(meeting: GroupMeeting) -> ViewResponse:
     with _explaining_refusal(), db.transaction() as session:
         if action.startswith("agenda"):
             raise DomainError("old_post.no_agenda")
-        seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+        seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
         form = OldMeetingForm.from_post(meeting, seats)
         parts = read_parts(load_sheet(session, meeting, actor).columns)
         is_moved = form.meeting_day != meeting.held_on

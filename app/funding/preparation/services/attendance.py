@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.kernel.core import clock
@@ -72,7 +72,7 @@ def find_respondent(
     """Find a member by her id, or by an address in lower case. A shared mailbox answers for nobody."""
     if not takes_regrets(meeting):
         return None
-    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     own_seats = [seat for seat in seats if seat.person_id == person_id or seat.email.lower() in addresses]
     if len({seat.person_id for seat in own_seats}) != 1:
         return None
@@ -88,7 +88,7 @@ def record_reply(
         DomainError: ``group.no_reply``.
     """
     meeting = queries.lock_group_meeting(session, meeting_id)
-    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     own_lines = {_format_attendee(seat) for seat in seats if seat.person_id == person_id}
     if not own_lines or not takes_regrets(meeting):
         raise DomainError("group.no_reply")

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.domain import hash_token
 from app.association.accounts.services.send_check import SendCheck, check_before_send
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.documents.screening import queries as screening
@@ -31,7 +31,7 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import secrecy
 
 if TYPE_CHECKING:
-    from app.association.organisation.queries import SeatRow
+    from app.association.organisation.queries.seats import SeatRow
 
 PATH = "/svara/yttrande"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
@@ -68,7 +68,7 @@ def check_request(session: Session, application: Application, body_ids: Sequence
     """
     person_ids = {
         seat.person_id
-        for seat in organisation.list_all_seats_on(session, clock.today())
+        for seat in seat_queries.list_all_seats_on(session, clock.today())
         if seat.body_id in body_ids and seat.member_organisation_id is not None
     }
     with_link: set[int] = set()
@@ -123,7 +123,7 @@ def resolve_link(session: Session, token: str) -> LinkAccess | None:
     if not open_rounds or queries.has_closed_login(session, rows[0].person_id):
         return None
     link = rows[0]
-    group_seats = organisation.list_seats_on(session, body_id=open_rounds[0].body_id, day=clock.today())
+    group_seats = seat_queries.list_seats_on(session, body_id=open_rounds[0].body_id, day=clock.today())
     seats = [seat for seat in group_seats if seat.person_id == link.person_id and seat.email.lower() == link.email]
     member_ids = {seat.member_organisation_id for seat in seats}
     own_rounds = [r for r in open_rounds if any(o.member_organisation_id in member_ids for o in r.opinions)]

@@ -12,6 +12,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.closing import require_active
 from app.association.outgoing.services import map_unreviewed
 from app.association.register.services import records as register_records
@@ -163,8 +165,8 @@ def _build_url(meeting: GroupMeeting) -> str:
 
 def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
     """Return the names of those who have a seat in a group today, by e-mail address."""
-    seats = organisation.list_seats_on(session, body_id=body_id, day=clock.today())
-    return {seat.email.lower(): seat.name for seat in seats if organisation.may_email(session, seat.email)}
+    seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
+    return {seat.email.lower(): seat.name for seat in seats if departure_queries.may_email(session, seat.email)}
 
 
 def _notify_group(

@@ -5,7 +5,8 @@ from dataclasses import dataclass, field
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.funding.applications.domain import OpinionState
 from app.funding.applications.models import Application, Opinion, Preparation
 from app.funding.applications.notifications import Recipient
@@ -35,9 +36,9 @@ def find_answered(session: Session, application: Application) -> Answered:
 def list_people(session: Session, round_: Preparation, opinions: Collection[Opinion]) -> list[Recipient]:
     """List those who speak in the group today for the members behind these opinions."""
     member_ids = {opinion.member_organisation_id for opinion in opinions}
-    seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today()) if member_ids else ()
+    seats = seat_queries.list_seats_on(session, body_id=round_.body_id, day=clock.today()) if member_ids else ()
     return [
-        Recipient(seat.name, seat.email if organisation.may_email(session, seat.email) else "")
+        Recipient(seat.name, seat.email if departure_queries.may_email(session, seat.email) else "")
         for seat in seats
         if seat.member_organisation_id in member_ids
     ]

@@ -12,6 +12,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import hash_token
 from app.association.accounts.queries import find_user_by_email
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.documents.screening import queries as screening
@@ -40,10 +42,12 @@ def list_recipients(session: Session, meeting: GroupMeeting) -> list[Recipient]:
         ]
     else:
         people = [
-            (row.name, row.email) for row in organisation.list_seats_on(session, body_id=meeting.body_id, day=today)
+            (row.name, row.email) for row in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=today)
         ]
     people += [(guest.name, guest.email) for guest in queries.list_guests(session, meeting.id)]
-    return [Recipient(name, email.lower() if organisation.may_email(session, email) else "") for name, email in people]
+    return [
+        Recipient(name, email.lower() if departure_queries.may_email(session, email) else "") for name, email in people
+    ]
 
 
 def map_names(people: Iterable[Recipient | GroupRecipient]) -> dict[str, str]:
@@ -55,7 +59,7 @@ def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
     """Return the names, by address, of those who hold a summons and may still be e-mailed."""
     summons = queries.find_summons(session, meeting.id)
     return map_names(
-        row for row in (summons.recipients if summons else ()) if organisation.may_email(session, row.email)
+        row for row in (summons.recipients if summons else ()) if departure_queries.may_email(session, row.email)
     )
 
 

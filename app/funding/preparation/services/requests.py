@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.outgoing import services as outgoing
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, OpinionState
@@ -26,7 +27,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.mail.templating import OwnLines, render_email, render_text
 
 if TYPE_CHECKING:
-    from app.association.organisation.queries import SeatRow
+    from app.association.organisation.queries.seats import SeatRow
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,8 +77,8 @@ def list_batches(session: Session) -> list[Batch]:
 def list_addressees(session: Session, batch: Batch) -> list[Addressee]:
     """List, once for each e-mail address, those whose organisations have not answered everything."""
     seats_by_email: dict[str, list[SeatRow]] = {}
-    for seat in organisation.list_seats_on(session, body_id=batch.first.body_id, day=clock.today()):
-        if seat.member_organisation_id and organisation.may_email(session, seat.email):
+    for seat in seat_queries.list_seats_on(session, body_id=batch.first.body_id, day=clock.today()):
+        if seat.member_organisation_id and departure_queries.may_email(session, seat.email):
             seats_by_email.setdefault(seat.email.lower(), []).append(seat)
     addressees = []
     for seats in seats_by_email.values():

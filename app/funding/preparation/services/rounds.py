@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register.domain import RecusalHint
 from app.funding.applications import domain as application_domain
 from app.funding.applications import queries
@@ -370,7 +371,7 @@ def map_board_recusal_hints(session: Session, case_ids: Collection[int]) -> dict
     answers = queries.map_answers_by_application(session, application_ids)
     writer_ids = queries.map_collaborator_ids(session, application_ids)
     board = organisation.get_board(session)
-    seats = organisation.list_seats_on(session, body_id=board.id, day=clock.today())
+    seats = seat_queries.list_seats_on(session, body_id=board.id, day=clock.today())
     employers = rows.map_employers(session, [seat.person_id for seat in seats])
     hints: dict[int, list[RecusalHint]] = {}
     for application in applications:

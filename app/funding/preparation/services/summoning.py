@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.outgoing.services import approve_reviewed_file, check_typed_text, require_review
 from app.association.personal_links.services import replace_token
 from app.association.register.domain import RecordDirection
@@ -339,7 +340,7 @@ def _issue_application_links(session: Session, meeting: GroupMeeting, names: Map
     member_ids = {opinion.member_organisation_id for round_ in rounds for opinion in round_.opinions}
     return {
         seat.email.lower(): links.issue_link(session, rounds, seat)
-        for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today())
+        for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today())
         if seat.member_organisation_id in member_ids and seat.email.lower() in names
         if not queries.has_closed_login(session, seat.person_id)
     }

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.association.register.models import Record, RecordFile
 from app.funding.agreements.domain import ReportDay
 from app.funding.agreements.models import AgreementReport

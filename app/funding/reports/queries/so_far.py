@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.funding.applications.domain import UNDECIDED
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application

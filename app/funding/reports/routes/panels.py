@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import READ_REGISTER
 from app.funding.figures.domain.display import format_count
 from app.funding.initiatives import queries as initiatives
@@ -95,13 +95,13 @@ def build_results_panel(session: Session, initiative: Initiative, actor: Actor) 
     schedule = queries.get_schedule(session, initiative)
     can_read_secret = actor.may(READ_REGISTER) or _can_write(session, actor, initiative)
     is_secret = not can_read_secret and queries.is_confidential(session, initiative, list(schedule.sent.values()))
-    least = organisation.get_charter(session).smallest_group if is_secret else 0
+    least = settings_queries.get_charter(session).smallest_group if is_secret else 0
     return _build_panel(compute_initiative_results(session, schedule, schedule.sent, least=least))
 
 
 def build_public_panel(session: Session, initiative: Initiative) -> InitiativePanel | None:
     """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
-    least = organisation.get_charter(session).smallest_group
+    least = settings_queries.get_charter(session).smallest_group
     return _build_panel(compute_public_results(session, queries.get_schedule(session, initiative), least=least))
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from flask import Blueprint, flash, render_template, request
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.reminders import services as reminders
 from app.association.reminders.domain import OBSTACLE_WORDS
 from app.documents.files import services as files
@@ -99,7 +100,7 @@ def _load_situation(year: int, *, exact: bool = False) -> queries.Situation:
     Files are passed on, so they hide small groups from everybody.
     """
     session = db.session()
-    least = 0 if exact else organisation.get_charter(session).smallest_group
+    least = 0 if exact else settings_queries.get_charter(session).smallest_group
     schedules = queries.list_schedules_since(session, year - 1)
     return queries.load_situation(session, schedules, year=year, today=clock.today(), least=least)
 

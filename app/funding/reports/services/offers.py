@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.kinds.reports import LAGET
 from app.funding.initiatives.queries import list_secret_names
 from app.funding.ledger.queries import read_year
@@ -47,7 +48,7 @@ def _build_data(session: Session, year: int | None) -> DocumentData:
     today = clock.today()
     year = year or queries.load_reporting_years(session, today)[1]
     schedules = queries.list_schedules_since(session, year - 1)
-    least = organisation.get_charter(session).smallest_group
+    least = settings_queries.get_charter(session).smallest_group
     situation = queries.load_situation(session, schedules, year=year, today=today, least=least)
     if not situation.initiative_years:
         raise DomainError("report.no_initiatives", year=year)

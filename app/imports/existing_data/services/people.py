@@ -8,6 +8,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services import seats as seat_services
 from app.imports.existing_data.domain import mentions, people, terms
@@ -49,7 +50,7 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     body, first_day = _resolve_body_name(session, row), row["valid_from"] or clock.today()
     first_day = min(first_day, row["valid_to"] or first_day)
     for person in filter(None, [match.person] if match.is_settled else match.namesakes):
-        for seat in organisation.list_person_seats(session, person.id):
+        for seat in seat_queries.list_person_seats(session, person.id):
             overlaps = first_day <= (seat.valid_to or first_day) and seat.valid_from <= (
                 row["valid_to"] or seat.valid_from
             )

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter, format_pattern_for_display, parse_typed_pattern
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.register import queries as cases
 from app.association.register.domain import (
@@ -88,7 +89,7 @@ def _has_generated_heading(session: Session, case: Case) -> bool:
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     """Explain why a case or numbering row is skipped, or return "" to save it."""
     if row.group == "numbering":
-        pattern = organisation.get_charter(saving.session).case_pattern
+        pattern = settings_queries.get_charter(saving.session).case_pattern
         if pattern not in (Charter().case_pattern, parse_typed_pattern(row["pattern"], "serial")):
             return f"Förbundet har redan valt mönstret {format_pattern_for_display(pattern)}. Det ändras inte."
         year = clock.today().year
@@ -114,7 +115,7 @@ def _save_register_row(saving: SaveContext, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     if row.group == "numbering":
         pattern = parse_typed_pattern(row["pattern"], "serial")
-        charter = replace(organisation.get_charter(session), case_pattern=pattern)
+        charter = replace(settings_queries.get_charter(session), case_pattern=pattern)
         association_services.change_settings(session, actor=actor, charter=charter)
         return
     if case := _find_matching_case(session, row):
@@ -207,7 +208,7 @@ class NewCaseBatch:
 def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:
     """Restore the default case number pattern if the import added a setting."""
     if "setting" in created_ids:  # Through the service, so that it is logged
-        charter = replace(organisation.get_charter(session), case_pattern=Charter().case_pattern)
+        charter = replace(settings_queries.get_charter(session), case_pattern=Charter().case_pattern)
         association_services.change_settings(session, actor=actor, charter=charter)
 
 

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.accounts import queries as accounts
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.queries import has_given_up
+from app.association.organisation.queries.departures import has_given_up
 from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion

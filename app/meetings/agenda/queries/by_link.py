@@ -9,7 +9,8 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
@@ -31,7 +32,7 @@ from app.meetings.agenda.queries.sending import list_invitees
 
 def list_link_reader_ids(session: Session, meeting: Meeting) -> set[int]:
     """Return the ids of the people who may read the papers by link today, without a login."""
-    return list_entitled_person_ids(session, meeting) if organisation.get_charter(session).papers_by_link else set()
+    return list_entitled_person_ids(session, meeting) if settings_queries.get_charter(session).papers_by_link else set()
 
 
 def list_entitled_person_ids(session: Session, meeting: Meeting) -> set[int]:
@@ -44,7 +45,7 @@ def list_entitled_person_ids(session: Session, meeting: Meeting) -> set[int]:
     if today > meeting.hours.last_day + LINK_LIFETIME:
         return set()
     seated_at_meeting, seated_now = (
-        {seat.person_id for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=day)}
+        {seat.person_id for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=day)}
         for day in (meeting.held_on, max(today, meeting.held_on))
     )
     closed_accounts = select(User.person_id).where(User.closed_at.is_not(None))
@@ -62,7 +63,7 @@ def compute_link_expiry(session: Session, meeting: Meeting, person_id: int) -> d
     """Return the last day that a reader's link is valid; earlier if their seat ends first."""
     if person_id in _list_guest_ids(session, meeting):
         return meeting.hours.last_day + LINK_LIFETIME
-    seats = organisation.list_person_seats(session, person_id)
+    seats = seat_queries.list_person_seats(session, person_id)
     seated_until = max(clock.today(), meeting.held_on)
     for seat in sorted(seats, key=attrgetter("valid_from")):
         if seat.body_id == meeting.body_id and (seat.valid_from - seated_until).days <= 1:  # no gap

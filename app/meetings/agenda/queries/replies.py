@@ -12,7 +12,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session, aliased, joinedload
 from app.association.accounts.models import Person
 from app.association.organisation.domain import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, Seat
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries.seats import SeatRow
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.kernel.database.prepared import Statement, execute, prepared

@@ -9,10 +9,10 @@ from sqlalchemy import ColumnElement, Text, and_, case, cast, exists, func, or_,
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
 from app.association.organisation.models import Seat
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.seats import SeatRow
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
 from app.kernel.database import db, memo
@@ -68,7 +68,7 @@ def load_convened(session: Session, meeting: Meeting) -> Convened:
 
 
 def _load_convened(session: Session, meeting: Meeting) -> Convened:
-    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     seen_ids: set[int] = set()
     regulars = tuple(_iter_seated_convenees(seats, seen_ids, regular=True))
     substitutes = tuple(_iter_seated_convenees(seats, seen_ids, regular=False))

@@ -7,7 +7,7 @@ from typing import Any
 from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import readers
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -436,7 +436,7 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         "meetings/agenda/write_item.html",
         meeting=meeting,
         item=item,
-        lead=organisation_queries.get_charter(session).proposal_words,
+        lead=settings_queries.get_charter(session).proposal_words,
         row=_get_item_row_or_404(meeting, item_id),
         entries=item_queries.list_item_events(session, item),
     )
@@ -525,7 +525,7 @@ def list_author_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         Task(
             text=f"Skriv underlaget till ”{item.heading}”, sammanträdet {ui.short_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
-            due=domain.last_summons_day(item.meeting.day, organisation_queries.get_charter(session).summons_days + 1),
+            due=domain.last_summons_day(item.meeting.day, settings_queries.get_charter(session).summons_days + 1),
             mine=True,
         )
         for item in item_queries.list_items_written_by(session, actor.person_id, today)

@@ -6,7 +6,7 @@ from typing import Any
 
 from flask import url_for
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import statuses
@@ -48,7 +48,7 @@ def _check_summons_outdated(whole: MeetingWhole) -> tuple[bool, list[str]]:
 def build_agenda_facts(whole: MeetingWhole, summons_days: int | None) -> journey.AgendaFacts:
     """Collect the facts that the checks for missing things need about a meeting."""
     meeting, convened = whole.meeting, whole.convened
-    charter = organisation_queries.get_charter(db.session())
+    charter = settings_queries.get_charter(db.session())
     fixed_headings = {standing_item.heading for standing_item in agenda.build_standing_items(charter.fixed_items, "")}
     changed, unsummoned = _check_summons_outdated(whole)
     return journey.AgendaFacts(

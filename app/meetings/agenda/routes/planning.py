@@ -12,6 +12,7 @@ from app.association.accounts import queries as accounts_queries
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MEETS, BodyKind
 from app.association.organisation.domain.offices import Office
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register.services import hooks as register_hooks
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Role
@@ -267,7 +268,7 @@ def invitees(day: date) -> ViewResponse:
         meeting=meeting,
         convened=convened,
         people=sorted(people, key=lambda p: p.id not in chosen),
-        assignments=organisation_queries.describe_assignments(session, meeting.day),
+        assignments=seat_queries.describe_assignments(session, meeting.day),
     )
 
 
@@ -428,6 +429,6 @@ def _list_conveners(chosen_id: int | None) -> list[accounts_queries.PersonRow]:
     """List who can convene: not those who came in as applicants, unless they have since got another seat."""
     people = accounts_queries.list_people(db.session())
     outsiders = {person.id for person in people if person.self_registered} - {chosen_id}
-    seats = organisation_queries.list_all_seats_on(db.session(), clock.today()) if outsiders else []
+    seats = seat_queries.list_all_seats_on(db.session(), clock.today()) if outsiders else []
     outsiders -= {seat.person_id for seat in seats if seat.role is not Role.APPLICANT}
     return [person for person in people if person.id not in outsiders]

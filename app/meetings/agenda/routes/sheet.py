@@ -9,7 +9,7 @@ from flask import Response, redirect, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import readers
 from app.documents.confirmations.queries import list_open
@@ -81,7 +81,7 @@ def render_sheet(
         stored_item = item_queries.get_item(session, meeting_id=meeting.id, item_id=open_item.id)
         item_form = item_form or build_item_form(stored_item, formdata=None)
     under = is_under_other_questions()
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     added_ids = request.args.getlist("nya", type=int)
     offers: dict[int, list[OfferButton]] = {}
     for offer in services.list_offers(session, meeting, items, open_id):
@@ -158,7 +158,7 @@ def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
 
 def _build_facts(session: Session, whole: MeetingWhole) -> journey.AgendaFacts:
     is_unsent = whole.meeting.state in domain.UNSENT
-    summons_days = organisation_queries.get_charter(session).summons_days if is_unsent else None
+    summons_days = settings_queries.get_charter(session).summons_days if is_unsent else None
     return answers.add_answers(session, whole.meeting.id, parts.build_agenda_facts(whole, summons_days))
 
 

@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
 from app.association.bounces.services import is_written_anew
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.confirmations import queries as confirmations
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
@@ -106,7 +106,7 @@ def build_reminder_context(meeting: Meeting, *, is_to_be_sent: bool) -> dict[str
     return {
         "wanted": meeting.remind_unopened,
         "day": reminders.find_reminder_day(session, meeting, is_to_be_sent=is_to_be_sent),
-        "days": organisation_queries.get_charter(session).summons_reminder_days,
+        "days": settings_queries.get_charter(session).summons_reminder_days,
     }
 
 
@@ -185,7 +185,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     previous_summons = queries.find_last_summons_with_document(session, meeting.id)
     context, renewed_annexes = summoning.build_draft(session, meeting, previous_summons)
     changed = previous_summons is None or bool(context["andringar"])
-    summons_days = organisation_queries.get_charter(session).summons_days
+    summons_days = settings_queries.get_charter(session).summons_days
     whole = sending.load_meeting_whole(session, meeting)
     facts = parts.build_agenda_facts(whole, summons_days)
     form.version.data = editing.content_version(context)
@@ -257,7 +257,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         is_withheld=bool(summons_findings),
         asks_reason=bool(summons_findings or in_annexes),
         has_unscreened=bool(unscreened),
-        offers_links=not organisation_queries.get_charter(session).papers_by_link
+        offers_links=not settings_queries.get_charter(session).papers_by_link
         and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=packet_obstacle and format_error(packet_obstacle),
         rows=rows,

@@ -7,8 +7,9 @@ from itertools import groupby
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
@@ -36,7 +37,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
     """
     if not actor.may(PLAN_MEETINGS):
         return []
-    summons_days = organisation_queries.get_charter(session).summons_days
+    summons_days = settings_queries.get_charter(session).summons_days
     until = today + SUMMONS_TASK_LEAD + timedelta(days=summons_days)
     tasks = []
     for row in list_meetings_to_summon(session, until, today):
@@ -142,8 +143,8 @@ def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> I
     for _, group in groupby(ahead, key=lambda row: row.meeting_id):
         meeting_replies = list(group)
         held_on, body_id = meeting_replies[0].held_on, meeting_replies[0].body_id
-        seats = organisation_queries.list_seats_on(session, body_id=body_id, day=held_on)
-        size = organisation_queries.count_body_seats(session, meeting_replies[0].body_kind, held_on)
+        seats = seat_queries.list_seats_on(session, body_id=body_id, day=held_on)
+        size = settings_queries.count_body_seats(session, meeting_replies[0].body_kind, held_on)
         quorum = replying.forecast_quorum(build_summoned_from_seats(seats, meeting_replies), size.seats)
         if replying.is_quorum_at_risk(quorum, held_on, today):
             body = format_mid_sentence(meeting_replies[0].body_name)

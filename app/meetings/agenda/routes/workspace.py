@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Any
 from flask import current_app, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import READ_REGISTER, CasePanel
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -51,7 +52,7 @@ def _render_for_unseated_recipient(session: Session, meeting: Meeting, actor: Ac
         meeting=meeting,
         own_links=[*own_links, *replying.list_reply_links(meeting, actor.person_id)],
         papers=by_link.find_own_link(session, meeting, actor),
-        term=organisation_queries.describe_term_gap(session, actor.person_id, clock.today()),
+        term=seat_queries.describe_term_gap(session, actor.person_id, clock.today()),
     )
 
 
@@ -70,7 +71,7 @@ def workspace(day: date) -> ViewResponse:
     may_plan = actor.may(PLAN_MEETINGS, meeting)
     may_read_agenda = actor.may(READ_AGENDA, meeting)
     whole = sending.load_meeting_whole(session, meeting, as_draft=may_plan)
-    summons_days = organisation_queries.get_charter(session).summons_days if meeting.state in domain.UNSENT else None
+    summons_days = settings_queries.get_charter(session).summons_days if meeting.state in domain.UNSENT else None
     if may_read_agenda and not may_plan and whole.summonses:
         record_opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)

@@ -10,8 +10,8 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
@@ -91,7 +91,7 @@ def _add_previous_minutes_item(
 ) -> None:
     """Add the item on the previous minutes to what was a committee's first meeting."""
     items = item_queries.list_item_entities(session, meeting.id)
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     standing_items = agenda.build_standing_items(charter.fixed_items, previous_name)
     standing_index = next(
         (
@@ -220,7 +220,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     A committee's first meeting gets no item on the previous minutes. The board always does, since
     it met before it had Klubba.
     """
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     previous_name = map_previous_meeting_names(session, meeting.body_id)[meeting]
     fixed_items = agenda.build_standing_items(charter.fixed_items, previous_name)
     if not previous_name and meeting.body.kind is not BodyKind.BOARD:
@@ -310,7 +310,7 @@ def _build_clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
 
 def find_new_position(session: Session, items: Sequence[agenda.PlacedItem], *, subordinate: bool) -> int:
     """Return the index that a new item gets among these items."""
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
     return agenda.index_for_new_item(items, closing, last=subordinate)
 

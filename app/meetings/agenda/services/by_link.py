@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.documents.files.domain import format_size
 from app.kernel.core import clock
@@ -66,7 +66,7 @@ def find_own_link(session: Session, meeting: Meeting, actor: Actor) -> str | Non
 
 def turn_on_links(session: Session, *, actor: Actor | None) -> None:
     """Turn on the association's setting for reading papers by link, for all meetings."""
-    charter = replace(organisation_queries.get_charter(session), papers_by_link=True)
+    charter = replace(settings_queries.get_charter(session), papers_by_link=True)
     change_settings(session, actor=actor, charter=charter)
 
 

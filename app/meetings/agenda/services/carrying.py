@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.rulings import MatterStage
 from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
@@ -23,7 +23,7 @@ from app.meetings.agenda.services.waiting import enqueue_matter
 
 def list_own_items(session: Session, meeting: Meeting) -> list[AgendaItem]:
     """List the items that wait nowhere if the meeting is not held, unless they are carried over."""
-    charter = organisation_queries.get_charter(session)
+    charter = settings_queries.get_charter(session)
     fixed_headings = {item.heading for item in build_standing_items(charter.fixed_items, "")}
     annexed_ids = {annex.agenda_item_id for annex in meeting.annexes}
     return [

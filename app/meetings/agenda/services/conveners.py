@@ -3,6 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.queries import is_confirmed
 from app.documents.confirmations.services import confirm
@@ -25,8 +26,8 @@ def find_carried_convener_id(session: Session, body_id: int) -> int | None:
     person = find_convener(session, last) if last else None
     if last is None or person is None:
         return None
-    roles_then = organisation_queries.get_person_roles(session, person.id, min(last.held_on, clock.today()))
-    roles_now = organisation_queries.get_person_roles(session, person.id, clock.today())
+    roles_then = seat_queries.get_person_roles(session, person.id, min(last.held_on, clock.today()))
+    roles_now = seat_queries.get_person_roles(session, person.id, clock.today())
     return person.id if roles_then <= roles_now else None
 
 
@@ -37,7 +38,7 @@ def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | N
     association = organisation_queries.get_association(session)
     if is_confirmed(session, ASSOCIATION, build_convener_key(body_id), association.name):
         return None
-    seats = organisation_queries.list_seats_on(session, body_id=body_id, day=clock.today())
+    seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
     return next((seat.person_id for seat in seats if seat.role is Role.CHAIR), actor.person_id)
 
 

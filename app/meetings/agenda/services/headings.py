@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core.actor import Actor
 from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.rich_text import RichText
@@ -49,7 +49,7 @@ def add_headings(
     queries.lock_meeting(session, meeting.id)
     agenda.ensure_agenda_open(session, actor, meeting)
     items = list(item_queries.list_item_entities(session, meeting.id))
-    fixed_lines = organisation_queries.get_charter(session).fixed_items.casefold().splitlines()
+    fixed_lines = settings_queries.get_charter(session).fixed_items.casefold().splitlines()
     fixed_headings = {*map(str.strip, fixed_lines)}
     matches = [_find_fixed_item(line, items, fixed_headings) for line in lines]
     index = agenda.find_new_position(session, items, subordinate=subordinate)

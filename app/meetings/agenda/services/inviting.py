@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import InviteeOffice, InviteePart
 from app.meetings.agenda.models import Invitee, Meeting, UninvitedOfficial
@@ -14,7 +14,7 @@ from app.meetings.agenda.queries import sending
 
 def _map_offices(session: Session, meeting: Meeting) -> dict[int, InviteeOffice]:
     offices: dict[int, InviteeOffice] = {}
-    for seat in organisation_queries.list_office_seats(session, meeting.held_on):
+    for seat in seat_queries.list_office_seats(session, meeting.held_on):
         offices.setdefault(seat.person_id, InviteeOffice(seat.role))
     return offices
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files import services as files
@@ -106,7 +106,7 @@ def _store_outside_summons(
 
     A revised one also bumps the meeting's calendar sequence.
     """
-    summons_days = organisation_queries.get_charter(session).summons_days
+    summons_days = settings_queries.get_charter(session).summons_days
     summons = Summons(
         meeting_id=meeting.id,
         version=newest.version + 1 if newest else 1,

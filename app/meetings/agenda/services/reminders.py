@@ -12,7 +12,7 @@ from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.reminders.domain import ReminderPlan
 from app.association.reminders.services import Awaited, ReminderEmail, Switch, build_states
 from app.kernel.core import clock

@@ -11,7 +11,9 @@ from app.association.accounts import queries as accounts_queries
 from app.association.accounts.domain import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
 from app.association.accounts.services import strong
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.departures import may_email
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -179,9 +181,9 @@ def _list_meetings_with_changed_vacancies(session: Session) -> Iterator[int]:
         rows = list(group)
         first = rows[0]
         asked = {row.person_id for row in rows if row.serves_vacancy}
-        vacant = organisation_queries.count_body_seats(session, first.body_kind, first.held_on).vacant_member_ids
+        vacant = settings_queries.count_body_seats(session, first.body_kind, first.held_on).vacant_member_ids
         if asked or vacant:
-            seats = organisation_queries.list_seats_on(session, body_id=first.body_id, day=first.held_on)
+            seats = seat_queries.list_seats_on(session, body_id=first.body_id, day=first.held_on)
             if asked != replying.choose_for_vacancies(build_summoned_from_seats(seats, rows), vacant):
                 yield meeting_id
 
@@ -193,9 +195,9 @@ def _update_substitutes(
     if list_outdated_reply_ids(session, meeting.id):  # nobody has answered for the new time
         return
     rows = list_reply_entities(session, meeting.id)
-    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     summoned = build_summoned_from_seats(seats, rows)
-    size = organisation_queries.count_body_seats(session, meeting.body.kind, meeting.held_on)
+    size = settings_queries.count_body_seats(session, meeting.body.kind, meeting.held_on)
     for_vacancies = replying.choose_for_vacancies(summoned, size.vacant_member_ids)
     summoned = [replace(person, serves_vacancy=person.person_id in for_vacancies) for person in summoned]
     changes = replying.compute_substitute_changes(summoned)

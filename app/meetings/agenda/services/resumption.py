@@ -4,8 +4,8 @@ from datetime import datetime
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
+from app.association.organisation.queries import departures as departure_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
@@ -46,7 +46,7 @@ def _email_summoned(session: Session, actor: Actor | None, meeting: Meeting, res
     mailing = build_summons_email(session, meeting, kind, link="", previous_summons=None)
     begins = datetime.combine(resumption.day, resumption.at, clock.STOCKHOLM)
     summoned = sending.load_convened(session, meeting).everybody
-    people = [person for person in summoned if organisation_queries.may_email(session, person.email)]
+    people = [person for person in summoned if departure_queries.may_email(session, person.email)]
     for person in people:
         message = queue_rendered(
             session,

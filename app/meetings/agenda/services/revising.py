@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.meetings.agenda import documents, queries
 from app.meetings.agenda.domain import changes, last_summons_day
 from app.meetings.agenda.models import Meeting
@@ -27,7 +27,7 @@ def plan_revision(session: Session, meeting: Meeting, today: date) -> Revision |
     if changes.has_removed_items(sent.data, context):
         return Revision(today, "Ett ärende i kallelsen har utgått")
     if is_moved(meeting, sent):
-        last_day = last_summons_day(meeting.held_on, organisation_queries.get_charter(session).summons_days)
+        last_day = last_summons_day(meeting.held_on, settings_queries.get_charter(session).summons_days)
         return Revision(max(today, last_day), "Kallelsen och handlingarna anger den tidigare dagen")
     noticed = {**sent.data, "tid": sent.data["tid"] | get_present_occasion(meeting).as_time()}
     if changes.describe_changes(noticed, context):

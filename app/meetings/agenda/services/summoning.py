@@ -14,6 +14,8 @@ from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.outgoing import services as outgoing
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
@@ -100,7 +102,7 @@ def compute_audience(
 
 def drop_leavers(session: Session, audience: SummonsAudience) -> SummonsAudience:
     """Do not tell somebody who has left that she is no longer called."""
-    told = (row for row in audience.removed if not row.email or organisation_queries.may_email(session, row.email))
+    told = (row for row in audience.removed if not row.email or departure_queries.may_email(session, row.email))
     return audience._replace(removed=tuple(told))
 
 
@@ -295,7 +297,7 @@ def _approve_findings(
 
 def _confirm_lateness(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
     """Return whether the summons is late; refuse unless that is accepted (rule SUM)."""
-    summons_days = organisation_queries.get_charter(session).summons_days
+    summons_days = settings_queries.get_charter(session).summons_days
     late = domain.is_summons_late(meeting.held_on, clock.today(), summons_days)
     if late and not accepted:
         last_day = domain.last_summons_day(meeting.held_on, summons_days).isoformat()

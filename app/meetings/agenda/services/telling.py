@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.kernel.core import clock
@@ -43,7 +43,7 @@ def notify_recipients(session: Session, *, actor: Actor | None, meeting: Meeting
     if not unnotified:
         return False
     if is_short_notice(session, meeting, unnotified) and not late_accepted:
-        days = organisation_queries.get_charter(session).summons_days
+        days = settings_queries.get_charter(session).summons_days
         raise DomainError("meeting.short_notice", field="late_accepted", days=days)
     _notify_and_record(session, actor, meeting, unnotified, "meddelade med e-post")
     return True
@@ -69,7 +69,7 @@ def is_short_notice(session: Session, meeting: Meeting, unnotified: Mapping[Reci
         recipient.audience is Audience.SUMMONED and last_notified.day != day
         for recipient, last_notified in unnotified.items()
     )
-    days = organisation_queries.get_charter(session).summons_days
+    days = settings_queries.get_charter(session).summons_days
     is_held = meeting.state is not MeetingState.CANCELLED
     return is_held and is_new_day and domain.is_summons_late(meeting.held_on, clock.today(), days)
 

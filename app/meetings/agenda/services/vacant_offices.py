@@ -4,9 +4,9 @@ from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.domain.offices import Office, list_named_offices
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
@@ -26,7 +26,7 @@ def list_offices_to_elect(session: Session, meeting: Meeting) -> list[Office]:
     """List the offices that nobody holds on the meeting's day, unless the election is on its way already."""
     if meeting.body.kind is not BodyKind.BOARD:
         return []
-    roles = {seat.role for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)}
+    roles = {seat.role for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)}
     vacant = [office for office in Office if roles and office.role not in roles]
     if not vacant:
         return []

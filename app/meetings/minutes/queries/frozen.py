@@ -10,8 +10,8 @@ from sqlalchemy import ColumnElement, Select, and_, case, extract, false, func, 
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import User
-from app.association.organisation import queries as organisation
 from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Case, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
@@ -114,7 +114,7 @@ def meeting_end_date() -> ColumnElement[date]:
 def get_attestation_dates(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
     day = execute(session, _select_end_date(meeting_id=meeting_id)).scalar_one()
-    return attestation_dates(day, organisation.get_charter(session))
+    return attestation_dates(day, settings_queries.get_charter(session))
 
 
 @prepared

@@ -9,10 +9,10 @@ from sqlalchemy import exists, literal, or_, select, union, union_all
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, Charter
 from app.association.organisation.domain.board_size import NO_FIXED_SIZE, BoardSize
 from app.association.organisation.models import MemberOrganisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
@@ -234,7 +234,7 @@ def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.Minu
 
 def _load_charter_and_size(session: Session, meeting: Meeting) -> tuple[Charter, BoardSize]:
     """Return the charter and the number of seats, as they apply to the meeting's body and day."""
-    register = organisation_queries.get_board_register(session)
+    register = settings_queries.get_board_register(session)
     if meeting.body.kind is BodyKind.BOARD:
         return register.charter, register.count_seats(meeting.held_on)
     return register.charter.adapt_to_body(meeting.body.name), NO_FIXED_SIZE

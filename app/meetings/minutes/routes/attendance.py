@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from flask import flash, render_template, request, url_for
 
 from app.association.accounts import queries as accounts_queries
-from app.association.organisation.queries import list_seats_on
+from app.association.organisation.queries.seats import list_seats_on
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires

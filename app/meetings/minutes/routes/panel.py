@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel, DecisionCited
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -123,7 +123,7 @@ def _list_missing_signatures(session: Session, meeting: Meeting, rows: Sequence[
     waiting = [row for row in rows if not row.signed]
     if not waiting:
         return []
-    late = attestation_dates(waiting[0].over_on, organisation.get_charter(session)).late(clock.today())
+    late = attestation_dates(waiting[0].over_on, settings_queries.get_charter(session)).late(clock.today())
     href = url_for("signing.attestation", day=meeting.day)
     kind = "late" if late else "warning"
     return [PanelLack(f"{row.name} har inte justerat", href, kind) for row in waiting]
@@ -145,7 +145,7 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
     rows = list_waiting_signatures(session)
     is_office = actor.may(policies.FREEZE_MINUTES)
     unfinished_days = writing.map_unfinished_minutes(session, None if is_office else actor.person_id)
-    charter = organisation.get_charter(session) if rows or unfinished_days else Charter()
+    charter = settings_queries.get_charter(session) if rows or unfinished_days else Charter()
     tasks = [
         _build_writing_task(day, attestation_dates(ended_on, charter)) for day, ended_on in unfinished_days.items()
     ]
@@ -226,7 +226,7 @@ def build_treatment_panel(session: Session, case: Case, actor: Actor) -> CasePan
     rows = [row for row in writing.list_case_treatments(session, case.id) if actor.may(READ_AGENDA, row.meeting)]
     if not rows:
         return CasePanel()
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     immediate = _map_immediate_signed(session, rows, actor)
     has_been_held = any(row.meeting.state in _HELD for row in rows)
     heading = "Behandlat vid" if has_been_held else "Tas upp vid"

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from flask import render_template, request, url_for
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.queries import settings as settings_queries
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.kernel.core import clock
@@ -130,7 +130,7 @@ def decisions(year: int) -> ViewResponse:
         else []
     )
     list_rows = _build_decision_list(
-        rows, imported_rows, [*filter(may_read, unlisted)], organisation.get_charter(session), year
+        rows, imported_rows, [*filter(may_read, unlisted)], settings_queries.get_charter(session), year
     )
     main_rows = [list_row for list_row in list_rows if not list_row.is_hidden_by_default]
     shows_all = request.args.get("visa") == "alla"

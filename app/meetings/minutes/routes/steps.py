@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from flask import url_for
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
@@ -65,7 +65,7 @@ def _load_facts(meeting: Meeting, actor: Actor) -> StepFacts:
     sent_on = clock.local_date(outline.summons_sent_at) if outline.summons_sent_at else None
     summon_by = None
     if meeting.state in UNSENT and today <= meeting.held_on:
-        summon_by = last_summons_day(meeting.held_on, organisation.get_charter(session).summons_days)
+        summon_by = last_summons_day(meeting.held_on, settings_queries.get_charter(session).summons_days)
     return StepFacts(
         meeting.state,
         meeting.held_on,

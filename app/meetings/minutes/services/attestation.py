@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterStage
 from app.association.register.services import hooks as register_hooks
@@ -310,7 +311,9 @@ def prepare_extract(
     context = build_extract_context(
         frozen,
         numbers=sorted(set(numbers)),
-        pattern=organisation.get_charter(session).get_paragraph_pattern(meeting_row.body_id, meeting_row.held_on.year),
+        pattern=settings_queries.get_charter(session).get_paragraph_pattern(
+            meeting_row.body_id, meeting_row.held_on.year
+        ),
         year=meeting_row.held_on.year,
         attested=signature_days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),

@@ -14,6 +14,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.documents.files import services as files
@@ -90,8 +92,8 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
     ]
 
 
-def _list_seats(session: Session, body_id: int) -> list[organisation.SeatRow]:
-    return memo.memoize(session, f"seats:{body_id}", lambda: organisation.list_body_seats(session, body_id=body_id))
+def _list_seats(session: Session, body_id: int) -> list[seat_queries.SeatRow]:
+    return memo.memoize(session, f"seats:{body_id}", lambda: seat_queries.list_body_seats(session, body_id=body_id))
 
 
 def _check_seats(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
@@ -358,7 +360,7 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> files
 
 def list_paragraph_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series of §§ of every body that exists in a year (rule NUM)."""
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     return [
         NumberSeries(
             counter_name(series_of(body.id, year)),

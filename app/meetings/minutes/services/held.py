@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.seats import move_seat_start
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -26,14 +26,14 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     """Return why the meeting cannot be recorded as held (not begun, no seats), or None."""
     if meeting.hours.begins > clock.now():
         return DomainError("meeting.not_held_yet")
-    if not organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on):
+    if not seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on):
         return DomainError("meeting.no_members_that_day", day=meeting.held_on.isoformat())
     return None
 
 
-def find_first_seats(session: Session, meeting: Meeting) -> list[organisation_queries.SeatRow]:
+def find_first_seats(session: Session, meeting: Meeting) -> list[seat_queries.SeatRow]:
     """Return the seats that begin first, when all the body's seats begin after the meeting."""
-    seats = organisation_queries.list_body_seats(session, body_id=meeting.body_id)
+    seats = seat_queries.list_body_seats(session, body_id=meeting.body_id)
     first_day = min((seat.valid_from for seat in seats), default=meeting.held_on)
     return [seat for seat in seats if seat.valid_from == first_day > meeting.held_on]
 

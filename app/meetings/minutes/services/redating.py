@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -83,8 +83,8 @@ def _compute_hours(facts: MinutesFacts, meeting: Meeting, held_on: date, ends_on
     return Hours.of(held_on, meeting.starts_at, meeting.ends_at, ends_on)
 
 
-def _list_seats(session: Session, facts: MinutesFacts, day: date) -> list[organisation_queries.SeatRow]:
-    return list(organisation_queries.list_seats_on(session, body_id=facts.body_id, day=day))
+def _list_seats(session: Session, facts: MinutesFacts, day: date) -> list[seat_queries.SeatRow]:
+    return list(seat_queries.list_seats_on(session, body_id=facts.body_id, day=day))
 
 
 def _validate_day(session: Session, facts: MinutesFacts, held_on: date) -> None:

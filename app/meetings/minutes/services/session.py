@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -99,12 +99,12 @@ def _seat_coming_substitutes(session: Session, meeting: Meeting, roster: Sequenc
 def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
     """Build the roster of members, office and guests, with replies and default duties."""
     rows_by_person: dict[int, Attendance] = {}
-    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     for seat in seats:
         rows_by_person.setdefault(seat.person_id, _build_member_attendance(seat))
-    office_seats = organisation_queries.list_office_seats(session, meeting.held_on)
+    office_seats = seat_queries.list_office_seats(session, meeting.held_on)
     # The office's seats begin at set-up, which may be after a meeting that is recorded afterwards.
-    for seat in office_seats or organisation_queries.list_office_seats(session, clock.today()):
+    for seat in office_seats or seat_queries.list_office_seats(session, clock.today()):
         rows_by_person.setdefault(seat.person_id, _build_official_attendance(seat))
     for person in writing.list_invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
@@ -159,7 +159,7 @@ def rebuild_roster(session: Session, meeting: Meeting) -> None:
     _seat_coming_substitutes(session, meeting, roster)
 
 
-def _build_member_attendance(seat: organisation_queries.SeatRow) -> Attendance:
+def _build_member_attendance(seat: seat_queries.SeatRow) -> Attendance:
     capacity = _CAPACITIES[seat.role]
     return Attendance(
         person_id=seat.person_id,
@@ -169,7 +169,7 @@ def _build_member_attendance(seat: organisation_queries.SeatRow) -> Attendance:
     )
 
 
-def seats_differ(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> bool:
+def seats_differ(seats: Sequence[seat_queries.SeatRow], facts: MinutesFacts) -> bool:
     """Return whether the roster's members differ from the seats of the meeting's day."""
     capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)} | _map_kept_capacities(
         seats, facts
@@ -179,7 +179,7 @@ def seats_differ(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFa
     }
 
 
-def _map_kept_capacities(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> dict[int, Capacity]:
+def _map_kept_capacities(seats: Sequence[seat_queries.SeatRow], facts: MinutesFacts) -> dict[int, Capacity]:
     """Map the ledamöter to the roles that they came with, if this meeting's own election may have changed the seats."""
     signed_clauses = [
         clause for paragraph in facts.paragraphs if paragraph.immediate_version for clause in paragraph.clauses
@@ -203,7 +203,7 @@ def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Me
         DomainError: ``attendance.still_serves``; ``minutes.not_open``.
     """
     require_writable(session, meeting)
-    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     seated_by_person = {seat.person_id: _build_member_attendance(seat) for seat in reversed(seats)}
     for person_id, capacity in _map_kept_capacities(seats, queries.load_minutes(session, meeting.id)).items():
         seated_by_person[person_id].capacity = capacity
@@ -228,7 +228,7 @@ def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Me
     audit_roster_change(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
 
 
-def _build_official_attendance(seat: organisation_queries.SeatRow) -> Attendance:
+def _build_official_attendance(seat: seat_queries.SeatRow) -> Attendance:
     return Attendance(
         person_id=seat.person_id,
         capacity=Capacity.OFFICIAL,

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import queries as agenda_queries
@@ -58,7 +58,7 @@ def may_stay(session: Session, receipt: str) -> bool:
     meeting = queries.find_meeting(session, int(meeting_id))
     if person_id is None or meeting is None or meeting.day.slug != day or not may_be_saved(meeting):
         return False
-    actor = organisation.load_seats(session, Actor(int(user_id), person_id, ""), clock.today())
+    actor = seat_queries.load_seats(session, Actor(int(user_id), person_id, ""), clock.today())
     if not (actor.may(READ_MEETINGS, meeting) and actor.may(READ_AGENDA, meeting)):
         return False
     papers = agenda_queries.load_papers(session, meeting, as_draft=actor.may(PLAN_MEETINGS, meeting))

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_office, is_signed_in, permission
 from app.kernel.core.errors import NotFound
@@ -380,7 +380,7 @@ def list_review_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     if not actor.may(FREEZE_MINUTES):
         return []
     waiting = queries.list_waiting_signers(session)
-    charter = organisation.get_charter(session) if waiting else Charter()
+    charter = settings_queries.get_charter(session) if waiting else Charter()
     due = {
         signer.meeting_on: attestation_dates(signer.over_on, charter) for signer in waiting if not signer.paragraph_id
     }

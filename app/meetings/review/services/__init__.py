@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -188,7 +188,7 @@ def _unlock_version(session: Session, actor: Actor, version: MinutesVersion, rea
 
 def _notify_office(session: Session, version: MinutesVersion, refusal: models.ReviewRefusal) -> None:
     """E-mail everyone in the office that a signer has sent the minutes back."""
-    office = organisation.list_office_seats(session, clock.today())
+    office = seat_queries.list_office_seats(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
         notifications.queue_sent_back(session, version, (name, email), signer=refusal.name, reason=refusal.reason)
 

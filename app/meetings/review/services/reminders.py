@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries.departures import may_email
 from app.association.reminders.services import Awaited, send_reminder
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import CompoundSelect, select, union
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Record, RecordFile
 from app.documents.sealing.models import PdfExport
 from app.kernel.database import secrecy
@@ -100,7 +100,7 @@ def _name(session: Session, meeting: Meeting, item_number: str, paragraph: Parag
     day = format_day(meeting.held_on)
     if paragraph is not None and paragraph.number:
         year = meeting.held_on.year
-        pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
+        pattern = settings_queries.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
         return f"{format_label(pattern, paragraph.number, year)} den {day}"
     return f"Ärende {item_number} i kallelsen till den {day}" if item_number else f"Ett ärende den {day}"
 

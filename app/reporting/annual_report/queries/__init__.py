@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import Verdict
 from app.association.register.models import Record
@@ -306,9 +307,9 @@ def find_audit_report(document: YearDocument, file_id: int | None) -> AuditRepor
     return next((report for report in document.audits if report.file_id == file_id), None)
 
 
-def list_current_auditors(session: Session) -> list[organisation.SeatRow]:
+def list_current_auditors(session: Session) -> list[seat_queries.SeatRow]:
     """Return today's auditors, each once."""
-    seats = organisation.list_all_seats_on(session, clock.today())
+    seats = seat_queries.list_all_seats_on(session, clock.today())
     return list({seat.person_id: seat for seat in seats if seat.role is Role.AUDITOR}.values())
 
 

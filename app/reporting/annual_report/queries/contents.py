@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register.models import Record
 from app.funding.applications.domain import DIRECTION_WORDS
 from app.funding.applications.models import Application, ApplicationSection
@@ -60,13 +61,13 @@ def list_member_names(session: Session, year: int) -> tuple[str, ...]:
 
 def build_board_table(session: Session, year: int) -> Table | None:
     boards = (body for body in organisation.list_bodies(session) if body.kind is BodyKind.BOARD)
-    seats = [seat for body in boards for seat in organisation.list_body_seats(session, body_id=body.id)]
-    others = organisation.list_seats_outside_bodies(session)
+    seats = [seat for body in boards for seat in seat_queries.list_body_seats(session, body_id=body.id)]
+    others = seat_queries.list_seats_outside_bodies(session)
     auditors = (seat for seat in others if seat.role is Role.AUDITOR)
     return board.build_board_table(year, map(_to_term, seats), map(_to_term, auditors))
 
 
-def _to_term(seat: organisation.SeatRow) -> board.Term:
+def _to_term(seat: seat_queries.SeatRow) -> board.Term:
     return board.Term(
         seat.person_id,
         seat.name,

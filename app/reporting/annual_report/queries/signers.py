@@ -6,6 +6,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.minutes.domain.terms import Capacity
@@ -18,7 +19,7 @@ from app.reporting.annual_report.models import YearDocument
 
 def list_board_regulars(session: Session, day: date) -> list[Signatory]:
     """Return the board's regulars on a day, the chair first."""
-    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
+    seats = seat_queries.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
     regulars = [seat for seat in seats if seat.role in domain.REGULARS]
     regulars.sort(key=lambda seat: domain.REGULARS.index(seat.role))
     return [Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "") for seat in regulars]

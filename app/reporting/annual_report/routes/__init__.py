@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, abort, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services.hooks import map_decision_urls
 from app.decisions.matters.routes import list_between_notes
@@ -116,7 +116,7 @@ def index() -> ViewResponse:
             (this_year, PaperKind.ANNUAL),
             (this_year + 1, PaperKind.PLAN),
         ]
-        due_keys += [(this_year, PaperKind.INTERIM)] if organisation.get_charter(session).interim_report else []
+        due_keys += [(this_year, PaperKind.INTERIM)] if settings_queries.get_charter(session).interim_report else []
         rows = {key: {"state": "Inte påbörjad"} for key in due_keys} | rows
     years: dict[int, list[dict[str, str]]] = {}
     for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):

@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.funding.figures.domain import GENDERS, Gender
 from app.funding.figures.domain.display import is_small
 from app.kernel.core import clock
@@ -88,7 +88,7 @@ def _validate_bundle_counts(link: SurveyInvitation, counts: Counts) -> int:
 
 def _require_no_small_change(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
     """Reject a change after closing that would reveal a small group (rules ANON, SMALL)."""
-    min_group_size = organisation.get_charter(session).smallest_answers
+    min_group_size = settings_queries.get_charter(session).smallest_answers
     if survey.state is SurveyState.CLOSED and counting.reveals_small_change(before, after, min_group_size):
         raise DomainError("survey.few_late", least=min_group_size)
 
@@ -114,7 +114,7 @@ def leave_out_link(session: Session, *, actor: Actor, link: SurveyInvitation, is
         raise DomainError("survey.not_closed")
     if is_left_out == (link.left_out_on is not None):
         return
-    min_group_size = organisation.get_charter(session).smallest_answers
+    min_group_size = settings_queries.get_charter(session).smallest_answers
     if is_left_out and is_small(counting.count_forms(_sum_counts(link)), min_group_size):
         raise DomainError("survey.few_in_link", least=min_group_size)
     link.left_out_on = clock.today() if is_left_out else None

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, extract, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.finance.books import queries as books
 from app.finance.books.models import Book
 from app.finance.budget import queries as budget
@@ -75,7 +75,7 @@ def load_year(session: Session, year: int) -> Year:
             )
             for kind, document in documents.items()
         },
-        wants_interim=organisation.get_charter(session).interim_report,
+        wants_interim=settings_queries.get_charter(session).interim_report,
         has_budget=bool(budgets),
         budget_adopted_on=min((version.decided_on for version in budgets if version.decided_on), default=None),
         began_on=calendar.get_start_date(session),

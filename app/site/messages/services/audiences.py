@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.association.register import queries as register
 from app.association.register.services.hooks import list_recusal_hints
 from app.decisions.matters.queries.recusals import list_recusals
@@ -30,7 +31,7 @@ from app.site.messages.queries import recusals
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
-    from app.association.organisation.queries import SeatRow
+    from app.association.organisation.queries.seats import SeatRow
     from app.association.register.models import Case
     from app.funding.applications.models import Application
     from app.meetings.agenda.models import Meeting
@@ -129,7 +130,7 @@ def _list_deciding_groups(session: Session, case: Case, application: Application
 
 
 def _list_seats(session: Session, body: Body) -> list[SeatRow]:
-    return organisation.list_seats_on(session, body_id=body.id, day=clock.today())
+    return seat_queries.list_seats_on(session, body_id=body.id, day=clock.today())
 
 
 def _to_addressee(seat: SeatRow) -> Addressee:

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import DecisionCited
 from app.decisions.matters.queries.appeals import map_public_doubts
 from app.decisions.notice_board import queries as notice_board
@@ -116,8 +117,8 @@ def _build_sidebar_context(session: Session, today: date) -> dict[str, Any]:
             for member in members
             if member.party_type is kind
         ],
-        "by_mail": organisation.get_charter(session).decisions_by_mail,
-        "register_on_web": organisation.get_charter(session).register_on_web,
+        "by_mail": settings_queries.get_charter(session).decisions_by_mail,
+        "register_on_web": settings_queries.get_charter(session).register_on_web,
     }
 
 
@@ -193,7 +194,7 @@ def _render_decision_page(
         in_court=map_public_doubts(session, [meeting_row.meeting_id]).get((meeting_row.meeting_id, label)),
         last_day=period.last_day if period else None,
         today=today,
-        appeal_text=organisation.get_charter(session).how_to_appeal,
+        appeal_text=settings_queries.get_charter(session).how_to_appeal,
     )
 
 

@@ -5,7 +5,7 @@ from http import HTTPStatus
 
 from flask import render_template
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
@@ -25,7 +25,7 @@ class SubscribeForm(Form):
 @requires(PUBLIC)
 def ask() -> ViewResponse:
     """Take a subscription request; the response never reveals an existing subscription."""
-    if not organisation.get_charter(db.session()).decisions_by_mail:
+    if not settings_queries.get_charter(db.session()).decisions_by_mail:
         raise NotFound
     form = SubscribeForm()
     if form.validate_on_submit():

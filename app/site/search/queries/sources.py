@@ -8,9 +8,9 @@ from sqlalchemy import Select, func, literal_column, select
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
 from app.association.accounts.models import Person
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain import format_genitive
 from app.association.organisation.models import Body
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Case, Record
 from app.decisions.delegated.domain import format_label as delegated_label
 from app.decisions.delegated.models import DelegatedDecision
@@ -94,7 +94,7 @@ _MEETING = (Meeting.day.label("day"), Meeting.held_on, Body.name.label("body"))
 
 
 def _load_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
-    charter = organisation.get_charter(session)
+    charter = settings_queries.get_charter(session)
     clauses = _map_clauses_by_owner(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
         select(Paragraph, Meeting.state, Meeting.body_id, *_MEETING, Case.number)

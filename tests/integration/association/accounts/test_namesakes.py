@@ -10,7 +10,7 @@ from sqlalchemy import select, text, update
 from app.association.accounts import queries, services
 from app.association.accounts.models import Person
 from app.association.accounts.services import PersonFacts
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.config import ROOT
 from app.funding.applications.services import Colleague, ensure_applicant_login
 from app.kernel.core.actor import Role
@@ -31,7 +31,7 @@ def sign_up(session, name=NAME, email=EMAIL):
 def list_roles(session):
     """The roles of everybody called NAME, by address."""
     return sorted(
-        (row.email, [seat.role for seat in organisation.list_person_seats(session, row.id)])
+        (row.email, [seat.role for seat in seat_queries.list_person_seats(session, row.id)])
         for row in queries.list_people(session)
         if row.name == NAME
     )

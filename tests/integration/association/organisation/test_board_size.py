@@ -6,10 +6,11 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries
 from app.association.organisation.domain import PartyType
 from app.association.organisation.domain.board_size import BoardSize
 from app.association.organisation.models import Seat
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.stepping_in import propose_substitute, step_in
@@ -41,12 +42,12 @@ def get_seat(session, user):
 
 def test_the_office_confirms_the_proposed_number_in_one_press(db_session, office):
     assert TASK in office.get("/oversikt/att-gora").words
-    assert queries.count_board_seats(db_session, LAST_DAY) == BoardSize(5, is_confirmed=False)
+    assert settings_queries.count_board_seats(db_session, LAST_DAY) == BoardSize(5, is_confirmed=False)
 
     assert office.post(SIZE, data=office.get("/forbundet").form(SIZE)).status_code == 303
 
-    assert queries.count_board_seats(db_session, date(2015, 4, 1)) == BoardSize(5, is_confirmed=True)
-    assert queries.get_charter(db_session).board_seats == 5
+    assert settings_queries.count_board_seats(db_session, date(2015, 4, 1)) == BoardSize(5, is_confirmed=True)
+    assert settings_queries.get_charter(db_session).board_seats == 5
     assert TASK not in office.get("/oversikt/att-gora").words
 
 
@@ -55,20 +56,23 @@ def test_a_wrong_number_is_refused_or_can_be_replaced(db_session, office):
     for fault in ({"seats": "4"}, {"seats": "0"}, {"valid_from": "2018-01-01"}):
         assert office.post(SIZE, data=fields | fault).status_code == 422
     office.post(SIZE, data=fields | {"seats": "9", "valid_from": "2017-01-01"})
-    assert [queries.count_board_seats(db_session, day).seats for day in (date(2016, 12, 31), LAST_DAY)] == [5, 9]
+    assert [settings_queries.count_board_seats(db_session, day).seats for day in (date(2016, 12, 31), LAST_DAY)] == [
+        5,
+        9,
+    ]
 
     office.post(SIZE, data=office.get(SIZE).form() | {"seats": "7", "valid_from": "2017-01-01"})
 
-    assert queries.count_board_seats(db_session, LAST_DAY).seats == 7
+    assert settings_queries.count_board_seats(db_session, LAST_DAY).seats == 7
 
 
 def test_a_changed_setting_leaves_the_days_that_were_confirmed(db_session, world, clock):
     for day, seats in (("2017-02-15", 6), ("2017-06-01", 8)):
         clock.stop(f"{day}T12:00")
         association_services.change_settings(
-            db_session, actor=None, charter=replace(queries.get_charter(db_session), board_seats=seats)
+            db_session, actor=None, charter=replace(settings_queries.get_charter(db_session), board_seats=seats)
         )
-    assert [queries.count_board_seats(db_session, day).seats for day in (LAST_DAY, date(2017, 6, 1))] == [6, 8]
+    assert [settings_queries.count_board_seats(db_session, day).seats for day in (LAST_DAY, date(2017, 6, 1))] == [6, 8]
 
 
 def test_rule_f12_the_substitute_of_a_resigning_chair_becomes_a_ledamot(db_session, world, office):
@@ -78,12 +82,12 @@ def test_rule_f12_the_substitute_of_a_resigning_chair_becomes_a_ledamot(db_sessi
     fields = office.get("/forbundet").form(STEP_IN)
     assert office.post(STEP_IN, data=fields).status_code == 303
 
-    seats = queries.list_person_seats(db_session, world.board_users[5].person_id)
+    seats = seat_queries.list_person_seats(db_session, world.board_users[5].person_id)
     assert [(seat.role, seat.valid_from, seat.valid_to) for seat in seats] == [
         (Role.REGULAR, NEXT_DAY, TERM_END),
         (Role.SUBSTITUTE, date(2015, 4, 1), LAST_DAY),
     ]
-    assert queries.count_board_seats(db_session, NEXT_DAY) == BoardSize(5, is_confirmed=False)
+    assert settings_queries.count_board_seats(db_session, NEXT_DAY) == BoardSize(5, is_confirmed=False)
     assert STEP_IN not in office.get("/forbundet").text
 
 
@@ -114,7 +118,7 @@ def test_rule_f12_nobody_steps_in_at_the_end_of_the_term_or_before_a_successor(d
 
 
 def test_no_seats_are_invented_for_another_body(db_session, world):
-    assert queries.count_body_seats(db_session, world.group.kind, LAST_DAY).seats == 0
+    assert settings_queries.count_body_seats(db_session, world.group.kind, LAST_DAY).seats == 0
 
 
 def test_rule_f9_fewer_seats_than_members_are_refused_in_both_forms(db_session, world, office):
@@ -134,7 +138,7 @@ def test_a_new_member_has_no_seat_before_its_first_day(db_session, office):
 
     office.post(path, data=office.get(path).form() | {"name": "Sörsele kommun", "party_type": PartyType.MUNICIPALITY})
 
-    sizes = [queries.count_board_seats(db_session, day) for day in (LAST_DAY, date(2017, 2, 15))]
+    sizes = [settings_queries.count_board_seats(db_session, day) for day in (LAST_DAY, date(2017, 2, 15))]
     assert [(size.seats, size.is_confirmed) for size in sizes] == [(5, True), (6, False)]
 
 
@@ -162,7 +166,7 @@ def test_rule_f13_fewer_seats_than_there_are_ledamoter_cannot_be_confirmed(db_se
     with pytest.raises(DomainError, match="seats_too_few"):
         confirm_board_seats(db_session, actor=None, seats=5)
 
-    assert queries.count_board_seats(db_session, LAST_DAY) == BoardSize(6, is_confirmed=False)
+    assert settings_queries.count_board_seats(db_session, LAST_DAY) == BoardSize(6, is_confirmed=False)
 
 
 def test_rule_f12_nobody_steps_in_for_a_seat_that_never_ends(db_session, world):

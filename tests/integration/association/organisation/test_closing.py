@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import members as member_services
 from app.funding.applications.models import GroupMeeting
 from app.kernel.core.actor import Actor
@@ -43,7 +43,7 @@ def test_a_group_loses_its_seats_and_later_meetings_and_is_notified_once(office,
 
     assert db_session.scalars(select(GroupMeeting.held_on).filter_by(is_cancelled=True)).all() == [LATER]
     assert sorted(message.recipient for message in outbox() if message.calendar_method == "CANCEL") == summoned != []
-    assert {seat.valid_to for seat in queries.list_body_seats(db_session, body_id=world.group.id)} == {LAST_DAY}
+    assert {seat.valid_to for seat in seat_queries.list_body_seats(db_session, body_id=world.group.id)} == {LAST_DAY}
     assert len(office.get("/oversikt").tree.xpath("//a[contains(., 'eller byt grupp')]")) == 1
     assert press(office, NEW, body_id=world.group.id, **OCCASION | {"held_on": "2017-04-04"}).status_code == 422
 
@@ -61,8 +61,8 @@ def test_a_closed_presidium_has_no_later_meetings(office, db_session, world, dir
 
 
 def test_a_seat_that_outlasts_its_body_gives_no_rights(db_session, world):
-    member = Actor(0, queries.list_body_seats(db_session, body_id=world.group.id)[0].person_id, "")
+    member = Actor(0, seat_queries.list_body_seats(db_session, body_id=world.group.id)[0].person_id, "")
     world.group.ended_on = LAST_DAY
     db_session.commit()
 
-    assert [len(queries.load_seats(db_session, member, day).seats) for day in (LAST_DAY, LATER)] == [1, 0]
+    assert [len(seat_queries.load_seats(db_session, member, day).seats) for day in (LAST_DAY, LATER)] == [1, 0]

@@ -6,9 +6,9 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.queries import get_person_roles
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.seats import get_person_roles
 from app.funding.payments.domain import APPROVE_REQUEST, READ_EVIDENCE
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
@@ -24,11 +24,11 @@ def committee(db_session, world):
 
 @pytest.mark.parametrize("kind", [BodyKind.COMMITTEE, BodyKind.PRESIDIUM])
 def test_a_substitute_who_chairs_another_body_is_no_chair_of_the_board(db_session, world, kind):
-    seats = queries.list_body_seats(db_session, body_id=world.board.id)
+    seats = seat_queries.list_body_seats(db_session, body_id=world.board.id)
     user = next(user for user in world.board_users if user.person_id == seats[-1].person_id)
     create_seat(db_session, user.person, Role.CHAIR, body=create_body(db_session, "Annat", kind))
 
-    actor = queries.load_seats(db_session, Actor(user.id, user.person_id, ""), kernel_clock.today())
+    actor = seat_queries.load_seats(db_session, Actor(user.id, user.person_id, ""), kernel_clock.today())
     assert actor.roles == {Role.SUBSTITUTE}
     assert not any(map(actor.may, (READ_EVIDENCE, APPROVE_REQUEST, SIGN_DOCUMENT)))
 
@@ -57,7 +57,7 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
     db_session, world, committee, as_user, ends_too
 ):
     person, office = world.board_users[2].person, as_user(world.director)
-    (board_seat,) = queries.list_person_seats(db_session, person.id)
+    (board_seat,) = seat_queries.list_person_seats(db_session, person.id)
     seat = create_seat(db_session, person, Role.REGULAR, body=committee)
     task = f'href="/forbundet/platser/{seat.id}"'
     assert task not in office.get("/oversikt").text
@@ -68,7 +68,7 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
         del fields["ends_committee_seats"]
     assert office.post(path, data=fields).status_code == 303
 
-    (stored,) = queries.list_body_seats(db_session, body_id=committee.id)
+    (stored,) = seat_queries.list_body_seats(db_session, body_id=committee.id)
     assert stored.valid_to == (date(2017, 2, 28) if ends_too else None)
     assert (task in office.get("/oversikt").text) is not ends_too
 

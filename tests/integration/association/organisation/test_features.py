@@ -10,6 +10,7 @@ import pytest
 
 from app.association.organisation import queries
 from app.association.organisation.queries import get_association
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.features import choose_features, unless_hidden
 from app.association.reminders import services as reminders
@@ -87,7 +88,7 @@ def test_a_feature_is_refused_without_those_it_requires(browser, db_session, fea
 
 
 def test_hidden_settings_keep_their_values_when_the_others_are_saved(browser, db_session):
-    stored = replace(queries.get_charter(db_session), move_percent=25)
+    stored = replace(settings_queries.get_charter(db_session), move_percent=25)
     association_services.change_settings(db_session, actor=None, charter=stored)
     choose_features(db_session, actor=None, features={Feature.MEETINGS})
 
@@ -98,7 +99,7 @@ def test_hidden_settings_keep_their_values_when_the_others_are_saved(browser, db
     browser.post("/forbundet/installningar", data=values | {"summons_days": "9"})
 
     db_session.expire_all()
-    assert queries.get_charter(db_session) == replace(stored, summons_days=9)
+    assert settings_queries.get_charter(db_session) == replace(stored, summons_days=9)
 
 
 def test_reminders_pause_while_their_feature_is_off(db_session, world, monkeypatch):

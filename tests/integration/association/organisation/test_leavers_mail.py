@@ -7,7 +7,8 @@ from datetime import date
 import pytest
 
 from app.association.accounts.services import close_user
-from app.association.organisation import queries
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import duties, leaving
 from app.association.reminders import services as reminders
 from app.funding.applications import notifications
@@ -26,7 +27,7 @@ def send_away(request, db_session, director):
         if request.param == "closed":
             close_user(db_session, actor=director, person_id=user.person_id)
         else:
-            choices = leaving.Choices({seat.id for seat in queries.list_person_seats(db_session, user.person_id)})
+            choices = leaving.Choices({seat.id for seat in seat_queries.list_person_seats(db_session, user.person_id)})
             leaving.record_departure(
                 db_session, actor=director, person_id=user.person_id, last_day=date(2017, 2, 14), choices=choices
             )
@@ -64,11 +65,11 @@ def test_an_applicant_gets_no_mail_and_the_office_gets_a_task(db_session, world,
 
 def test_a_successor_who_has_inherited_the_address_gets_mail(db_session, world, send_away):
     send_away(world.administrator)
-    assert not queries.may_email(db_session, world.administrator.email.upper())
+    assert not departure_queries.may_email(db_session, world.administrator.email.upper())
 
     create_person(db_session, "Ny Kanslist", email=world.administrator.email)
 
-    assert queries.may_email(db_session, world.administrator.email)
+    assert departure_queries.may_email(db_session, world.administrator.email)
 
 
 def test_the_calendar_feed_has_no_meetings(app, client, db_session, world, send_away):

@@ -7,10 +7,11 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Seat
+from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import duties, leaving
 from app.association.organisation.services.offices import give_office
 from app.association.register.services import cases as register_cases
@@ -49,7 +50,7 @@ def take_back(client, user):
 
 
 def list_seats(session, user):
-    return [(seat.role, seat.valid_to) for seat in queries.list_person_seats(session, user.person_id)]
+    return [(seat.role, seat.valid_to) for seat in seat_queries.list_person_seats(session, user.person_id)]
 
 
 def list_stranded(session):
@@ -90,14 +91,14 @@ def test_one_press_hands_everything_over_and_can_be_taken_back(db_session, world
     assert closed.responsible_id == director.person_id
     assert list_seats(db_session, world.director) == [(Role.DIRECTOR, date(2017, 2, 10))]
     assert world.director.closed_at is None
-    assert not queries.may_email(db_session, world.director.email)
+    assert not departure_queries.may_email(db_session, world.director.email)
     assert list_stranded(db_session) == []
 
     take_back(clerk, world.director)
 
     assert list_holders() == [director.person_id] * 3
     assert list_seats(db_session, world.director) == [(Role.DIRECTOR, None)]
-    assert queries.may_email(db_session, world.director.email)
+    assert departure_queries.may_email(db_session, world.director.email)
 
 
 def test_she_keeps_her_cases_and_account_through_a_future_last_day(db_session, world, director, as_user, case, clock):
@@ -140,7 +141,7 @@ def test_somebody_who_stays_in_another_role_has_not_left(db_session, world, dire
 
     assert list_seats(db_session, world.director) == [(Role.DIRECTOR, date(2017, 2, 10)), (Role.MEMBER, None)]
     assert case.responsible_id == director.person_id
-    assert queries.may_email(db_session, world.director.email)
+    assert departure_queries.may_email(db_session, world.director.email)
     assert list_stranded(db_session) == []
 
 
@@ -170,7 +171,7 @@ def test_the_substitute_steps_in_and_out_again(db_session, world, clerk):
 @pytest.mark.parametrize(("steps_in", "roles"), [("y", [Role.REGULAR, Role.SUBSTITUTE]), (None, [Role.SUBSTITUTE])])
 def test_the_seats_form_offers_the_substitute_and_leads_on(db_session, world, clerk, steps_in, roles):
     meeting = meetings.create_meeting(db_session, world, convener_id=world.chair.person_id)
-    (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, world.chair.person_id)
 
     response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, steps_in=steps_in)
 
@@ -182,7 +183,7 @@ def test_the_seats_form_offers_the_substitute_and_leads_on(db_session, world, cl
 
 
 def test_saving_a_seat_unchanged_seats_nobody(db_session, world, clerk):
-    (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, world.chair.person_id)
     assert press(clerk, f"/forbundet/platser/{seat.id}").location == f"/forbundet/organ/{world.board.id}"
     assert [role for role, _ in list_seats(db_session, world.board_users[5])] == [Role.SUBSTITUTE]
 
@@ -269,7 +270,7 @@ def test_leaving_when_one_seat_ends_takes_the_later_ones_too(db_session, world, 
 )
 def test_the_seats_form_asks_about_later_seats(db_session, world, director, clerk, answer, seat_count, substitute_role):
     elect(db_session, director, world.board_users[2], date(2017, 3, 1))
-    seat = queries.list_person_seats(db_session, world.chair.person_id)[0]
+    seat = seat_queries.list_person_seats(db_session, world.chair.person_id)[0]
 
     response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, later_seats=answer, steps_in="y")
 
@@ -285,7 +286,7 @@ def test_the_vice_chair_convenes_until_there_is_a_new_chair(db_session, world, d
 
     press(clerk, build_path(world.chair, FUTURE), closes_account="no")
 
-    (departure,) = queries.list_departures(db_session, world.chair.person_id)
+    (departure,) = departure_queries.list_departures(db_session, world.chair.person_id)
     assert [row.successor_id for row in departure.handovers] == [None, None]
     assert find_convener(db_session, meeting) == world.vice_chair.person
     elect(db_session, director, world.board_users[2], date(2017, 2, 22))
@@ -295,7 +296,7 @@ def test_the_vice_chair_convenes_until_there_is_a_new_chair(db_session, world, d
 def test_a_later_seat_that_has_been_used_leads_to_a_later_last_day(db_session, world, director, clerk):
     meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
     user = world.board_users[2]
-    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, user.person_id)
 
     page = clerk.get(build_path(user, "2014-01-01"))
 
@@ -331,7 +332,7 @@ def test_a_new_last_day_waits_until_the_first_is_taken_back(db_session, world, d
 
 def test_a_seat_is_not_extended_past_a_coming_last_day(db_session, world, clerk):
     user = world.group_users[0]
-    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, user.person_id)
     press(clerk, build_path(user, FUTURE), closes_account="yes")
 
     refused = press(clerk, f"/forbundet/platser/{seat.id}", valid_to="2017-02-28")
@@ -342,13 +343,13 @@ def test_a_seat_is_not_extended_past_a_coming_last_day(db_session, world, clerk)
 
 def test_ending_one_of_two_seats_keeps_her_duties_until_she_leaves(db_session, world, director, clerk, case):
     user = world.group_users[0]
-    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, user.person_id)
     create_seat(db_session, user.person, Role.AUDITOR)
     case.responsible_id = user.person_id
 
     press(clerk, press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST).location, closes_account="no")
 
-    (departure,) = queries.list_departures(db_session, user.person_id)
+    (departure,) = departure_queries.list_departures(db_session, user.person_id)
     assert [(row.duty, row.outcome) for row in departure.handovers] == [("cases", "keep")]
     register_cases.close_case(db_session, actor=director, case_id=case.id)
     press(clerk, build_path(user, "2017-02-14"), closes_account="yes")
@@ -357,7 +358,7 @@ def test_ending_one_of_two_seats_keeps_her_duties_until_she_leaves(db_session, w
 
 @pytest.mark.parametrize("ticks", [{}, {"steps_in": "y"}])
 def test_the_seats_form_seats_the_substitute_only_if_asked_and_says_so(db_session, world, clerk, ticks):
-    (seat,) = queries.list_person_seats(db_session, world.board_users[2].person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, world.board_users[2].person_id)
     substitute = world.board_users[7]
 
     page = clerk.get(press(clerk, f"/forbundet/platser/{seat.id}", valid_to=FUTURE, **ticks).location)
@@ -368,7 +369,7 @@ def test_the_seats_form_seats_the_substitute_only_if_asked_and_says_so(db_sessio
 
 def test_somebody_who_is_promoted_hands_nothing_over(db_session, world, clerk, case):
     user = world.group_users[0]
-    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, user.person_id)
     create_seat(db_session, user.person, Role.ADMINISTRATOR, valid_from=date(2017, 2, 21))
     case.responsible_id = user.person_id
 
@@ -396,7 +397,7 @@ def test_a_confirmed_approver_is_pointed_out(db_session, world):
 
 def leave(session, actor, user, day=PAST, **choices):
     """Record a last day. All her seats end, unless ``ending_seat_ids`` says otherwise."""
-    choices.setdefault("ending_seat_ids", [seat.id for seat in queries.list_person_seats(session, user.person_id)])
+    choices.setdefault("ending_seat_ids", [seat.id for seat in seat_queries.list_person_seats(session, user.person_id)])
     return leaving.record_departure(
         session,
         actor=actor,
@@ -432,8 +433,8 @@ def test_a_successor_must_be_able_to_take_over_and_nobody_shuts_herself_out(db_s
 
 def test_a_substitute_needs_a_vacant_seat_and_stays_once_she_has_served(db_session, world, director, clock):
     regular = world.board_users[2]
-    (seat,) = queries.list_person_seats(db_session, regular.person_id)
-    (substitute,) = queries.list_person_seats(db_session, world.board_users[7].person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, regular.person_id)
+    (substitute,) = seat_queries.list_person_seats(db_session, world.board_users[7].person_id)
     with pytest.raises(DomainError, match="seat_kept"), db_session.begin_nested():
         leave(db_session, director, regular, ending_seat_ids=[], substitute_seat_ids={seat.id: substitute.id})
 
@@ -500,7 +501,7 @@ def test_taking_back_leaves_an_edited_seat_a_closed_case_and_one_that_another_ha
 
 def test_a_seat_may_end_before_a_coming_last_day(db_session, world, director, clerk):
     user = world.group_users[0]
-    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    (seat,) = seat_queries.list_person_seats(db_session, user.person_id)
     leave(db_session, director, user, FUTURE)
 
     press(clerk, f"/forbundet/platser/{seat.id}", valid_to="2017-02-17")

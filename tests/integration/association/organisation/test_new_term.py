@@ -9,6 +9,7 @@ import pytest
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import terms
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -30,7 +31,7 @@ def keys(db_session, office):
 
 
 def list_board(session, day):
-    seats = queries.list_seats_on(session, body_id=queries.get_board(session).id, day=day)
+    seats = seat_queries.list_seats_on(session, body_id=queries.get_board(session).id, day=day)
     return {seat.name: (seat.role, seat.member_organisation) for seat in seats}
 
 
@@ -66,10 +67,10 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
     expected["Viola Ny"] = Role.VICE_CHAIR, before[chair.name][1]
     expected[vice_chair.name] = Role.CHAIR, before[vice_chair.name][1]
     assert list_board(db_session, date(2023, 3, 31)) == list_board(db_session, FIRST_DAY) == expected
-    assert queries.get_person_roles(db_session, chair.id, FIRST_DAY) == {(Role.MEMBER, world.group.id)}
-    assert (Role.REGULAR, committee.id) in queries.get_person_roles(db_session, vice_chair.id, FIRST_DAY)
+    assert seat_queries.get_person_roles(db_session, chair.id, FIRST_DAY) == {(Role.MEMBER, world.group.id)}
+    assert (Role.REGULAR, committee.id) in seat_queries.get_person_roles(db_session, vice_chair.id, FIRST_DAY)
     namesakes = [row for row in accounts.list_people(db_session) if row.name == "Viola Ny"]
-    assert [len(queries.list_person_seats(db_session, row.id)) for row in namesakes] == [0, 1]
+    assert [len(seat_queries.list_person_seats(db_session, row.id)) for row in namesakes] == [0, 1]
 
 
 def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
@@ -90,7 +91,7 @@ def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
 
 
 def test_invalid_form_saves_nothing(db_session, world, office, keys):
-    seats, key = queries.list_body_seats(db_session, body_id=world.board.id), keys["Rut Boman"]
+    seats, key = seat_queries.list_body_seats(db_session, body_id=world.board.id), keys["Rut Boman"]
     fields = office.get(PATH).form() | {"first_day": "2019-03-15", "do": "save"}
     for fault in (
         {f"{key}-role": "chair", f"{keys[world.chair.person.name]}-role": "chair"},
@@ -100,7 +101,7 @@ def test_invalid_form_saves_nothing(db_session, world, office, keys):
         {"last_day": "2019-01-01"},
     ):
         assert office.post(PATH, data=fields | fault).status_code == 422, fault
-    assert queries.list_body_seats(db_session, body_id=world.board.id) == seats
+    assert seat_queries.list_body_seats(db_session, body_id=world.board.id) == seats
 
 
 def test_clashing_appointments_have_their_own_error_codes(db_session, world, director, office):

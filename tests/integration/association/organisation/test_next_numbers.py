@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from app.association.organisation import queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services import numbering
 from app.association.register.services import cases as register_cases
@@ -41,7 +41,7 @@ def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(db_sessi
 
 
 def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(db_session, world, client, sign_in):
-    charter = replace(queries.get_charter(db_session), per_capsulam=True)
+    charter = replace(settings_queries.get_charter(db_session), per_capsulam=True)
     association_services.change_settings(db_session, actor=cycle.office(world), charter=charter)
     sign_in(client, world.director)
 

@@ -6,8 +6,8 @@ import pytest
 from sqlalchemy import insert
 from sqlalchemy.exc import DBAPIError
 
-from app.association.organisation import queries
 from app.association.organisation.models import ParagraphPattern
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import numbering
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import services as minutes_services
@@ -63,7 +63,7 @@ def test_rule_num_pattern_in_use_cannot_be_removed(db_session, world):
     assert catch_refusal(remove, in_use) == ("association.pattern_in_use", None)
     remove(later)
     db_session.flush()
-    assert [pattern.from_year for pattern in queries.get_charter(db_session).paragraph_patterns] == [2016]
+    assert [pattern.from_year for pattern in settings_queries.get_charter(db_session).paragraph_patterns] == [2016]
 
 
 def test_rule_num_default_pattern_cannot_change_while_in_use(db_session, world, client, sign_in):
@@ -127,9 +127,9 @@ def test_office_previews_adds_and_removes_a_pattern(db_session, world, client, s
     assert "Exempel: § 63/2017" in preview.words
     assert client.post(PAGE, data=form).status_code == 303
     assert "Styrelsen 2017 § {nummer}/{år} § 63/2017" in client.get(PAGE).words
-    stored_pattern = queries.get_charter(db_session).paragraph_patterns[0]
+    stored_pattern = settings_queries.get_charter(db_session).paragraph_patterns[0]
     assert client.post(f"{PAGE}/{stored_pattern.id}/ta-bort").status_code == 303
-    assert queries.get_charter(db_session).paragraph_patterns == ()
+    assert settings_queries.get_charter(db_session).paragraph_patterns == ()
     assert client.post(f"{PAGE}/{stored_pattern.id}/ta-bort").status_code == 404
 
 

@@ -5,8 +5,8 @@ from functools import partial
 
 import pytest
 
-from app.association.organisation import queries
 from app.association.organisation.domain.offices import Office
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.offices import give_office
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -15,7 +15,7 @@ MARCH = date(2017, 3, 1)
 
 
 def list_periods(session, user):
-    seats = queries.list_person_seats(session, user.person_id)
+    seats = seat_queries.list_person_seats(session, user.person_id)
     return sorted((str(seat.valid_from), str(seat.valid_to), seat.role) for seat in seats)
 
 

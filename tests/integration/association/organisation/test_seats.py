@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
 from app.association.organisation.models import Seat
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import seats as seat_services
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -46,7 +47,7 @@ class TestSeats:
     def test_rule_f11_the_terms_last_day_is_suggested_for_the_first_seat(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor
     ) -> None:
-        for seat in queries.list_body_seats(db_session, body_id=world.board.id):
+        for seat in seat_queries.list_body_seats(db_session, body_id=world.board.id):
             queries.get_row(db_session, Seat, seat.id).valid_to = date(2016, 12, 31)
         page = client.get(f"/forbundet/organ/{world.board.id}/platser/ny")
         assert page.value("valid_to") == "2020-03-31"
@@ -117,9 +118,9 @@ class TestSeats:
         self.post_seat(client, world, valid_from="2017-03-01")
         assert "Kommande" in client.get(f"/forbundet/organ/{world.board.id}").words
         person = world.group_users[0].person_id
-        today = queries.get_person_roles(db_session, person, date(2017, 2, 28))
+        today = seat_queries.get_person_roles(db_session, person, date(2017, 2, 28))
         assert today == {(Role.MEMBER, world.group.id)}
-        then = queries.get_person_roles(db_session, person, date(2017, 3, 1))
+        then = seat_queries.get_person_roles(db_session, person, date(2017, 3, 1))
         assert then == {(Role.MEMBER, world.group.id), (Role.SUBSTITUTE, world.board.id)}
 
     def test_roles_outside_bodies_are_kept_on_a_page_of_their_own(
@@ -133,7 +134,7 @@ class TestSeats:
     def test_last_office_seat_cannot_be_ended(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor
     ) -> None:
-        seats = queries.list_office_seats(db_session, date(2017, 2, 15))
+        seats = seat_queries.list_office_seats(db_session, date(2017, 2, 15))
         [director, administrator] = [f"/forbundet/platser/{s.id}" for s in seats]
         form = client.get(administrator).form() | {"valid_to": "2017-02-14"}
         assert client.post(administrator, data=form).status_code == 303
@@ -141,7 +142,7 @@ class TestSeats:
         page = client.post(director, data=form)
         assert page.status_code == 422
         assert page.words.count("Lägg till en efterträdare först.") == 2
-        assert queries.list_office_seats(db_session, date(2017, 2, 15))
+        assert seat_queries.list_office_seats(db_session, date(2017, 2, 15))
 
     def test_a_role_that_the_body_does_not_have_is_refused_by_the_service(
         self, db_session: Session, world: World, office: Actor
@@ -166,7 +167,7 @@ class TestSeats:
     def test_rule_sub_substitutes_come_in_order_of_call_after_the_regulars(
         self, db_session: Session, world: World
     ) -> None:
-        rows = queries.list_seats_on(db_session, body_id=world.board.id, day=date(2017, 2, 24))
+        rows = seat_queries.list_seats_on(db_session, body_id=world.board.id, day=date(2017, 2, 24))
         names = [row.name for row in rows]
         assert names == [*factory.REGULARS, *factory.SUBSTITUTES]
         assert (rows[0].role_word, rows[5].member_organisation) == ("ordförande", "Arbetsförmedlingen")
@@ -175,5 +176,5 @@ class TestSeats:
         assert client.get("/forbundet/platser/999").status_code == 404
 
     def test_all_seats_of_a_person_are_listed(self, db_session: Session, world: World) -> None:
-        [seat] = queries.list_person_seats(db_session, world.chair.person_id)
+        [seat] = seat_queries.list_person_seats(db_session, world.chair.person_id)
         assert seat.body_name == "Styrelsen"

@@ -15,6 +15,8 @@ from app.association.accounts.services import PersonFacts
 from app.association.organisation import queries
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Association, MemberOrganisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -120,7 +122,7 @@ def test_setup_creates_everything_only_at_the_last_step(client: HtmlClient, db_s
     assert response.location == "/oversikt"
     assert client.get("/oversikt").status_code == 200
     assert queries.get_hidden_features(db_session) == {Feature.MONEY, Feature.YEAR, Feature.SURVEYS}
-    assert queries.get_charter(db_session).appeal_court == "Umeå"
+    assert settings_queries.get_charter(db_session).appeal_court == "Umeå"
     group = queries.find_preparatory_group(db_session, date(2017, 2, 15))
     assert group.name == "Utvecklingsgruppen"
     steps = client.get("/oversikt").tree.xpath("//main//a/@href")
@@ -133,8 +135,8 @@ def test_setup_creates_everything_only_at_the_last_step(client: HtmlClient, db_s
     assert [m.name for m in queries.list_members(db_session)][-1] == "Norrsele kommun"
     assert queries.get_board(db_session).name == "Förbundsstyrelsen"
     assert queries.list_notice_boards(db_session)[0].digital
-    assert queries.get_charter(db_session).papers_by_link
-    [director] = queries.list_office_seats(db_session, date(2017, 2, 15))
+    assert settings_queries.get_charter(db_session).papers_by_link
+    [director] = seat_queries.list_office_seats(db_session, date(2017, 2, 15))
     assert (director.name, director.role) == ("Maj Lindell", Role.DIRECTOR)
     numbers = client.get("/forbundet/nummer").words
     assert "Nästa blir § 57." in numbers

@@ -13,6 +13,7 @@ from app.association.organisation import queries
 from app.association.organisation.domain import SETTING_NAMES, Charter
 from app.association.organisation.domain.settings import BY_HEADING
 from app.association.organisation.models import Setting
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Actor
 from tests.conftest import Clock
@@ -63,13 +64,13 @@ class TestSettings:
         assert "6 kap. 35 § kommunallagen" in page.words
         client.post("/forbundet/installningar", data=page.form())
         assert db_session.scalars(select(Setting)).all() == []
-        assert queries.get_charter(db_session) == Charter()
+        assert settings_queries.get_charter(db_session) == Charter()
 
     def test_only_non_default_settings_are_stored(self, client: HtmlClient, db_session: Session, office: Actor) -> None:
         form = client.get("/forbundet/installningar").form()
         several_changes = form | {"summons_days": "10", "decision_first": "y", "opening_items": "Ett\r\nTvå"}
         assert client.post("/forbundet/installningar", data=several_changes).status_code == 303
-        charter = queries.get_charter(db_session)
+        charter = settings_queries.get_charter(db_session)
         assert (charter.summons_days, charter.decision_first) == (10, True)
         assert charter.opening_items == "Ett\nTvå"
         page = client.get("/forbundet/installningar")
@@ -77,10 +78,10 @@ class TestSettings:
         assert client.post("/forbundet/installningar", data=several_changes).status_code == 303
         single_change = form | {"summons_days": "10", "version": page.value("version")}
         assert client.post("/forbundet/installningar", data=single_change).status_code == 303
-        assert queries.get_charter(db_session) == Charter(summons_days=10)
+        assert settings_queries.get_charter(db_session) == Charter(summons_days=10)
         form["version"] = client.get("/forbundet/installningar").value("version")
         assert client.post("/forbundet/installningar", data=form).status_code == 303
-        assert queries.get_charter(db_session) == Charter()
+        assert settings_queries.get_charter(db_session) == Charter()
 
     def test_saving_a_subject_changes_no_other_setting(
         self, client: HtmlClient, db_session: Session, office: Actor
@@ -97,7 +98,7 @@ class TestSettings:
             posted = {name: value for name, value in form.items() if name not in unticked}
             assert client.post(url, data={"summons_days": "3"} | posted).status_code == 303
             stored = replace(stored, **dict.fromkeys(unticked, False))
-            assert queries.get_charter(db_session) == stored
+            assert settings_queries.get_charter(db_session) == stored
 
     def test_a_link_opens_its_setting_and_returns_within_the_site(self, client: HtmlClient, office: Actor) -> None:
         origin = "/forbundet/nummer?ar=2017"
@@ -121,9 +122,9 @@ class TestSettings:
         page = client.post("/forbundet/installningar", data=form | later)
         assert "”Kallelse senast” har ändrats till ”10” sedan du öppnade sidan" in page.words
         assert "har ändrats till ”Ja”" not in page.words
-        assert queries.get_charter(db_session).summons_days == 10
+        assert settings_queries.get_charter(db_session).summons_days == 10
         client.post("/forbundet/installningar", data=page.form() | {"summons_days": "10"})
-        assert queries.get_charter(db_session) == Charter(summons_days=10, group_days=9, decision_first=True)
+        assert settings_queries.get_charter(db_session) == Charter(summons_days=10, group_days=9, decision_first=True)
 
     def test_rule_o9_the_pattern_of_case_numbers_is_written_in_swedish(
         self, client: HtmlClient, db_session: Session, office: Actor
@@ -132,7 +133,7 @@ class TestSettings:
         assert form["case_pattern"] == "{år}/{nummer:4}"
         other = form | {"case_pattern": "SF-{år}-{nummer:3}"}
         assert client.post("/forbundet/installningar", data=other).status_code == 303
-        assert queries.get_charter(db_session).case_pattern == "SF-{year}-{serial:03d}"
+        assert settings_queries.get_charter(db_session).case_pattern == "SF-{year}-{serial:03d}"
         assert "Förvalt: {år}/{nummer:4}" in client.get("/forbundet/installningar").words
 
     def test_invalid_setting_is_refused(self, client: HtmlClient, office: Actor) -> None:
@@ -153,7 +154,7 @@ class TestSettings:
 
         for typed in ({"summons_days": "8"}, {"attestation_days": "15"}, {"attestation_days": "14"}):
             status = client.post(address, data=client.get(address).form() | typed).status_code
-            stored.append((status, queries.get_charter(db_session).attestation_days))
+            stored.append((status, settings_queries.get_charter(db_session).attestation_days))
 
         assert stored == [(303, 30), (422, 30), (303, 14)]
 
@@ -161,4 +162,4 @@ class TestSettings:
         moment = clock.move(hours=0)
         db_session.add(Setting(name="avskaffad", value=1, changed_at=moment))
         db_session.flush()
-        assert queries.get_charter(db_session) == Charter()
+        assert settings_queries.get_charter(db_session) == Charter()

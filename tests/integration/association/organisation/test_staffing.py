@@ -5,9 +5,9 @@ from datetime import date
 import pytest
 from sqlalchemy import select, update
 
-from app.association.organisation import queries
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import MemberOrganisation, Seat
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.leaving import Choices, record_departure
 from app.association.organisation.services.rescue import add_administrator
 from app.kernel.core.actor import OFFICE_ROLES, Role
@@ -29,7 +29,7 @@ def end_seats(session, roles, last_day):
 
 def test_the_last_one_in_the_office_leaves_only_when_a_successor_has_an_account(db_session, world):
     def leave(user, last_day):
-        choices = Choices({seat.id for seat in queries.list_person_seats(db_session, user.person_id)})
+        choices = Choices({seat.id for seat in seat_queries.list_person_seats(db_session, user.person_id)})
         actor = world.actor(world.director, Role.DIRECTOR)
         with db_session.begin_nested():
             record_departure(db_session, actor=actor, person_id=user.person_id, last_day=last_day, choices=choices)
@@ -43,7 +43,7 @@ def test_the_last_one_in_the_office_leaves_only_when_a_successor_has_an_account(
     create_login(db_session, successor)
     leave(world.administrator, date(2017, 3, 5))
 
-    assert queries.list_office_seats(db_session, date(2017, 3, 6)) == []
+    assert seat_queries.list_office_seats(db_session, date(2017, 3, 6)) == []
 
 
 def test_an_office_that_runs_out_and_auditors_who_have_left_are_tasks(db_session, world, as_user):
@@ -68,7 +68,7 @@ def test_the_operator_adds_an_administrator_only_to_an_empty_office(db_session, 
 
     add_administrator(db_session, **nora)
 
-    seats = queries.list_governing_seats(db_session, TODAY)
+    seats = seat_queries.list_governing_seats(db_session, TODAY)
     assert [(seat.role, seat.has_account) for seat in seats if seat.name == nora["name"]] == [
         (Role.ADMINISTRATOR, True)
     ]
@@ -80,7 +80,7 @@ def test_a_successor_who_begins_months_later_does_not_staff_the_office(db_sessio
     create_seat(db_session, successor, Role.DIRECTOR, valid_from=date(2017, 8, 1))
     create_login(db_session, successor)
     person_id = world.administrator.person_id
-    choices = Choices({seat.id for seat in queries.list_person_seats(db_session, person_id)})
+    choices = Choices({seat.id for seat in seat_queries.list_person_seats(db_session, person_id)})
     actor = world.actor(world.director, Role.DIRECTOR)
 
     with pytest.raises(DomainError, match="nobody_left_soon"), db_session.begin_nested():
@@ -130,6 +130,6 @@ def test_the_operator_invites_a_seated_director_without_adding_a_person_or_a_sea
 
     add_administrator(db_session, email="Nora@alvbygden.example", name="")
 
-    seats = queries.list_office_seats(db_session, TODAY)
+    seats = seat_queries.list_office_seats(db_session, TODAY)
     assert [(seat.person_id, seat.role) for seat in seats] == [(nora.id, Role.DIRECTOR)]
     assert nora.user.email == "nora@alvbygden.example"

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.association.accounts import services as accounts
 from app.association.accounts.services import entry_links
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.personal_links.models import UncheckedPost
 from app.association.personal_links.queries import LinkStatus, get_link_status
@@ -52,7 +52,7 @@ def invitation(db_session, director, lisbet):
 @pytest.fixture
 def meeting(db_session, world, director, office):
     change_settings(
-        db_session, actor=director, charter=replace(organisation.get_charter(db_session), papers_by_link=True)
+        db_session, actor=director, charter=replace(settings_queries.get_charter(db_session), papers_by_link=True)
     )
     summoned = make.create_meeting(db_session, world)
     assert office.post(SUMMONS, data=office.get(SUMMONS).form()).location

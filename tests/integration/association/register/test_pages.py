@@ -156,9 +156,9 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
 
 
 def get_office_person_id(session) -> int:
-    from app.association.organisation import queries as organisation
+    from app.association.organisation.queries import seats as seat_queries
 
-    return organisation.list_office_seats(session, date(2017, 2, 15))[0].person_id
+    return seat_queries.list_office_seats(session, date(2017, 2, 15))[0].person_id
 
 
 def test_a_case_is_opened_from_the_page(office, db_session):

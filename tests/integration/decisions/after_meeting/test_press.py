@@ -13,7 +13,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.accounts.models import User
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services import seats as seat_services
 from app.association.organisation.services.seats import SeatValues

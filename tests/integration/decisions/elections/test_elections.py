@@ -7,10 +7,11 @@ from datetime import date, time, timedelta
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation import queries as organisation
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.domain.seats import group_ending_seats
 from app.association.organisation.models import Seat
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.offices import give_office
 from app.association.organisation.services.stepping_in import list_offers
 from app.decisions.elections import queries, routes, services
@@ -85,7 +86,7 @@ def elect(session, world, browser, name=None, **values):
 
 def list_seats(session, world, name):
     session.expire_all()
-    seats = organisation.list_body_seats(session, body_id=world.board.id)
+    seats = seat_queries.list_body_seats(session, body_id=world.board.id)
     return sorted((seat.valid_from, seat.valid_to, seat.role) for seat in seats if seat.name == name)
 
 
@@ -110,14 +111,14 @@ def test_one_press_makes_the_elected_chair_and_the_earlier_one_a_ledamot(app, db
     expiry = compute_link_expiry(db_session, coming, world.chair.person_id)
     places = {
         (row.name, row.member_organisation_id, row.order_of_call)
-        for row in organisation.list_seats_on(db_session, body_id=world.board.id, day=EVE)
+        for row in seat_queries.list_seats_on(db_session, body_id=world.board.id, day=EVE)
     }
 
     press(browser, AFTER, only="election")
 
     assert list_seats(db_session, world, MIA) == [(TERM, EVE, Role.REGULAR), (HELD, END, Role.CHAIR)]
     assert list_seats(db_session, world, CHAIR) == [(TERM, EVE, Role.CHAIR), (HELD, END, Role.REGULAR)]
-    seats = organisation.list_seats_on(db_session, body_id=world.board.id, day=HELD)
+    seats = seat_queries.list_seats_on(db_session, body_id=world.board.id, day=HELD)
     assert {(row.name, row.member_organisation_id, row.order_of_call) for row in seats} == places
     assert list_tasks(app, db_session, world) == []
     facts = cycle.load_minutes_facts(db_session, meeting)
@@ -185,7 +186,7 @@ def test_a_paragraph_signed_at_once_is_offered_and_its_meeting_keeps_its_roles(d
     press(browser, AFTER, only="election")
 
     assert list_seats(db_session, world, MIA)[-1] == (HELD, END, Role.CHAIR)
-    seats = organisation.list_seats_on(db_session, body_id=world.board.id, day=HELD)
+    seats = seat_queries.list_seats_on(db_session, body_id=world.board.id, day=HELD)
     assert not seats_differ(seats, cycle.load_minutes_facts(db_session, meeting))
     whole = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     assert whole.signers[0].name == CHAIR
@@ -216,11 +217,11 @@ def test_a_coming_change_of_role_is_no_resignation(db_session, world):
         db_session, actor=cycle.office(world), person_id=person_id, office=Office.CHAIR, first_day=date(2017, 3, 15)
     )
 
-    seats = organisation.list_body_seats(db_session, body_id=world.board.id)
+    seats = seat_queries.list_body_seats(db_session, body_id=world.board.id)
 
     assert group_ending_seats(seats, HELD) == {}
     assert list_offers(db_session, seats, HELD) == []
-    assert organisation.get_board_register(db_session).count_seats(date(2017, 3, 15)).seats == 5
+    assert settings_queries.get_board_register(db_session).count_seats(date(2017, 3, 15)).seats == 5
 
 
 def test_only_a_ledamot_gets_an_office_and_there_is_no_third_vice_chair(db_session, world):

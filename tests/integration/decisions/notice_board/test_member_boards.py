@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.association.organisation.domain import PartyType
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services import notice_boards as notice_board_services

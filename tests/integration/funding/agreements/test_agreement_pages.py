@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts.models import Person
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services.marks import mark_case

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements import queries
 from app.funding.agreements.domain.conditions import Conditions
 from app.funding.agreements.forms import PARTS

@@ -6,7 +6,7 @@ from io import BytesIO
 import docx
 import pytest
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.documents.files import services as files
 from app.funding.agreements import queries, services

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import submissions
@@ -80,7 +80,9 @@ def get_agenda_notes(session, meeting):
 
 def test_every_reader_of_the_sent_papers_sees_it(as_user, client, db_session, world, application, meeting, label):
     actor = cycle.office(world)
-    change_settings(db_session, actor=actor, charter=replace(organisation.get_charter(db_session), papers_by_link=True))
+    change_settings(
+        db_session, actor=actor, charter=replace(settings_queries.get_charter(db_session), papers_by_link=True)
+    )
     own_link = urlsplit(by_link.map_personal_links(db_session, meeting)[world.chair.person_id]).path
     request_packet(db_session, actor=actor, meeting=meeting)
     member = as_user(world.chair)

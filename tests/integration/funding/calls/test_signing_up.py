@@ -10,7 +10,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.exc import IntegrityError
 
 from app.association.accounts.models import Invitation, Person, User
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
 from app.funding.applications.domain.tailoring import Requirement, TailoredForm, serialize_form
 from app.funding.applications.models import Application, Call, Collaborator
 from app.funding.applications.queries import get_answers
@@ -118,7 +118,7 @@ class TestTheLink:
         assert application.call_id == call.id
         (member,) = db_session.scalars(select(Collaborator))
         assert member.person.name == "Fatima Hadad"
-        seats = organisation.get_person_roles(db_session, member.person_id, kernel_clock.today())
+        seats = seat_queries.get_person_roles(db_session, member.person_id, kernel_clock.today())
         assert seats == {(Role.APPLICANT, None)}
 
         password_form = client.get(response.headers["Location"]).form()

@@ -12,7 +12,7 @@ from app.association.accounts import services as accounts
 from app.association.accounts.models import Totp
 from app.association.accounts.services import PersonFacts, factors
 from app.association.organisation.models import Seat
-from app.association.organisation.queries import list_person_seats
+from app.association.organisation.queries.seats import list_person_seats
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services import seats as seat_services
 from app.association.reminders.services import send_due_reminders

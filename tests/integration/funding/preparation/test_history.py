@@ -5,7 +5,8 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.queries import get_charter, get_person_roles
+from app.association.organisation.queries.seats import get_person_roles
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.association.register.models import Record
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance

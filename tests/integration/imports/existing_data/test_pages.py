@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.members import add_body
 from app.imports.existing_data.domain import drafts
 from app.imports.existing_data.models import Move
@@ -45,7 +46,7 @@ def test_board_is_seated_from_the_list_and_former_members_are_left_out(db_sessio
     assert "9 nya." in submit_review(office, review).words
 
     board = organisation.get_board(db_session).id
-    seats = {seat.name: seat for seat in organisation.list_body_seats(db_session, body_id=board)}
+    seats = {seat.name: seat for seat in seat_queries.list_body_seats(db_session, body_id=board)}
     assert len(seats) == len(imported_names(db_session)) == 9
     kjell = seats["Kjell Ahlqvist"]
     assert (kjell.role, kjell.member_organisation, kjell.order_of_call, kjell.valid_to) == (
@@ -72,7 +73,7 @@ def test_one_answer_seats_the_people_under_an_unknown_groups_heading(db_session,
     data = review.form() | {question: group.name, "do": "keep"}
     submit_review(office, office.post(review.request.path, data=data, follow_redirects=True))
 
-    seats = organisation.list_body_seats(db_session, body_id=group.id)
+    seats = seat_queries.list_body_seats(db_session, body_id=group.id)
     assert {(s.name, s.role, s.member_organisation, s.valid_to) for s in seats} == {
         ("Lars Lövgren", Role.MEMBER, "Björkå kommun", None),
         ("Malin Lind", Role.MEMBER, "Arbetsförmedlingen", None),
@@ -88,7 +89,7 @@ def test_the_page_suggests_the_term_and_the_command_leaves_it_open(app, db_sessi
     term = ["--value", "Mandatperiod=2023-04-01/2027-03-31"]
     run(args=["import", "people", "-", *term], input=f"{head}Eva Lund;Ledamot;Björkå;eva@b.example")
 
-    seats = organisation.list_body_seats(db_session, body_id=organisation.get_board(db_session).id)
+    seats = seat_queries.list_body_seats(db_session, body_id=organisation.get_board(db_session).id)
     assert {(seat.name, seat.valid_from, seat.valid_to) for seat in seats} == {
         ("Åsa Ek", date(2025, 11, 3), date(2027, 3, 31)),
         ("Bo Alm", date(2025, 11, 3), None),
@@ -121,7 +122,7 @@ def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, off
 
     submit_review(office, review)
 
-    seats = organisation.list_all_seats_on(db_session, date(2025, 11, 3))
+    seats = seat_queries.list_all_seats_on(db_session, date(2025, 11, 3))
     assert {(s.name, s.role, s.body_name, s.member_organisation) for s in seats[1:]} == {
         ("Åsa Ek", Role.MEMBER, "Beredningsgruppen", "Forsby kommun"),
         ("Bo Alm", Role.AUDITOR, None, None),
@@ -279,7 +280,7 @@ def test_new_person_form_suggests_the_next_seat(db_session, office):
         page = office.post(page.request.full_path, data=data, follow_redirects=True)
 
     assert page.heading == "Styrelsen"
-    seats = organisation.list_body_seats(db_session, body_id=board)
+    seats = seat_queries.list_body_seats(db_session, body_id=board)
     assert {(s.name, s.role, s.member_organisation, s.order_of_call) for s in seats} == {
         ("Bo Ek", Role.REGULAR, "Arbetsförmedlingen", 0),
         ("Bo Alm", Role.SUBSTITUTE, "Arbetsförmedlingen", 1),

@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import settings as settings_queries
 from app.association.register import queries as register
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Case
@@ -378,7 +379,7 @@ def test_rule_o7_undone_cases_are_voided_and_can_be_imported_again(db_session, o
     assert "makulerade det importerade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
     assert (next_paragraph_number(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
-    assert organisation.get_charter(db_session).case_pattern == "{year}/{serial:04d}"
+    assert settings_queries.get_charter(db_session).case_pattern == "{year}/{serial:04d}"
     assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
     import_register(office, PRINTED, MINUTES)

@@ -7,7 +7,7 @@ from threading import Event
 from sqlalchemy import text
 
 from app.association.organisation.forms.settings import SettingsForm
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries.settings import get_charter
 
 SETTINGS = "/forbundet/installningar"
 WAITING_FOR_LOCK = text(

@@ -12,8 +12,8 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts import services as accounts
-from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services import cases as register_cases
@@ -40,7 +40,7 @@ PROVISION = "28 kap. 12 § OSL"
 
 
 def set_papers_by_link(session, director, *, on):
-    charter = replace(organisation.get_charter(session), papers_by_link=on)
+    charter = replace(settings_queries.get_charter(session), papers_by_link=on)
     change_settings(session, actor=director, charter=charter)
 
 
@@ -220,7 +220,7 @@ def test_summons_review_lists_recipients_who_cannot_log_in(db_session, world, di
     assert world.chair.person.family_name in office.get(get_link_path(page, "Bjud in")).words
     assert f"{SUMMONS}/egna-lankar" in {form.get("action") for form in page.tree.iter("form")}
     office.post(f"{SUMMONS}/egna-lankar")
-    assert organisation.get_charter(db_session).papers_by_link
+    assert settings_queries.get_charter(db_session).papers_by_link
     assert "kan inte logga in" not in office.get(SUMMONS).words
 
 

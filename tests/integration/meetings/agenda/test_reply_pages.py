@@ -6,8 +6,8 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.models import Seat
+from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core.actor import Role
 from app.kernel.core.todo import tasks
 from app.meetings.agenda import queries
@@ -295,7 +295,7 @@ class TestEndedSeat:
     @pytest.fixture
     def former(self, db_session, world, summoned):
         user = world.board_users[2]
-        seats = organisation_queries.list_seats_on(db_session, body_id=summoned.body_id, day=summoned.held_on)
+        seats = seat_queries.list_seats_on(db_session, body_id=summoned.body_id, day=summoned.held_on)
         (row,) = [seat for seat in seats if seat.person_id == user.person_id]
         db_session.get_one(Seat, row.id).valid_to = date(2017, 2, 20)
         db_session.flush()

@@ -7,8 +7,8 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries as agenda_queries
@@ -29,7 +29,7 @@ def committee(db_session, world, clock):
     body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     create_seat(db_session, world.chair.person, Role.CHAIR, body=body)
     create_seat(db_session, world.director.person, Role.REGULAR, body=body)
-    charter = replace(organisation_queries.get_charter(db_session), decision_words="Styrelsen beslutar:")
+    charter = replace(settings_queries.get_charter(db_session), decision_words="Styrelsen beslutar:")
     association_services.change_settings(db_session, actor=make.director(world), charter=charter)
     db_session.commit()
     return body

@@ -8,7 +8,7 @@ from datetime import date, time
 import pytest
 from sqlalchemy import select, update
 
-from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.register.models import Record
 from app.documents.files import services as files
@@ -158,7 +158,7 @@ def test_rule_imm_decision_is_registered_on_its_case_once(db_session, world):
 def test_rule_imm_full_minutes_repeat_the_text_and_note_the_attestation(db_session, world):
     meeting, version = immediately.create_attested_paragraph(db_session, world)
     paragraph = immediately.get_case_paragraph(db_session, meeting)
-    charter = replace(organisation_queries.get_charter(db_session), decision_words="Förbundet beslutar:")
+    charter = replace(settings_queries.get_charter(db_session), decision_words="Förbundet beslutar:")
     association_services.change_settings(db_session, actor=None, charter=charter)  # the signed § keeps its lead-in
 
     minutes_version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)

@@ -8,6 +8,7 @@ from datetime import date
 import pytest
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
@@ -54,7 +55,7 @@ def test_public_register_is_off_until_turned_on(office, new_client, db_session, 
     assert stranger.get("/publikt-diarium").status_code == 404
     assert office.get(f"{REVIEW}.xlsx").data[:2] == b"PK"
 
-    charter = replace(organisation.get_charter(db_session), register_on_web=True)
+    charter = replace(settings_queries.get_charter(db_session), register_on_web=True)
     change_settings(db_session, actor=director, charter=charter)
 
     page = stranger.get("/publikt-diarium")
@@ -119,7 +120,7 @@ def test_a_correction_or_an_erasure_takes_the_words_off_the_web(office, db_sessi
     erase_record(db_session, actor=director, record_id=erased.id, ground=ground)
 
     assert [row.content for row in queries.list_public_rows(db_session, 2017)] == ["Gallrad", ""]
-    charter = replace(organisation.get_charter(db_session), register_on_web=True)
+    charter = replace(settings_queries.get_charter(db_session), register_on_web=True)
     change_settings(db_session, actor=director, charter=charter)
     organisation.get_association(db_session).email = "kansli@forbundet.example"
     links = [link.get("href") for link in office.get("/publikt-diarium").tree.iter("a")]

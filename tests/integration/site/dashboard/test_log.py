@@ -8,7 +8,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from app.association.organisation import queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
@@ -35,7 +35,7 @@ def test_the_headings_of_a_draft_are_news_only_to_the_office(db_session, world, 
 
 def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, clock):
     actor = cycle.office(create_world(db_session))
-    before = queries.get_charter(db_session)
+    before = settings_queries.get_charter(db_session)
     raised = replace(before, move_percent=50, per_capsulam=True, closing_items="Övrigt")
     for charter in (raised, raised, before):
         association_services.change_settings(db_session, actor=actor, charter=charter)

@@ -5,7 +5,8 @@ from __future__ import annotations
 from copy import deepcopy
 from datetime import date, time, timedelta
 
-from app.association.organisation import queries as organisation
+from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import leaving, stepping_in
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.funding.applications.domain import ApplicationState
@@ -52,7 +53,7 @@ def resign(office, tenure, steps_in):
     """Her last day is yesterday, unless the board has met today."""
     session, today = office.session, clock.today()
     last_day = today if today in _list_held_days(office) else today - DAY
-    seats = organisation.list_person_seats(session, tenure.person_id)
+    seats = seat_queries.list_person_seats(session, tenure.person_id)
     seat = [each for each in seats if each.body_id == office.world.board.id and each.role is not Role.SUBSTITUTE][-1]
     offered = stepping_in.propose_substitute(session, seat_id=seat.id, last_day=last_day)
     entitled = map_holders(office.tenures, last_day + DAY, substitutes=True).get(tenure.seat)
@@ -101,7 +102,7 @@ def appoint(office, seat):
 @action(1, lambda office: office.departures[:1])
 def confirm_seats(office, _departure):
     """The office takes the number that is proposed, whatever it is."""
-    proposed = organisation.count_board_seats(office.session, clock.today()).seats
+    proposed = settings_queries.count_board_seats(office.session, clock.today()).seats
     confirm_board_seats(office.session, actor=office.actor, seats=proposed)
 
 

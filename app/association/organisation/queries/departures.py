@@ -1,0 +1,109 @@
+"""Queries about people who have left or are about to leave, and so get no more e-mail."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, func, or_, select
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from app.association.accounts.models import Person, User
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.models import Departure, Handover, Seat
+from app.kernel.core import clock
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, prepared
+
+
+def holds_seat_after(person_id: ColumnExpressionArgument[Any], day: Any) -> ColumnElement[bool]:
+    """Build the SQL condition that a person has a seat on some day after a day or a column."""
+    is_later = or_(Seat.valid_to.is_(None), Seat.valid_to > day)
+    return sa.exists().where(Seat.person_id == person_id, is_later).correlate_except(Seat)
+
+
+def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnElement[bool]:
+    """Build the SQL condition that a person's account is closed, or that she has left and kept nothing.
+
+    An ended seat alone is not enough: an outgoing justerare still signs, and a group member may be an applicant.
+    """
+    is_closed = sa.exists().where(User.person_id == person_id, User.closed_at.is_not(None))
+    has_departed = sa.exists().where(
+        Departure.person_id == person_id,
+        Departure.last_day < today,
+        ~Departure.keeps_duties,
+        ~holds_seat_after(Departure.person_id, Departure.last_day),
+    )
+    return is_closed.correlate_except(User) | has_departed.correlate_except(Departure)
+
+
+_TODAY = sa.bindparam("departed_today", callable_=clock.today, type_=sa.Date)
+
+
+def has_given_up(
+    person_id: ColumnExpressionArgument[Any], duty_key: str, *, given_at: InstrumentedAttribute[Any] | None = None
+) -> ColumnElement[bool]:
+    """Build the SQL condition that a person's last day has passed and that she did not keep a kind of duty.
+
+    Somebody who stays or comes back has the rows that she has been given since. Without ``given_at`` she has all that
+    still name her.
+    """
+    seat = Seat.__table__.alias()  # aliased() needs every model, and modules call this as they are imported
+    own_seats = sa.exists().where(seat.c.person_id == Departure.person_id).correlate_except(seat)
+    later_seats = own_seats.where(or_(seat.c.valid_to.is_(None), seat.c.valid_to > Departure.last_day))
+    answers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
+    answers = answers.correlate_except(Handover)
+    is_lost: ColumnElement[bool] = ~later_seats
+    if given_at is not None:
+        is_lost |= answers & ~(given_at > Departure.last_day)
+    departures = sa.exists().where(Departure.person_id == person_id).correlate_except(Departure)
+    has_gone = departures.where(Departure.last_day < _TODAY, is_lost)
+    return has_gone & ~departures.where(answers.where(Handover.outcome == Outcome.KEEP))
+
+
+def list_ids_of_leavers(session: Session) -> set[int]:
+    return set(session.scalars(select(Person.id).where(has_left(Person.id, clock.today()))))
+
+
+def may_email(session: Session, address: str) -> bool:
+    """Tell whether papers, links, requests and reminders may go to an address. Every such sender asks this.
+
+    They may not if everybody who has the address has left. A successor may have inherited it.
+    """
+    return bool(address) and address.lower() not in memo.memoize(session, "silenced", lambda: _list_silenced(session))
+
+
+def _list_silenced(session: Session) -> set[str]:
+    return {row.address for row in db.fetch_rows(session, _select_silenced(today=clock.today()))}
+
+
+@prepared
+def _select_silenced(*, today: date) -> Statement:
+    return select_silenced_addresses(today)
+
+
+def select_silenced_addresses(today: date) -> sa.CompoundSelect[Any]:
+    """Select the addresses that :func:`may_email` refuses, in lower case."""
+    address = func.lower(Person.email).label("address")
+    is_gone = has_left(Person.id, today)
+    addresses = select(address).correlate(None)
+    return addresses.where(is_gone).except_(addresses.where(~is_gone))
+
+
+def list_departures(session: Session, person_id: int) -> Sequence[Departure]:
+    """Return a person's departures, the latest first."""
+    statement = select(Departure).filter_by(person_id=person_id)
+    return session.scalars(statement.order_by(Departure.last_day.desc())).all()
+
+
+def select_names_with_last_day(person_ids: sa.Select[int]) -> Statement:
+    last_day = select(func.max(Departure.last_day)).where(Departure.person_id == Person.id)
+    return (
+        select(Person.id.label("person_id"), Person.name.label("name"), last_day.scalar_subquery().label("last_day"))
+        .where(Person.id.in_(person_ids))
+        .order_by(Person.sort_key, Person.id)
+    )
+
+
+def lock_person(session: Session, person_id: int) -> None:
+    session.execute(select(Person.id).where(Person.id == person_id).with_for_update())
