@@ -11,8 +11,8 @@ from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import OFFICE_ROOM
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.models import GroupMeeting
-from app.funding.preparation import queries
 from app.funding.preparation.domain import Occasion
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import meetings, planning, summoning
 
 _OCCASION = Occasion(time(9), time(11, 30), OFFICE_ROOM, "https://mote.klubba.example/lsg")
@@ -36,7 +36,7 @@ def play_group_meetings(cast: Cast, today: date) -> None:
             version=last.version_id,
             place=last.place,
             present="\n".join(cast.people[seed.key].name for seed in seed_people.LSG),
-            notes={point: _NOTES[point.heading] for point in queries.list_points(cast.session, last.id)},
+            notes={point: _NOTES[point.heading] for point in summons_queries.list_points(cast.session, last.id)},
         )
         summoning.send_notes(**cast.office, meeting_id=last.id)
     coming = select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on > today)
@@ -47,6 +47,6 @@ def play_group_meetings(cast: Cast, today: date) -> None:
 def _summon(cast: Cast, meeting: GroupMeeting, headings: Iterable[str]) -> None:
     planning.save_plan(**cast.office, meeting=meeting, version=meeting.version_id, occasion=_OCCASION, headings={})
     planning.add_points(**cast.office, meeting=meeting, headings=headings)
-    point = queries.list_points(cast.session, meeting.id)[0]
+    point = summons_queries.list_points(cast.session, meeting.id)[0]
     planning.add_file(**cast.office, point=point, filename="Väntetider.pdf", content=one_page_pdf("Väntetider"))
     summoning.send_summons(**cast.office, meeting_id=meeting.id)

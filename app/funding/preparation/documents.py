@@ -34,6 +34,8 @@ from app.funding.preparation.domain import (
     extract_involved_parties,
 )
 from app.funding.preparation.models import GroupPoint
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import (
@@ -74,8 +76,8 @@ def build_group_report_context(
     case_numbers = f"{numbers[0]} m.fl." if len(numbers) > _MAX_HEADER_NUMBERS else ", ".join(numbers)
     group, day = meeting.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
-    writers = queries.map_writer_names(session, [application.id for application in applications])
-    points = queries.list_points(session, meeting.id)
+    writers = meeting_queries.map_writer_names(session, [application.id for application in applications])
+    points = summons_queries.list_points(session, meeting.id)
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
         **_describe_meeting(meeting),
@@ -102,8 +104,8 @@ def build_notes_context(session: Session, meeting: GroupMeeting) -> Context:
         "arenden": [],
         "ovrigt": _build_points(
             meeting,
-            queries.list_points(session, meeting.id),
-            case_numbers=queries.list_case_numbers(session, meeting.id),
+            summons_queries.list_points(session, meeting.id),
+            case_numbers=summons_queries.list_case_numbers(session, meeting.id),
         ),
     }
 

@@ -13,6 +13,7 @@ from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain, queries
 from app.funding.preparation.queries import select_attached_file_ids
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes import (
     agenda,
     assigning,
@@ -64,10 +65,10 @@ def init_app(app: Flask) -> None:
     outdated_annexes.subscribe(list_outdated_briefs)
     summons_leaving.subscribe(renew_briefs)
     outgoing_files.subscribe(select_attached_file_ids)
-    outgoing_files.subscribe(queries.select_point_file_ids)
+    outgoing_files.subscribe(summons_queries.select_point_file_ids)
     app.register_blueprint(meeting_link.pages)
     link_kinds.subscribe(recipients.list_link_kinds)
     calendar_entries.subscribe(calendar.list_meetings)
     feed_events.subscribe(invitations.list_feed_events)
     deeds.offered.subscribe(replies_by_mail.list_deeds)
-    outdated.subscribe(queries.is_email_outdated)
+    outdated.subscribe(summons_queries.is_email_outdated)

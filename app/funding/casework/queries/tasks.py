@@ -20,7 +20,7 @@ from app.funding.applications.models import (
 )
 from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
-from app.funding.preparation.queries import NOTES_TASK_TERM, may_need_sending
+from app.funding.preparation.queries.summonses import NOTES_TASK_TERM, may_need_sending
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, execute, prepared
 

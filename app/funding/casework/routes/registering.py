@@ -33,6 +33,7 @@ from app.funding.casework.services import amending
 from app.funding.casework.services.received import Received, read_inbox, read_stored, store_uploads
 from app.funding.casework.services.registration import register_file
 from app.funding.preparation import queries as preparation
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services.handover import list_board_meetings
 from app.funding.rulings.queries import find_proposal
 from app.kernel.core import clock
@@ -222,7 +223,7 @@ def _build_form(received: Received, origin: Origin | None) -> RegistrationForm:
     form.offer(received, calls={call.id: call.title for call in calls}, groups=groups, meetings=meetings)
     if not form.is_submitted():
         form.sends_receipt.data = not (origin and origin.paragraph_id)  # the board has already met
-        if len(groups) == 1 and (coming := preparation.list_meetings_since(session, list(groups), today)):
+        if len(groups) == 1 and (coming := meeting_queries.list_meetings_since(session, list(groups), today)):
             form.meets_on.data = coming[0].held_on
     return form
 
@@ -247,7 +248,7 @@ def _render_form(
         grants=queries.list_running_grants(session),
         continued=form.extends_id and in_force.find_in_force(session, form.extends_id),
         has_groups=bool(group_ids),
-        coming=preparation.list_meetings_since(session, group_ids, clock.today()),
+        coming=meeting_queries.list_meetings_since(session, group_ids, clock.today()),
     )
 
 

@@ -13,6 +13,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.preparation import queries
 from app.funding.preparation.domain import describe_notified
 from app.funding.preparation.forms.assigning import AssignForm, TimesForm
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.routes import old_posts
 from app.funding.preparation.services import meetings, notices, passing_on, rounds
 from app.funding.preparation.services.links import check_request
@@ -39,7 +40,7 @@ def prepare(application_id: int) -> ViewResponse:
         raise NotFound
     groups = queries.list_groups(session)
     others = [row for row in queries.list_unassigned(session) if row.id != application_id]
-    coming = queries.list_meetings_since(session, [body.id for body in groups], today)
+    coming = meeting_queries.list_meetings_since(session, [body.id for body in groups], today)
     form = AssignForm.for_choices(groups, coming, others)
     if form.validate_on_submit() and (
         assigned := form.run_for_result(
@@ -108,7 +109,7 @@ def preparation_times(application_id: int) -> ViewResponse:
     round_ = _get_open_round_or_404(application_id)
     form = TimesForm(obj=round_)
     session = db.session()
-    recent = queries.list_meetings_since(session, [round_.body_id], clock.today() - _RECENT)
+    recent = meeting_queries.list_meetings_since(session, [round_.body_id], clock.today() - _RECENT)
     form.offer_meetings([meeting for meeting in recent if meeting.id != round_.meeting_id])
     if meetings.find_meeting_that_follows(session, round_):
         form.warn_of_move(len(meetings.map_group_recipients(session, round_.body_id)))

@@ -19,6 +19,8 @@ from app.funding.preparation.documents import build_group_report_context, descri
 from app.funding.preparation.domain import Occasion, SendingKind, describe_notified
 from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, MoveMeetingForm, NewMeetingForm
 from app.funding.preparation.forms.old_posts import is_old_meeting_post
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes import old_posts
 from app.funding.preparation.routes.reading import map_backgrounds
 from app.funding.preparation.services import attendance, calendar, handover, meetings, recipients, summoning
@@ -51,7 +53,7 @@ _REPORT_HIDDEN = "Rapporten tar upp en ansökan där ni har anmält jäv eller i
 
 def get_meeting_or_404(meeting_id: int) -> GroupMeeting:
     """Return a group meeting that the user may read; 404 for another group's."""
-    meeting = queries.get_group_meeting(db.session(), meeting_id)
+    meeting = meeting_queries.get_group_meeting(db.session(), meeting_id)
     if not require_actor().may(READ_GROUPS, meeting.body_id):
         raise NotFound
     return meeting
@@ -131,7 +133,7 @@ def _load_sheet_and_form(meeting: GroupMeeting) -> tuple[Sheet, GroupMeetingForm
     sheet = load_sheet(session, meeting, actor)
     seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(
-        meeting, () if meeting.is_consultation else seats, queries.list_points(session, meeting.id)
+        meeting, () if meeting.is_consultation else seats, summons_queries.list_points(session, meeting.id)
     )
     if actor.may(KEEP_GROUPS):
         form.add_positions(sheet.columns)
@@ -141,7 +143,7 @@ def _load_sheet_and_form(meeting: GroupMeeting) -> tuple[Sheet, GroupMeetingForm
 def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm) -> ViewResponse:
     session = db.session()
     office: dict[str, Any] = {}
-    notes = queries.find_sending(session, meeting.id, SendingKind.NOTES) if meeting.case_id else None
+    notes = summons_queries.find_sending(session, meeting.id, SendingKind.NOTES) if meeting.case_id else None
     if can_edit := require_actor().may(KEEP_GROUPS):
         addable = queries.list_addable_rounds(session, meeting)
         unassigned = () if meeting.is_consultation else queries.list_unassigned(session)
@@ -149,13 +151,13 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
             "matter_form": MatterForm.for_matters(addable, unassigned) if addable or unassigned else None,
             "move_form": MoveMeetingForm(formdata=None, obj=meeting),
             "board_meetings": handover.list_board_meetings(session),
-            "report_matter": queries.find_report_matter(session, meeting.id),
-            "report_item": queries.find_report_item(session, meeting.id),
+            "report_matter": meeting_queries.find_report_matter(session, meeting.id),
+            "report_item": meeting_queries.find_report_item(session, meeting.id),
             "is_update_due": summoning.is_update_due(session, meeting),
             "has_unsent_notes": notes and not summoning.draft_notes(session, meeting).is_sent,
             "is_report_outdated": meeting.file_version
             and not is_report_current(meeting, build_group_report_context(session, meeting)),
-            "guests": queries.list_guests(session, meeting.id) if meeting.calendar_sequence else (),
+            "guests": summons_queries.list_guests(session, meeting.id) if meeting.calendar_sequence else (),
             "holders": recipients.map_holders(session, meeting)
             if meeting.calendar_sequence and meeting.held_on >= clock.today()
             else {},

@@ -8,6 +8,7 @@ from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_PREPARATION
 from app.funding.preparation import queries
 from app.funding.preparation.forms import ReasonForm
+from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, find_sent_brief, make_brief
 from app.funding.preparation.services.opinions import can_see_round_opinions, is_recused_in_any
@@ -95,7 +96,7 @@ def preparation_brief(application_id: int) -> ViewResponse:
         message = "Underlaget är upprättat och registrerat i ärendet."
         return routes.redirect_to_page("applications.preparation_brief", application_id, message)
     sent_brief = find_sent_brief(session, application)
-    stored_brief = sent_brief or queries.find_stored_brief(session, application.case_id or 0)
+    stored_brief = sent_brief or board_queries.find_stored_brief(session, application.case_id or 0)
     context = sent_brief.data if sent_brief else build_brief(session, application)
     return form.render(
         "funding/preparation/brief.html",
@@ -126,4 +127,6 @@ def preparation_document(application_id: int) -> ViewResponse:
     """Download the brief as it was sent, or else the latest stored one."""
     application, _ = _get_for_brief_or_404(application_id)
     sent_brief = find_sent_brief(db.session(), application)
-    return routes.download_file_or_404(sent_brief or queries.find_stored_brief(db.session(), application.case_id or 0))
+    return routes.download_file_or_404(
+        sent_brief or board_queries.find_stored_brief(db.session(), application.case_id or 0)
+    )

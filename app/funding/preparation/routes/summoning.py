@@ -13,10 +13,12 @@ from app.documents.screening.services import approve_findings
 from app.funding.applications import routes
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
-from app.funding.preparation import documents, queries
+from app.funding.preparation import documents
 from app.funding.preparation.domain import Occasion, SendingKind
 from app.funding.preparation.forms.summoning import AdditionsForm, NotesForm, PlanForm
 from app.funding.preparation.models import GroupPoint
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes.group_meetings import get_meeting_or_404
 from app.funding.preparation.services import planning, recipients, summoning
 from app.kernel.core import clock
@@ -45,7 +47,7 @@ def group_summons(meeting_id: int) -> ViewResponse:
     """Write a group's summons. Every button saves the whole page first."""
     session = db.session()
     meeting = get_meeting_or_404(meeting_id)
-    points = queries.list_points(session, meeting_id)
+    points = summons_queries.list_points(session, meeting_id)
     draft = summoning.draft_summons(session, meeting)
     shown = str(editing.content_version([draft.fingerprint, draft.names]))
     form = PlanForm.for_meeting(meeting, points)
@@ -58,7 +60,7 @@ def group_summons(meeting_id: int) -> ViewResponse:
         form.general_errors += [message for _, message in additions.summary_errors]
         if any(upload.filename for _, upload in request.files.items(multi=True)):
             form.general_errors.append("Välj bilagorna igen.")
-    uploads = [file.file_version for file in queries.list_point_files(session, meeting_id)]
+    uploads = [file.file_version for file in summons_queries.list_point_files(session, meeting_id)]
     findings = recipients.list_findings(session, uploads)
     if draft.newcomers:
         form.text_to_review = map_unreviewed(session, draft.text, about=meeting)
@@ -69,8 +71,8 @@ def group_summons(meeting_id: int) -> ViewResponse:
         additions=additions,
         draft=draft,
         shown=shown,
-        numbers=queries.list_case_numbers(session, meeting_id),
-        guests=queries.list_guests(session, meeting_id),
+        numbers=summons_queries.list_case_numbers(session, meeting_id),
+        guests=summons_queries.list_guests(session, meeting_id),
         findings={screening.finding_key(finding): finding for finding in findings},
         withheld=recipients.list_withheld(session, uploads),
         is_secret=bool(secrecy.list_grounds(session, meeting)),
@@ -83,7 +85,7 @@ def _save(
     session: Session, meeting: GroupMeeting, points: Sequence[GroupPoint], form: PlanForm, additions: AdditionsForm
 ) -> None:
     actor = require_actor()
-    queries.lock_group_meeting(session, meeting.id)
+    meeting_queries.lock_group_meeting(session, meeting.id)
     headings = {point: form[name].data for point in points if (name := f"heading{point.id}") in request.form}
     planning.save_plan(
         session,
@@ -115,7 +117,9 @@ def _send(meeting: GroupMeeting, *, is_read: bool) -> ViewResponse:
     """Send in a transaction of its own, so that a refusal loses nothing that was typed or uploaded."""
     form = Form()
     with db.reading_ahead() as reading:
-        recipients.list_findings(reading, [file.file_version for file in queries.list_point_files(reading, meeting.id)])
+        recipients.list_findings(
+            reading, [file.file_version for file in summons_queries.list_point_files(reading, meeting.id)]
+        )
     if not is_read:
         form.add_domain_error(DomainError("group.summons_changed"))
     elif count := form.run_for_result(summoning.send_summons, actor=require_actor(), meeting_id=meeting.id):
@@ -157,7 +161,9 @@ def group_notes(meeting_id: int) -> ViewResponse:
         draft=draft,
         is_too_early=summoning.is_too_early_for_notes(meeting),
         d=documents.build_notes_context(session, meeting),
-        new_files=[file.file_version for file in queries.list_point_files(session, meeting_id) if not file.sent_under],
+        new_files=[
+            file.file_version for file in summons_queries.list_point_files(session, meeting_id) if not file.sent_under
+        ],
         is_secret=bool(secrecy.list_grounds(session, meeting)),
         check=check_before_send(session),
     )
@@ -169,16 +175,16 @@ def group_file(meeting_id: int, file_id: int) -> ViewResponse:
     """Download the notes or a point's file. Only the office reads what has not been sent."""
     get_meeting_or_404(meeting_id)
     sees_drafts = require_actor().may(KEEP_GROUPS)
-    attached = queries.list_point_files(db.session(), meeting_id)
+    attached = summons_queries.list_point_files(db.session(), meeting_id)
     readable = [file.file_version for file in attached if file.sent_under or sees_drafts]
-    if notes := queries.find_sending(db.session(), meeting_id, SendingKind.NOTES):
+    if notes := summons_queries.find_sending(db.session(), meeting_id, SendingKind.NOTES):
         readable.append(notes.file_version)
     return routes.download_file_or_404(next((file for file in readable if file.id == file_id), None))
 
 
 def list_sending_tasks(session: Session, today: date) -> list[Task]:
     tasks = []
-    for meeting in queries.list_summoned_meetings(session, today):
+    for meeting in summons_queries.list_summoned_meetings(session, today):
         name = f"{meeting.name} den {format_day(meeting.held_on)}"
         if meeting.held_on < today:
             href = url_for("applications.group_meeting", meeting_id=meeting.id)

@@ -15,7 +15,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, changes
 from app.funding.applications.domain.tailoring import FormPreset
 from app.funding.applications.models import Application
-from app.funding.preparation import queries
+from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import briefs, rounds
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
@@ -155,5 +155,5 @@ def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List agenda matters for the applications ready for the board, oldest first."""
     return tuple(
         AgendaMatter(case_id=row.case_id, heading=row.heading, lacks="" if row.proposed else "Förslag saknas")
-        for row in queries.list_ready_for_board(session)
+        for row in board_queries.list_ready_for_board(session)
     )

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.seats import SeatRow
 from app.funding.applications.models import GroupMeeting
-from app.funding.preparation import queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -87,7 +87,7 @@ def record_reply(
     Raises:
         DomainError: ``group.no_reply``.
     """
-    meeting = queries.lock_group_meeting(session, meeting_id)
+    meeting = meeting_queries.lock_group_meeting(session, meeting_id)
     seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     own_lines = {_format_attendee(seat) for seat in seats if seat.person_id == person_id}
     if not own_lines or not takes_regrets(meeting):

@@ -17,7 +17,7 @@ from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import record_audit
 from app.funding.preparation import documents as preparation_documents
-from app.funding.preparation import queries
+from app.funding.preparation.queries import for_board as board_queries
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, frame, get_full_amounts
 from app.funding.rulings.queries import agenda as placed_queries
@@ -57,7 +57,7 @@ def build_brief(session: Session, application: Application) -> Context:
     On an agenda it shows what the item proposes, whatever the office has saved since.
     """
     if application.state in _DECIDED:
-        stored = queries.find_stored_brief(session, application.case_id or 0)
+        stored = board_queries.find_stored_brief(session, application.case_id or 0)
         if stored is not None and stored.data:
             return stored.data
     proposal = ruling_queries.find_proposal(session, application.id)
@@ -111,7 +111,7 @@ class _OutdatedBrief(NamedTuple):
 
 def _find_outdated_brief(session: Session, application: Application, item: AgendaItem) -> _OutdatedBrief | None:
     attached = placed_queries.find_attached_brief(session, item.id)
-    stored = attached and queries.find_stored_brief(session, application.case_id or 0)
+    stored = attached and board_queries.find_stored_brief(session, application.case_id or 0)
     if attached is None or stored is None or attached.document_id != stored.document_id:
         return None
     context = build_brief(session, application)
@@ -171,7 +171,7 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
 
 def _store_brief(session: Session, actor: Actor | None, application: Application, context: Context) -> FileVersion:
     case_id = application_queries.get_case_id(application)
-    earlier = queries.find_stored_brief(session, case_id)
+    earlier = board_queries.find_stored_brief(session, case_id)
     if earlier is not None and earlier.data == context:
         return earlier
     brief_file = files.render_and_store(

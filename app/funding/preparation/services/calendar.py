@@ -5,8 +5,8 @@ from datetime import date, time
 from sqlalchemy.orm import Session
 
 from app.funding.applications.policies import READ_GROUPS
-from app.funding.preparation import queries
 from app.funding.preparation.domain import choose_meeting_tag
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text.swedish import pluralize
@@ -15,11 +15,11 @@ from app.meetings.agenda.domain.calendar import CalendarEntry
 
 def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
     """List the meetings that the actor may read from a day on, the earliest first."""
-    rows = queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
+    rows = meeting_queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
     return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))
 
 
-def _build_entry(row: queries.CalendarRow) -> CalendarEntry:
+def _build_entry(row: meeting_queries.CalendarRow) -> CalendarEntry:
     meeting = row.meeting
     has_report = meeting.file_version_id is not None
     is_on_today = meeting.held_on == clock.today() and not (has_report or row.has_notes)

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.services.closing import ComingMeeting, OpenWork
 from app.funding.preparation import queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services.summoning import cancel_meeting
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 def load_open_work(session: Session, actor: Actor, body: Body) -> OpenWork:
     meetings = [
         ComingMeeting(meeting.held_on, partial(cancel_meeting, session, actor=actor, meeting_id=meeting.id))
-        for meeting in queries.list_meetings_since(session, [body.id], clock.today())
+        for meeting in meeting_queries.list_meetings_since(session, [body.id], clock.today())
     ]
     names = [round_.application.name for round_ in queries.list_open_rounds(session) if round_.body_id == body.id]
     return OpenWork(meetings, names)

@@ -13,6 +13,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.models import Application, GroupMeeting, Preparation
 from app.funding.preparation import documents, queries
 from app.funding.preparation.models import ReportMatter
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import agenda, briefs, meetings, rounds, sheet
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling
@@ -61,7 +62,7 @@ def hand_over(
     """
     if board_meeting_id is not None and all(row.meeting_id != board_meeting_id for row in list_board_meetings(session)):
         raise DomainError("board.no_such_meeting")
-    meeting = queries.lock_group_meeting(session, meeting_id)
+    meeting = meeting_queries.lock_group_meeting(session, meeting_id)
     handover = Handover(excess=sheet.load_sheet(session, meeting, actor).excess)
     ready = []
     for round_ in _list_pending_rounds(session, meeting):
@@ -159,13 +160,13 @@ def deliver_report(
     The first report is announced to the group and queued for the board. So is an older one that
     was never queued, with ``again``. With ``board_meeting_id``, a queued report is taken up there.
     """
-    meeting = queries.lock_group_meeting(session, meeting_id)
+    meeting = meeting_queries.lock_group_meeting(session, meeting_id)
     is_first = meeting.file_version is None
     if not documents.is_report_current(meeting, meetings.build_report(session, actor, meeting)):
         meetings.make_report(session, actor=actor, meeting_id=meeting_id)
     if is_first:
         meetings.announce_report(session, meeting)
-    matter = queries.find_report_matter(session, meeting_id)
+    matter = meeting_queries.find_report_matter(session, meeting_id)
     if matter is None and (is_first or again):
         matter = _enqueue_report(session, actor, meeting)
     if matter is not None and matter.waits and board_meeting_id is not None:
@@ -195,10 +196,10 @@ def attach_report(session: Session, actor: Actor | None, matter: WaitingMatter) 
     """Make a queued report's latest version an annex to its item, with its applications' secrecy marks."""
     if matter.kind is not ItemKind.GROUP_REPORT:
         return
-    meeting = queries.find_meeting_of_report_matter(session, matter.id)
-    item = queries.find_report_item(session, meeting.id) if meeting else None
+    meeting = meeting_queries.find_meeting_of_report_matter(session, matter.id)
+    item = meeting_queries.find_report_item(session, meeting.id) if meeting else None
     if meeting is None or meeting.file_version_id is None or item is None or item.meeting.state not in AGENDA_OPEN:
         return
-    secrecy = ", ".join(queries.list_report_provisions(session, meeting))
+    secrecy = ", ".join(meeting_queries.list_report_provisions(session, meeting))
     paper = (documents.build_report_title(meeting), meeting.file_version_id, secrecy)
     agenda_services.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=[paper])

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS
-from app.funding.preparation import queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services.attendance import find_respondent
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
@@ -61,6 +61,6 @@ def list_feed_events(session: Session, owner: Actor, since: date) -> list[Event]
     body_ids = None if owner.may(KEEP_GROUPS) else [body_id for _, body_id in owner.seats if body_id]
     return [
         _build_event(meeting, meeting.name, is_cancelled=meeting.is_cancelled)
-        for meeting in queries.list_group_meetings(session, body_ids)
+        for meeting in meeting_queries.list_group_meetings(session, body_ids)
         if meeting.starts_at and meeting.held_on >= since
     ]

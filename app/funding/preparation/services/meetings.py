@@ -26,6 +26,9 @@ from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Occasion, SendingKind
 from app.funding.preparation.models import GroupPoint
+from app.funding.preparation.queries import for_board as board_queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import recipients, summoning
 from app.funding.preparation.services.opinions import require_open_round
 from app.funding.preparation.services.planning import make_calendar_uid, require_not_cancelled
@@ -67,7 +70,7 @@ def get_or_create_meeting(session: Session, *, actor: Actor, body: Body, day: da
     """Return the group's meeting on a date, creating it if needed; None without a date."""
     if day is None:
         return None
-    meeting = queries.find_group_meeting_on(session, body_id=body.id, held_on=day)
+    meeting = meeting_queries.find_group_meeting_on(session, body_id=body.id, held_on=day)
     return require_not_cancelled(meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day))
 
 
@@ -76,7 +79,7 @@ def find_meeting_that_follows(session: Session, round_: Preparation) -> GroupMee
     meeting = round_.meeting
     if meeting is None or meeting.held_on <= clock.today() or meeting.place or meeting.present or meeting.other_points:
         return None
-    if meeting.starts_at or queries.list_points(session, meeting.id):
+    if meeting.starts_at or summons_queries.list_points(session, meeting.id):
         return None
     return meeting if queries.list_meeting_rounds(session, meeting.id) == (round_,) else None
 
@@ -84,7 +87,7 @@ def find_meeting_that_follows(session: Session, round_: Preparation) -> GroupMee
 def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: date | None) -> int | None:
     """Move a round to the group's meeting on a date. If its meeting moves along, return how many are e-mailed."""
     meeting = find_meeting_that_follows(session, round_)
-    if meeting and day and not queries.find_group_meeting_on(session, body_id=meeting.body_id, held_on=day):
+    if meeting and day and not meeting_queries.find_group_meeting_on(session, body_id=meeting.body_id, held_on=day):
         return move_meeting(session, actor=actor, meeting_id=meeting.id, held_on=day)
     _change_meeting(session, actor, round_, get_or_create_meeting(session, actor=actor, body=round_.body, day=day))
     return None
@@ -115,14 +118,14 @@ def move_meeting(
     Raises:
         DomainError: ``group.day_taken`` on ``held_on``.
     """
-    meeting = queries.get_group_meeting(session, meeting_id)
+    meeting = meeting_queries.get_group_meeting(session, meeting_id)
     earlier_day = meeting.held_on
     if held_on == earlier_day:
         return 0
     _require_free_day(session, meeting.body, held_on)
-    if held_on > clock.today() and queries.find_sending(session, meeting.id, SendingKind.NOTES):
+    if held_on > clock.today() and summons_queries.find_sending(session, meeting.id, SendingKind.NOTES):
         raise DomainError("group.notes_sent", field="held_on")
-    summons = queries.find_summons(session, meeting.id)
+    summons = summons_queries.find_summons(session, meeting.id)
     if summons and held_on < clock.local_date(summons.sent_at):
         raise DomainError("group.before_summons", field="held_on")
     draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
@@ -219,7 +222,7 @@ def _add_meeting(session: Session, actor: Actor, body: Body, held_on: date, occa
 
 def _require_free_day(session: Session, body: Body, held_on: date) -> None:
     require_active(body, held_on)
-    if other := queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on):
+    if other := meeting_queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on):
         day = held_on.isoformat()
         raise DomainError("group.day_taken", field="held_on", body=other.name, day=day)
 
@@ -243,7 +246,7 @@ def save_meeting(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: on ``held_on`` or ``other_points``.
     """
-    meeting = queries.get_group_meeting(session, meeting_id)
+    meeting = meeting_queries.get_group_meeting(session, meeting_id)
     notes = notes or {}
     by_field = {"other_points": other_points} | {f"note{point.id}": note for point, note in notes.items()}
     require_no_personal_numbers(session, get_meeting_notes_place(meeting_id), IN_OPINION, **by_field)
@@ -267,7 +270,7 @@ def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_i
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
     """
-    meeting = queries.get_group_meeting(session, meeting_id)
+    meeting = meeting_queries.get_group_meeting(session, meeting_id)
     round_ = require_open_round(queries.get_round(session, preparation_id))
     if round_.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
@@ -282,7 +285,7 @@ def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparatio
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
     """
-    meeting = queries.get_group_meeting(session, meeting_id)
+    meeting = meeting_queries.get_group_meeting(session, meeting_id)
     round_ = require_open_round(queries.get_round(session, preparation_id))
     if round_.meeting_id != meeting.id:
         raise DomainError("group.matter_elsewhere")
@@ -314,7 +317,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     Raises:
         DomainError: ``group.nobody_present``, ``group.in_future``.
     """
-    meeting = require_not_cancelled(queries.get_group_meeting(session, meeting_id))
+    meeting = require_not_cancelled(meeting_queries.get_group_meeting(session, meeting_id))
     if meeting.held_on > clock.today():
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:
@@ -346,5 +349,5 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
 def _get_or_open_report_cases(session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion) -> list[int]:
     """Return the case ids to register a report in; open a case if there is none."""
     case_ids = {get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id)}
-    case_ids.update(queries.list_case_ids_with_document(session, version.document_id))
+    case_ids.update(board_queries.list_case_ids_with_document(session, version.document_id))
     return sorted(case_ids) or [summoning.get_or_open_case_id(session, actor, meeting)]

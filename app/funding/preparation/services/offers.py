@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.funding.preparation import documents, queries
+from app.funding.preparation import documents
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.meetings.agenda.domain import AnnexOffer, ItemKind
 from app.meetings.agenda.queries import ItemRow
 
@@ -22,9 +23,9 @@ def offer_group_reports(session: Session, meeting: Meeting, items: Sequence[Item
     """
     item_ids = [item.id for item in items if item.kind is ItemKind.GROUP_REPORT]
     offers = []
-    for report in queries.list_latest_reports(session, until=meeting.held_on) if item_ids else ():
+    for report in meeting_queries.list_latest_reports(session, until=meeting.held_on) if item_ids else ():
         title = documents.build_report_title(report)
-        secrecy = ", ".join(queries.list_report_provisions(session, report))
+        secrecy = ", ".join(meeting_queries.list_report_provisions(session, report))
         file_version_id = report.file_version_id or 0
         offers += [AnnexOffer(item_id, title, file_version_id, secrecy) for item_id in item_ids]
     return offers

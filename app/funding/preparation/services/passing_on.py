@@ -10,6 +10,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Preparation
 from app.funding.applications.queries import get_application_for_update
 from app.funding.preparation import queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import agenda, handover, rounds
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import normalise_ruling
@@ -47,7 +48,7 @@ def pass_on(session: Session, *, actor: Actor, application_id: int, body_id: int
     if application.state is ApplicationState.READY_FOR_BOARD:
         rounds.reopen_preparation(session, actor=actor, application_id=application_id)
     _drop_drafted_proposal(session, latest)
-    planned = queries.list_meetings_since(session, [body_id], clock.today())
+    planned = meeting_queries.list_meetings_since(session, [body_id], clock.today())
     days = [meeting.held_on for meeting in planned if meeting is not latest.meeting and not meeting.file_version_id]
     (round_,) = rounds.assign_together(
         session,

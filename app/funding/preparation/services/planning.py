@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 from app.documents.files import services as files
 from app.documents.files.services.versions import unlink_source
 from app.funding.applications.models import GroupMeeting
-from app.funding.preparation import queries
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.models import GroupGuest, GroupPoint, PointFile
+from app.funding.preparation.queries import summonses as summons_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, editing
@@ -61,7 +61,7 @@ def add_points(
     session: Session, *, actor: Actor, meeting: GroupMeeting, headings: Iterable[str], seen: Collection[GroupPoint] = ()
 ) -> None:
     """Add a point for each line. A repeated post finds them all among the points it has not seen, and adds nothing."""
-    stored = queries.list_points(session, meeting.id)
+    stored = summons_queries.list_points(session, meeting.id)
     added = [_strip_list_mark(line) for line in map(str.strip, headings) if line]
     if Counter(added) <= Counter(point.heading for point in stored if point not in seen):
         return
@@ -76,7 +76,7 @@ def _strip_list_mark(line: str) -> str:
 
 
 def move_point_up(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
-    points = queries.list_points(session, meeting.id)
+    points = summons_queries.list_points(session, meeting.id)
     point = db.or_404(next((point for point in points if point.id == row_id), None))
     index = points.index(point)
     points.insert(max(index - 1, 0), points.pop(index))
@@ -85,7 +85,7 @@ def move_point_up(session: Session, *, actor: Actor, meeting: GroupMeeting, row_
 
 
 def remove_point(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
-    points = queries.list_points(session, meeting.id)
+    points = summons_queries.list_points(session, meeting.id)
     point = db.or_404(next((point for point in points if point.id == row_id), None))
     if point.note:
         raise DomainError("group.point_has_note")
@@ -120,19 +120,21 @@ def add_file(session: Session, *, actor: Actor, point: GroupPoint, filename: str
 
 def remove_file(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
     """Take a file off its point. No link opens it any more, but one that was sent stays in the register."""
-    file = db.or_404(next((file for file in queries.list_point_files(session, meeting.id) if file.id == row_id), None))
+    file = db.or_404(
+        next((file for file in summons_queries.list_point_files(session, meeting.id) if file.id == row_id), None)
+    )
     file.point.files.remove(file)
     _record_audit(session, actor, meeting, "plan", f"tog bort fil {file.file_version_id}")
     files.files_detached(session, actor, [file.file_version_id])
 
 
 def add_guest(session: Session, *, actor: Actor, meeting: GroupMeeting, name: str, email: str) -> None:
-    if all(guest.email != email.lower() for guest in queries.list_guests(session, meeting.id)):
+    if all(guest.email != email.lower() for guest in summons_queries.list_guests(session, meeting.id)):
         session.add(GroupGuest(meeting_id=meeting.id, name=name, email=email.lower()))
         _record_audit(session, actor, meeting, "plan", "lade till en gäst")
 
 
 def remove_guest(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
-    guests = {guest.id: guest for guest in queries.list_guests(session, meeting.id)}
+    guests = {guest.id: guest for guest in summons_queries.list_guests(session, meeting.id)}
     session.delete(db.or_404(guests.get(row_id)))
     _record_audit(session, actor, meeting, "plan", "tog bort en gäst")

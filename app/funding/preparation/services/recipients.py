@@ -21,8 +21,8 @@ from app.documents.screening.domain import FileFinding
 from app.documents.secret_text.queries.files import list_marked_files
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.notifications import Recipient
-from app.funding.preparation import queries
 from app.funding.preparation.models import GroupRecipient
+from app.funding.preparation.queries import summonses as summons_queries
 from app.kernel.core import clock
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ def list_recipients(session: Session, meeting: GroupMeeting) -> list[Recipient]:
         people = [
             (row.name, row.email) for row in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=today)
         ]
-    people += [(guest.name, guest.email) for guest in queries.list_guests(session, meeting.id)]
+    people += [(guest.name, guest.email) for guest in summons_queries.list_guests(session, meeting.id)]
     return [
         Recipient(name, email.lower() if departure_queries.may_email(session, email) else "") for name, email in people
     ]
@@ -57,7 +57,7 @@ def map_names(people: Iterable[Recipient | GroupRecipient]) -> dict[str, str]:
 
 def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
     """Return the names, by address, of those who hold a summons and may still be e-mailed."""
-    summons = queries.find_summons(session, meeting.id)
+    summons = summons_queries.find_summons(session, meeting.id)
     return map_names(
         row for row in (summons.recipients if summons else ()) if departure_queries.may_email(session, row.email)
     )
@@ -65,7 +65,7 @@ def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
 
 def resolve_link(session: Session, token: str) -> GroupRecipient | None:
     """Return the owner of a link, for as long as she would be summoned."""
-    recipient = queries.find_recipient(session, hash_token(token))
+    recipient = summons_queries.find_recipient(session, hash_token(token))
     if recipient is None:
         return None
     if (user := find_user_by_email(session, recipient.email)) and user.closed_at:

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.saved_mail.services.deeds import Deed, Post
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS
-from app.funding.preparation import queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services.attendance import Respondent, find_respondent, record_reply
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -27,7 +27,7 @@ def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
     if not actor.may(KEEP_GROUPS) or not (event or post.case_id):
         return []
     deeds = []
-    for meeting in queries.list_summoned_meetings(session, clock.today()):
+    for meeting in summons_queries.list_summoned_meetings(session, clock.today()):
         is_meant = event.uid == meeting.calendar_uid if event else post.case_id == meeting.case_id
         if is_meant and (respondent := find_respondent(session, meeting, addresses=post.addresses)):
             deeds += [_offer(post.letter, meeting, respondent, declines=declines) for declines in (True, False)]

@@ -21,6 +21,7 @@ from app.funding.applications.services import IN_OPINION, advance_application, r
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import links, meetings, notices, opinions, requests
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -110,7 +111,7 @@ def assign_together(
 
     Without ``due_on`` they get the due date that the meeting's other applications have, if it is still ahead.
     """
-    meeting = rows.find_group_meeting_on(session, body_id=body_id, held_on=meets_on) if meets_on else None
+    meeting = meeting_queries.find_group_meeting_on(session, body_id=body_id, held_on=meets_on) if meets_on else None
     if meeting and due_on is None and not meeting_only:
         days = [other.due_on for other in rows.list_meeting_rounds(session, meeting.id) if other.due_on]
         due_on = max((day for day in days if clock.today() <= day <= meeting.held_on), default=None)
@@ -137,7 +138,7 @@ def assign_to_meeting(session: Session, *, actor: Actor, meeting_id: int, applic
         DomainError: ``transition.not_allowed`` when a group already has it; as
             :func:`assign_to_group`.
     """
-    meeting = rows.get_group_meeting(session, meeting_id)
+    meeting = meeting_queries.get_group_meeting(session, meeting_id)
     state = queries.get_application(session, application_id).state
     if state is not application_domain.ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
@@ -188,7 +189,7 @@ def _renew_if_outdated(session: Session, actor: Actor, round_: Preparation, day:
 def take_up_round(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
     """Put an open round on a meeting's agenda; raises as ``meetings.add_matter``."""
     round_ = opinions.require_open_round(rows.get_round(session, preparation_id))
-    round_ = _renew_if_outdated(session, actor, round_, rows.get_group_meeting(session, meeting_id).held_on)
+    round_ = _renew_if_outdated(session, actor, round_, meeting_queries.get_group_meeting(session, meeting_id).held_on)
     return meetings.add_matter(session, actor=actor, meeting_id=meeting_id, preparation_id=round_.id)
 
 

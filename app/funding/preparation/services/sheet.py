@@ -23,6 +23,8 @@ from app.funding.preparation.domain import (
     describe_participating_writers,
     extract_involved_parties,
 )
+from app.funding.preparation.queries import for_board as board_queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
@@ -166,11 +168,11 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
     """Load the meeting for one person, with the same statements however many applications it has."""
     rounds = queries.list_meeting_rounds(session, meeting.id)
     ids = [round_.application_id for round_ in rounds]
-    writers = queries.map_writer_names(session, ids)
+    writers = meeting_queries.map_writer_names(session, ids)
     applied_years = queries.map_seen_years(session, rounds)
     latest_ids = queries.get_latest_round_ids(session, ids)
     sees_drafts = is_office(actor, None)
-    proposals = queries.map_proposals(session, ids) if sees_drafts else {}
+    proposals = board_queries.map_proposals(session, ids) if sees_drafts else {}
     own_member_ids = queries.map_represented_members(session, actor.person_id, clock.today()).get(meeting.body_id, ())
     is_any_placed = any(round_.application.state is ApplicationState.ON_AGENDA for round_ in rounds)
     placed = frame_queries.map_agenda_usage(session) if is_any_placed else {}

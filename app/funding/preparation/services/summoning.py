@@ -28,6 +28,8 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import documents, queries
 from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupRecipient, GroupSending
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import links, recipients
 from app.funding.preparation.services.invitations import add_invitation, explain_declining
 from app.funding.preparation.services.planning import require_not_cancelled
@@ -70,7 +72,7 @@ class Draft:
 
 def _build_draft(session: Session, meeting: GroupMeeting, text: str, earlier: GroupSending | None) -> Draft:
     people = recipients.list_recipients(session, meeting)
-    file_ids = [file.file_version_id for file in queries.list_point_files(session, meeting.id)]
+    file_ids = [file.file_version_id for file in summons_queries.list_point_files(session, meeting.id)]
     fingerprint = hashlib.sha256(json.dumps([text, file_ids]).encode()).hexdigest()
     unreachable = [person.name for person in people if not person.email]
     return Draft(text, recipients.map_names(people), unreachable, fingerprint, earlier)
@@ -80,29 +82,31 @@ def draft_summons(session: Session, meeting: GroupMeeting) -> Draft:
     text = render_text(
         "funding/preparation/email/_agenda.txt",
         meeting=meeting,
-        points=queries.list_points(session, meeting.id),
-        numbers=queries.list_case_numbers(session, meeting.id),
+        points=summons_queries.list_points(session, meeting.id),
+        numbers=summons_queries.list_case_numbers(session, meeting.id),
     )
-    return _build_draft(session, meeting, text, queries.find_summons(session, meeting.id))
+    return _build_draft(session, meeting, text, summons_queries.find_summons(session, meeting.id))
 
 
 def draft_notes(session: Session, meeting: GroupMeeting) -> Draft:
     context = documents.build_notes_context(session, meeting)
     text = json.dumps([context[name] for name in ("motesdag", "plats", "narvarande", "franvarande", "ovrigt")])
-    return _build_draft(session, meeting, text, queries.find_sending(session, meeting.id, SendingKind.NOTES))
+    return _build_draft(session, meeting, text, summons_queries.find_sending(session, meeting.id, SendingKind.NOTES))
 
 
 def is_update_due(session: Session, meeting: GroupMeeting) -> bool:
     """Say whether a coming meeting has been summoned, and somebody lacks what now applies."""
     is_coming = meeting.held_on >= clock.today() and not (meeting.is_cancelled or meeting.file_version_id)
-    if not (meeting.calendar_sequence and is_coming) or queries.find_sending(session, meeting.id, SendingKind.NOTES):
+    if not (meeting.calendar_sequence and is_coming) or summons_queries.find_sending(
+        session, meeting.id, SendingKind.NOTES
+    ):
         return False
     return bool(draft_summons(session, meeting).newcomers)
 
 
 def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     """Send the summons to those who lack this version, and return to how many."""
-    meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
+    meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     if meeting.held_on < clock.today():
         raise DomainError("group.has_been")
     if meeting.starts_at is None:
@@ -146,7 +150,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
 
 def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
     """Take a coming meeting out of the calendars of those who are no longer summoned."""
-    summons = queries.find_summons(session, meeting.id)
+    summons = summons_queries.find_summons(session, meeting.id)
     if summons is None or meeting.held_on < clock.today():
         return
     names = recipients.map_names(recipients.list_recipients(session, meeting))
@@ -162,16 +166,16 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
 
 def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     """Call a meeting off, and return how many are told. Its applications wait for another meeting."""
-    meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
+    meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     rounds = queries.list_meeting_rounds(session, meeting.id)
-    has_notes = meeting.file_version_id or queries.find_sending(session, meeting.id, SendingKind.NOTES)
+    has_notes = meeting.file_version_id or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES)
     if has_notes or any(round_.position for round_ in rounds):
         raise DomainError("group.was_held")
     for round_ in rounds:
         round_.meeting = None
     meeting.is_cancelled = True
     _record_audit(session, actor, meeting, "cancel", "ställde in mötet")
-    summons = queries.find_summons(session, meeting.id)
+    summons = summons_queries.find_summons(session, meeting.id)
     if summons is None or meeting.held_on < clock.today():
         return 0
     holders = recipients.map_holders(session, meeting)
@@ -183,7 +187,7 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
 
 
 def reinstate_meeting(session: Session, *, actor: Actor, meeting_id: int) -> None:
-    meeting = queries.lock_group_meeting(session, meeting_id)
+    meeting = meeting_queries.lock_group_meeting(session, meeting_id)
     meeting.is_cancelled = False
     _record_audit(session, actor, meeting, "reinstate", "angav att mötet ska hållas")
 
@@ -194,12 +198,12 @@ def is_too_early_for_notes(meeting: GroupMeeting) -> bool:
 
 def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: bool = False) -> int:
     """Make the notes in Word, register them and send them to those who lack this version; return to how many."""
-    meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
+    meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     if is_too_early_for_notes(meeting):
         raise DomainError("group.notes_too_early")
     draft = draft_notes(session, meeting)
     names = _require_newcomers(draft) if draft.is_sent else draft.names
-    texts = [text for point in queries.list_points(session, meeting.id) for text in (point.heading, point.note)]
+    texts = [text for point in summons_queries.list_points(session, meeting.id) for text in (point.heading, point.note)]
     texts += [meeting.place, meeting.present, meeting.other_points]
     text = "\n".join(map(spell_out_links, texts))
     check_typed_text(session, text, field="", about=())
@@ -299,7 +303,7 @@ def _register_text(
     file = files.store_message(session, actor=actor, title=title, filename=filename, content=text.encode(), sources=())
     _register(session, actor, meeting, title, file)
     sending = _add_sending(session, meeting, kind, file, fingerprint)
-    points = queries.list_points(session, meeting.id) if kind is SendingKind.SUMMONS else []
+    points = summons_queries.list_points(session, meeting.id) if kind is SendingKind.SUMMONS else []
     files.link_sources(session, file, [(sending, ""), *((point, "heading") for point in points)])
     return sending
 
@@ -321,7 +325,7 @@ def _register_notes(session: Session, actor: Actor, meeting: GroupMeeting, draft
 
 def _register_files(session: Session, actor: Actor, meeting: GroupMeeting) -> None:
     """Give each new file a record of its own, so that it can be marked or erased alone."""
-    for file in queries.list_point_files(session, meeting.id):
+    for file in summons_queries.list_point_files(session, meeting.id):
         if file.sent_under is None:
             _register(session, actor, meeting, f"Bilaga till punkt {file.point.position}", file.file_version)
         file.sent_under = file.point.position

@@ -12,8 +12,8 @@ from app.association.organisation.models import Body
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import Application, Preparation
-from app.funding.preparation import queries
 from app.funding.preparation.documents import build_brief_context, format_position_clause
+from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import briefs
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision, FundFrame
@@ -58,7 +58,7 @@ def test_brief_contains_opinions_and_is_regenerated_only_after_changes(db_sessio
     later = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     db_session.flush()
     assert (later.document_id, later.number) == (first_version.document_id, 2)
-    assert queries.find_stored_brief(db_session, application.case_id) is later
+    assert board_queries.find_stored_brief(db_session, application.case_id) is later
 
 
 def test_brief_is_frozen_after_decision(db_session, world):

@@ -15,6 +15,8 @@ from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
+from app.funding.preparation.queries import for_board as board_queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import meetings, opinions, rounds
 from app.funding.preparation.services.links import check_request
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
@@ -203,7 +205,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
     assert list_offers() == [(by_kind.id, report.id, "")]
     mark_confidential(application)
     assert list_offers() == [(by_kind.id, report.id, "26 kap. 1 § OSL")]
-    assert queries.list_latest_reports(db_session, until=date(2017, 2, 9)) == []
+    assert meeting_queries.list_latest_reports(db_session, until=date(2017, 2, 9)) == []
 
 
 def test_members_without_a_login_are_locked_out_only_of_a_confidential_application(db_session, world):
@@ -220,13 +222,13 @@ def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world
     save_meeting(db_session, world, meeting)
     report = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
-    cases = queries.list_case_ids_with_document(db_session, report.document_id)
+    cases = board_queries.list_case_ids_with_document(db_session, report.document_id)
     db_session.expire(meeting)
     meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
 
     assert len(cases) == 1
-    assert queries.list_case_ids_with_document(db_session, report.document_id) == cases
+    assert board_queries.list_case_ids_with_document(db_session, report.document_id) == cases
 
 
 def test_report_requires_attendees_and_past_meeting_date(db_session, world, meeting, clock):
@@ -238,7 +240,7 @@ def test_report_requires_attendees_and_past_meeting_date(db_session, world, meet
 
 
 def test_what_is_not_there_is_not_found(db_session, world):
-    for missing in (queries.get_group_meeting, queries.get_round, queries.get_opinion):
+    for missing in (meeting_queries.get_group_meeting, queries.get_round, queries.get_opinion):
         with pytest.raises(NotFound):
             missing(db_session, 999_999)
 

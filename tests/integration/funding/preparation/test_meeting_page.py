@@ -16,6 +16,7 @@ from app.funding.applying.services.completions import request_completion
 from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
+from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import handover, meetings, opinions, rounds, sheet
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Ruling
@@ -158,7 +159,7 @@ def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, w
     assert list_annexes(db_session, meeting) == annexes
     assert meeting.annexes[0].secrecy == "26 kap. 1 § OSL"
     assert read_money(page) == ["150 000 kr kvar", "50 000 kr kvar"]
-    briefs = [queries.find_stored_brief(db_session, application.case_id) for application in applications]
+    briefs = [board_queries.find_stored_brief(db_session, application.case_id) for application in applications]
     assert {(brief.number, brief.data["ram"][0]["enligt_forslaget"]) for brief in briefs} == {(1, "150\xa0000\xa0kr")}
     report = db_session.get_one(GroupMeeting, 1).file_version
     table, by_year = (block["stycke"].replace("\xa0", " ") for block in report.data["sammanstallning"])
@@ -199,7 +200,7 @@ def test_a_press_with_one_left_blank_and_then_too_much_says_so(client, db_sessio
     assert f"{excess} Rapporten är klar." in page.words.replace("\xa0", " ")
     assert page.tree.find_class("notice-success") == []
     assert f"För 2017 finns 700 000 kr att fördela. {excess} För 2018" in read_report()
-    briefs = [queries.find_stored_brief(db_session, application.case_id) for application in applications]
+    briefs = [board_queries.find_stored_brief(db_session, application.case_id) for application in applications]
     assert [brief.number for brief in briefs] == [2, 2, 1]
     assert {brief.data["ram"][0]["enligt_forslaget"] for brief in briefs} == {"−30\xa0001\xa0kr"}
 

@@ -15,6 +15,7 @@ from app.funding.applications.domain import ApplicationState, OpinionState, Stan
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import CompletionRequest, Preparation
 from app.funding.preparation import queries
+from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import opinions, rounds
 from app.funding.preparation.services.rounds import list_own_recusal_hints
 from app.kernel.core.actor import Role
@@ -180,7 +181,7 @@ def test_rescheduling_moves_application_to_new_meeting(db_session, world, applic
     assert get_latest_round(db_session, application).meets_on == date(2017, 3, 10)
     rounds.reschedule_round(db_session, meets_on=date(2017, 3, 17), due_on=None, **values)
     assert get_latest_round(db_session, application).meets_on == date(2017, 3, 17)
-    assert not queries.find_group_meeting_on(db_session, body_id=world.group.id, held_on=date(2017, 3, 10))
+    assert not meeting_queries.find_group_meeting_on(db_session, body_id=world.group.id, held_on=date(2017, 3, 10))
     rounds.reschedule_round(db_session, meets_on=None, due_on=None, **values)
     assert get_latest_round(db_session, application).by_when is None
 

@@ -8,6 +8,7 @@ import pytest
 
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.preparation import queries
+from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import rounds
 from tests.factories.applications import create_application
 from tests.factories.people import create_world
@@ -148,7 +149,7 @@ def test_the_brief_can_be_read_and_not_made_by_a_member(client, sign_in, db_sess
     address = preparation_url(application, "/underlag")
     assert "Yttranden" in client.get(address).words
     client.post(address)
-    assert queries.find_stored_brief(db_session, application.case_id) is None
+    assert board_queries.find_stored_brief(db_session, application.case_id) is None
 
 
 def test_office_gets_tasks_for_position_and_proposal(client, sign_in, db_session, world, application, clock):

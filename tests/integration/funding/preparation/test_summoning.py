@@ -17,6 +17,8 @@ from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import SendingKind
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services.summoning import send_notes
 from app.kernel.core.clock import STOCKHOLM
 from app.kernel.core.errors import DomainError
@@ -98,10 +100,10 @@ def test_a_meeting_is_summoned_with_two_files_and_its_notes_are_sent(summons, of
     form = office.get(NOTES).form()
     assert [office.post(NOTES, data=form).status_code for _ in range(2)] == [303, 422]
 
-    notes = queries.find_sending(db_session, 1, SendingKind.NOTES).file_version
+    notes = summons_queries.find_sending(db_session, 1, SendingKind.NOTES).file_version
     assert "Punkter\n1. Läget\nKön är kortare.\n2. Utbildning\n3. Övrigt\nVi ses i maj." in read_docx_text(notes)
     assert [message.attachments[0]["sha256"] for message in outbox()[6:]] == [notes.sha256] * 6
-    assert queries.find_report_matter(db_session, 1) is None
+    assert meeting_queries.find_report_matter(db_session, 1) is None
     press(office, PAGE, "report")
     records = list_records(db_session)
     assert [row.content.split()[0] for row in records] == ["Kallelse,", "Bilaga", "Bilaga", "Anteckningar,", "Rapport"]
@@ -116,7 +118,7 @@ def test_several_dates_are_created_together_or_not_at_all(office, world, db_sess
     press(office, NEW, **values, more_days="15 mars\n\n2017-04-12")
     assert press(office, NEW, **values, more_days="2017-01-10").status_code == 422
 
-    rows = [(row.held_on.month, row.starts_at) for row in queries.list_group_meetings(db_session)]
+    rows = [(row.held_on.month, row.starts_at) for row in meeting_queries.list_group_meetings(db_session)]
     assert rows == [(4, time(13)), (3, time(13)), (2, time(13))]
 
 
@@ -207,7 +209,7 @@ def test_a_removed_file_is_closed_and_erased_unless_it_was_sent(
     reader = as_user(world.group_users[0])
     assert [reader.get(address).status_code for address in files.values()] == [200, 200, 404]
     assert list(map_files(reader.get(PAGE))) == ["Statistik.pdf", "Program.pdf"]
-    versions = [file.file_version for file in queries.list_point_files(db_session, 1)]
+    versions = [file.file_version for file in summons_queries.list_point_files(db_session, 1)]
 
     press(office, SUMMONS, "remove_file:1")
     press(office, SUMMONS, "remove_point:2")
@@ -252,7 +254,9 @@ def test_the_preparation_of_an_application_reaches_no_guest(planned, office, new
     press(office, PAGE, note1="Inget nytt.")
     press(office, NOTES)
 
-    text = read_docx_text(queries.find_sending(db_session, 1, SendingKind.NOTES).file_version) + outbox()[5].body
+    text = (
+        read_docx_text(summons_queries.find_sending(db_session, 1, SendingKind.NOTES).file_version) + outbox()[5].body
+    )
     assert (text.count(f"3. Ansökan, dnr {application.case_number}"), application.name in text, "tvekar" in text) == (
         2,
         False,
@@ -268,7 +272,7 @@ def test_a_refused_summons_keeps_what_was_typed(planned, office, outbox, db_sess
     assert "redan varit" in press(office, SUMMONS, "send").words
     office.post(f"{PAGE}/stall-in")
 
-    assert (queries.list_points(db_session, 1)[0].heading, list(outbox())) == (f"Om {NUMBER}", [])
+    assert (summons_queries.list_points(db_session, 1)[0].heading, list(outbox())) == (f"Om {NUMBER}", [])
 
 
 def test_an_old_page_neither_sends_nor_overwrites_a_colleagues_change(planned, office, outbox, db_session):
@@ -280,7 +284,7 @@ def test_an_old_page_neither_sends_nor_overwrites_a_colleagues_change(planned, o
     press(office, SUMMONS, new_points="Lokal")
     office.post(SUMMONS, data=old | {"do": "send"})
 
-    assert ([point.heading for point in queries.list_points(db_session, 1)], list(outbox())) == (
+    assert ([point.heading for point in summons_queries.list_points(db_session, 1)], list(outbox())) == (
         ["Nuläget", "Kurs", "Lokal"],
         [],
     )
@@ -300,7 +304,7 @@ def test_no_note_is_lost_when_the_points_change(planned, office, db_session):
     press(office, SUMMONS, "remove_point:3")
 
     assert "Tredje." in office.post(PAGE, data=old | {"note3": "Tredje."}).words
-    assert [point.note for point in queries.list_points(db_session, 1)] == ["Första.", "Andra, längre."]
+    assert [point.note for point in summons_queries.list_points(db_session, 1)] == ["Första.", "Andra, längre."]
 
 
 def test_corrected_notes_are_a_new_version_and_the_meeting_stays_held(planned, office, db_session, as_user, world):
@@ -313,7 +317,7 @@ def test_corrected_notes_are_a_new_version_and_the_meeting_stays_held(planned, o
     press(office, NOTES)
     office.post(f"{PAGE}/stall-in")
 
-    notes = queries.find_sending(db_session, 1, SendingKind.NOTES)
+    notes = summons_queries.find_sending(db_session, 1, SendingKind.NOTES)
     assert (notes.file_version.number, notes.meeting.is_cancelled) == (2, False)
     assert as_user(world.group_users[0]).get(f"{PAGE}/fil/{notes.file_version_id}").status_code == 200
     assert "Anteckningar klara" in office.get("/ansokningar/grupper").words
@@ -453,14 +457,14 @@ def test_a_pasted_agenda_loses_its_marks_but_no_line(planned, office, db_session
     assert [office.post(SUMMONS, data=form).status_code for _ in range(2)] == [303, 303]
     press(office, SUMMONS, new_points="Ekonomi")
 
-    headings = [point.heading for point in queries.list_points(db_session, 1)]
+    headings = [point.heading for point in summons_queries.list_points(db_session, 1)]
     assert headings[2:] == ["Öppnande", "Ekonomi", "Plan (5 min)", "Ekonomi", "3 nya", "Ekonomi"]
 
 
 def test_the_notes_are_a_task_until_they_are_sent_or_thirty_days_pass(summons, office, db_session):
     task = "Skicka anteckningarna från"
     days = [date(2017, 3, 17), date(2017, 3, 18)]
-    assert [len(queries.list_summoned_meetings(db_session, day)) for day in days] == [1, 0]
+    assert [len(summons_queries.list_summoned_meetings(db_session, day)) for day in days] == [1, 0]
     assert task not in office.get("/oversikt").words
     db_session.get(GroupMeeting, 1).held_on = date(2017, 2, 14)
     assert task in office.get("/oversikt").words
@@ -483,7 +487,7 @@ def test_the_personal_page_and_the_case_follow_a_move(summons, office, new_clien
 def test_later_dates_get_the_first_meetings_year(office, world, db_session):
     press(office, NEW, body_id=world.group.id, **OCCASION, more_days="3 juni\n20 december")
 
-    days = [str(row.held_on) for row in queries.list_group_meetings(db_session)]
+    days = [str(row.held_on) for row in meeting_queries.list_group_meetings(db_session)]
     assert days == ["2017-12-20", "2017-06-03", "2017-02-15"]
 
 
@@ -504,7 +508,7 @@ def test_other_notes_stand_under_the_summons_own_point_for_them(office, world, d
     press(office, PAGE, "notes", note2="Lokalen byts.", note3="I maj.", other_points="Enkäten är klar.")
     office.post(NOTES, data=office.get(NOTES).form())
 
-    text = read_docx_text(queries.find_sending(db_session, 1, SendingKind.NOTES).file_version)
+    text = read_docx_text(summons_queries.find_sending(db_session, 1, SendingKind.NOTES).file_version)
     assert f"1. Läget\n2. {heading}\nLokalen byts.\nEnkäten är klar.\n3. Nästa möte\nI maj." in text
     assert text.lower().count("övrig") == 1
 

@@ -26,7 +26,8 @@ from app.funding.applications.models import Application
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, submissions
 from app.funding.preparation.domain import Occasion
-from app.funding.preparation.queries import list_group_meetings, list_points
+from app.funding.preparation.queries.group_meetings import list_group_meetings
+from app.funding.preparation.queries.summonses import list_points
 from app.funding.preparation.services import planning as group_planning
 from app.funding.preparation.services import rounds
 from app.funding.preparation.services import summoning as group_summoning

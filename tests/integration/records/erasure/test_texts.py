@@ -27,7 +27,7 @@ from app.funding.payments.domain import RequestContent
 from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjusting, requesting
 from app.funding.preparation.domain import Occasion
-from app.funding.preparation.queries import list_points
+from app.funding.preparation.queries.summonses import list_points
 from app.funding.preparation.services import planning, summoning
 from app.funding.preparation.services.meetings import plan_meetings
 from app.funding.reports import services as reports

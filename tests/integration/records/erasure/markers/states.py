@@ -24,7 +24,8 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requesting
 from app.funding.payments.services.reviewing import confirm_as_shown
 from app.funding.preparation.domain import Occasion
-from app.funding.preparation.queries import list_groups, list_points
+from app.funding.preparation.queries import list_groups
+from app.funding.preparation.queries.summonses import list_points
 from app.funding.preparation.services import planning as group_planning
 from app.funding.preparation.services.meetings import plan_meetings
 from app.kernel.core import clock

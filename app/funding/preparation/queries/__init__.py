@@ -1,10 +1,10 @@
-"""The preparation of an application: rounds, opinions, groups, their meetings and documents."""
+"""Queries about the preparation of an application: its rounds, the groups' members and their opinions."""
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
-from typing import Any, NamedTuple
+from datetime import date, datetime
+from typing import Any
 
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
@@ -14,42 +14,20 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import departures as departure_queries
-from app.association.register.models import Case, Record, RecordFile
-from app.documents.files.models import Document, FileVersion
-from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationState, OpinionState, changes
+from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.models import (
     APPLICATION_PAPERS,
     Application,
     ApplicationFile,
     AppliedYear,
-    Collaborator,
     GroupMeeting,
     Opinion,
     Preparation,
 )
-from app.funding.applications.queries import TOPIC
-from app.funding.preparation.domain import SendingKind
-from app.funding.preparation.models import (
-    GroupGuest,
-    GroupPoint,
-    GroupRecipient,
-    GroupSending,
-    OpinionLink,
-    PointFile,
-    ReportMatter,
-)
-from app.funding.rulings.domain import Stage
-from app.funding.rulings.models import ApplicationDecision
+from app.funding.preparation.models import OpinionLink
 from app.kernel.core import clock
 from app.kernel.database import db, memo, secrecy
 from app.kernel.database.prepared import Statement, execute, prepared
-from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.models import AgendaItem, WaitingMatter
-
-BRIEF = "beredningsunderlag"
-NOTES_TASK_TERM = timedelta(days=30)  # after the meeting
-_HAS_NOTES = exists().where(GroupSending.meeting_id == GroupMeeting.id, GroupSending.kind == SendingKind.NOTES)
 
 
 def find_latest_round(session: Session, application_id: int) -> Preparation | None:
@@ -172,22 +150,6 @@ def is_confidential(session: Session, application: Application) -> bool:
 def filter_confidential_ids(session: Session, application_ids: Collection[int]) -> set[int]:
     """Return the ids of those applications that are secret, as :func:`is_confidential` says."""
     return set(secrecy.map_grounds(session, APPLICATION_PAPERS, application_ids))
-
-
-def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
-    """Return each present group's latest meeting with a report, on or before a day."""
-    with_report = select(GroupMeeting).where(GroupMeeting.file_version_id.is_not(None), GroupMeeting.held_on <= until)
-    latest = (
-        session.scalar(with_report.filter_by(body_id=body.id).order_by(GroupMeeting.held_on.desc()).limit(1))
-        for body in list_groups(session)
-    )
-    return [meeting for meeting in latest if meeting is not None]
-
-
-def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]:
-    """List the provisions by which a group's report is secret."""
-    grounds = secrecy.list_grounds_of(session, secrecy.FILES, meeting.file_version_id or 0)
-    return sorted({ground.provision for ground in grounds})
 
 
 def _seat_valid_on(day: date) -> ColumnElement[bool]:
@@ -323,71 +285,6 @@ def map_employers(session: Session, person_ids: Collection[int]) -> dict[int, st
     return dict(rows.all())
 
 
-def find_stored_brief(session: Session, case_id: int) -> FileVersion | None:
-    """Return the latest brief to the board that is registered in a case, or None."""
-    return session.scalar(
-        select(FileVersion)
-        .join(Document, Document.id == FileVersion.document_id)
-        .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
-        .join(Record, Record.id == RecordFile.record_id)
-        .where(Record.case_id == case_id, Document.kind == BRIEF)
-        .options(joinedload(FileVersion.document))
-        .order_by(FileVersion.id.desc())
-        .limit(1)
-    )
-
-
-def list_group_meetings(session: Session, body_ids: Collection[int] | None = None) -> Sequence[GroupMeeting]:
-    """Return the groups' meetings, the latest first; of some bodies when they are given."""
-    statement = _select_meetings().order_by(GroupMeeting.held_on.desc(), GroupMeeting.id.desc())
-    if body_ids is not None:
-        statement = statement.where(GroupMeeting.body_id.in_(body_ids))
-    return session.scalars(statement).all()
-
-
-def _select_meetings() -> Select[GroupMeeting]:
-    return select(GroupMeeting).options(joinedload(GroupMeeting.body), joinedload(GroupMeeting.file_version))
-
-
-class CalendarRow(NamedTuple):
-    meeting: GroupMeeting
-    matters: int
-    has_notes: bool
-
-
-def list_calendar_rows(session: Session, since: date) -> list[CalendarRow]:
-    """List all groups' meetings from a day on, in one statement."""
-    rows = execute(session, _select_calendar_rows(since=since))
-    return [CalendarRow(row.GroupMeeting, row.matters, row.has_notes) for row in rows]
-
-
-@prepared
-def _select_calendar_rows(*, since: date) -> Statement:
-    matters = select(func.count()).where(Preparation.meeting_id == GroupMeeting.id).scalar_subquery()
-    statement = select(GroupMeeting, matters.label("matters"), _HAS_NOTES.label("has_notes"))
-    return statement.options(joinedload(GroupMeeting.body)).where(GroupMeeting.held_on >= since)
-
-
-def get_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
-    """Return one group meeting with its body; raises NotFound."""
-    return db.or_404(session.scalar(_select_meetings().where(GroupMeeting.id == meeting_id)))
-
-
-def lock_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
-    """Return one group meeting, locked until the commit; raises NotFound."""
-    session.flush()
-    statement = select(GroupMeeting).filter_by(id=meeting_id).with_for_update()
-    return db.or_404(session.scalar(statement.execution_options(populate_existing=True)))
-
-
-def list_meetings_since(session: Session, body_ids: Collection[int], day: date) -> Sequence[GroupMeeting]:
-    """List some groups' meetings on or after a day, the earliest first."""
-    statement = _select_meetings().where(
-        GroupMeeting.body_id.in_(body_ids), GroupMeeting.held_on >= day, ~GroupMeeting.is_cancelled
-    )
-    return session.scalars(statement.order_by(GroupMeeting.held_on, GroupMeeting.id)).all()
-
-
 def map_seen_years(session: Session, rounds: Sequence[Preparation]) -> dict[int, dict[int, int]]:
     """Return the öre by year in the version that each round's group had, by round id."""
     current = map_applied_years(session, [round_.application_id for round_ in rounds])
@@ -396,15 +293,6 @@ def map_seen_years(session: Session, rounds: Sequence[Preparation]) -> dict[int,
         earlier = round_.earlier_version
         years[round_.id] = earlier.applied_years if earlier else current[round_.application_id]
     return years
-
-
-def map_writer_names(session: Session, application_ids: Collection[int]) -> dict[int, list[str]]:
-    """Return the names of those who work on each application."""
-    statement = select(Collaborator).where(Collaborator.application_id.in_(application_ids)).order_by(Collaborator.id)
-    names: dict[int, list[str]] = {application_id: [] for application_id in application_ids}
-    for row in session.scalars(statement.options(joinedload(Collaborator.person))):
-        names[row.application_id].append(row.person.name)
-    return names
 
 
 def map_applied_years(session: Session, application_ids: Collection[int]) -> dict[int, dict[int, int]]:
@@ -419,111 +307,6 @@ def map_applied_years(session: Session, application_ids: Collection[int]) -> dic
 def get_latest_round_ids(session: Session, application_ids: Collection[int]) -> set[int]:
     statement = select(func.max(Preparation.id)).where(Preparation.application_id.in_(application_ids))
     return set(session.scalars(statement.group_by(Preparation.application_id)))
-
-
-def map_proposals(session: Session, application_ids: Collection[int]) -> dict[int, ApplicationDecision]:
-    """Return the present proposal of each application that has one."""
-    proposal = aliased(ApplicationDecision)
-    statement = (
-        select(proposal)
-        .join(Application, Application.id == proposal.application_id)
-        .where(Application.id.in_(application_ids), proposal.stage == Stage.PROPOSAL)
-        .where(proposal.round == _count_ended_rounds() + 1)
-        .options(joinedload(proposal.lines))
-    )
-    return {row.application_id: row for row in session.scalars(statement).unique()}
-
-
-def find_report_matter(session: Session, meeting_id: int) -> WaitingMatter | None:
-    """Return the entry of a group meeting's report in the board's queue, also once it is taken up or dropped."""
-    return session.scalar(select(WaitingMatter).join(ReportMatter).where(ReportMatter.group_meeting_id == meeting_id))
-
-
-def find_meeting_of_report_matter(session: Session, waiting_id: int) -> GroupMeeting | None:
-    return session.scalar(select(GroupMeeting).join(ReportMatter).where(ReportMatter.waiting_matter_id == waiting_id))
-
-
-def find_report_item(session: Session, meeting_id: int) -> AgendaItem | None:
-    """Return the agenda item that has taken up a group meeting's report."""
-    return session.scalar(
-        select(AgendaItem)
-        .join(WaitingMatter, WaitingMatter.agenda_item_id == AgendaItem.id)
-        .join(ReportMatter, ReportMatter.waiting_matter_id == WaitingMatter.id)
-        .where(ReportMatter.group_meeting_id == meeting_id)
-        .options(joinedload(AgendaItem.meeting))
-    )
-
-
-def find_group_meeting_on(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
-    """Return a group's meeting of a day, or None."""
-    return session.scalar(select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on))
-
-
-def list_case_ids_with_document(session: Session, document_id: int) -> list[int]:
-    """Return the ids of the cases in which a version of a document is registered."""
-    rows = session.scalars(
-        select(Record.case_id)
-        .join(RecordFile, RecordFile.record_id == Record.id)
-        .join(FileVersion, FileVersion.id == RecordFile.file_version_id)
-        .where(FileVersion.document_id == document_id)
-        .distinct()
-        .order_by(Record.case_id)
-    )
-    return list(rows)
-
-
-@dataclass(frozen=True, slots=True)
-class ReadyRow:
-    """An application that is ready for the board, and whether the office has proposed anything."""
-
-    case_id: int
-    heading: str
-    proposed: bool
-
-
-def _count_ended_rounds() -> ColumnElement[int]:
-    """Count the times that the board has tabled the statement's application or referred it back."""
-    return (
-        select(func.count())
-        .where(
-            ApplicationDecision.application_id == Application.id,
-            ApplicationDecision.record_id.is_not(None),
-            ApplicationDecision.kind.in_((domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)),
-        )
-        .correlate(Application)
-        .scalar_subquery()
-    )
-
-
-@prepared
-def _select_ready_for_board() -> Statement:
-    proposed = exists().where(
-        ApplicationDecision.application_id == Application.id,
-        ApplicationDecision.stage == Stage.PROPOSAL,
-        ApplicationDecision.round == _count_ended_rounds() + 1,
-    )
-    has_position = Application.id.in_(
-        select(Preparation.application_id).where(Preparation.closed_at.is_(None), Preparation.position.is_not(None))
-    )
-    return (
-        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
-        .where(
-            (Application.state == ApplicationState.READY_FOR_BOARD)
-            | ((Application.state == ApplicationState.IN_PREPARATION) & has_position),
-            Application.case_id.is_not(None),
-        )
-        .order_by(Application.id)
-    )
-
-
-def list_ready_for_board(session: Session) -> list[ReadyRow]:
-    """List applications ready for the board or with a group position, oldest first."""
-    rows = execute(session, _select_ready_for_board())
-    return [
-        ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made)
-        for row in rows
-        if row.case_id is not None
-    ]
 
 
 def select_attached_file_ids() -> Select[int]:
@@ -554,76 +337,3 @@ def select_open_opinions_by_person(after: date) -> Select[*tuple[Any, ...]]:
         .where(_IS_OPEN_ROUND, Opinion.state == OpinionState.OPEN, Opinion.replaced_at.is_(None))
         .where(was_seated, ~has_colleague.correlate_except(other))
     )
-
-
-def list_points(session: Session, meeting_id: int) -> list[GroupPoint]:
-    with_files = joinedload(GroupPoint.files).joinedload(PointFile.file_version)
-    statement = select(GroupPoint).filter_by(meeting_id=meeting_id).order_by(GroupPoint.position)
-    return list(session.scalars(statement.options(with_files)).unique())
-
-
-def list_point_files(session: Session, meeting_id: int) -> list[PointFile]:
-    return [
-        file for point in list_points(session, meeting_id) for file in point.files if not file.file_version.is_erased
-    ]
-
-
-def select_point_file_ids() -> Select[int]:
-    return select(PointFile.file_version_id)
-
-
-def list_case_numbers(session: Session, meeting_id: int) -> Sequence[str]:
-    """List the case numbers of a meeting's applications."""
-    statement = select(Case.number).select_from(Preparation).join(Preparation.application).join(Application.case)
-    return session.scalars(statement.where(Preparation.meeting_id == meeting_id).order_by(Preparation.id)).all()
-
-
-def list_guests(session: Session, meeting_id: int) -> Sequence[GroupGuest]:
-    return session.scalars(select(GroupGuest).filter_by(meeting_id=meeting_id).order_by(GroupGuest.id)).all()
-
-
-def find_sending(session: Session, meeting_id: int, *kinds: SendingKind) -> GroupSending | None:
-    """Return a meeting's latest sending of any of these kinds."""
-    statement = select(GroupSending).where(GroupSending.meeting_id == meeting_id, GroupSending.kind.in_(kinds))
-    return session.scalar(statement.order_by(GroupSending.id.desc()).limit(1))
-
-
-def find_summons(session: Session, meeting_id: int) -> GroupSending | None:
-    """Return the summons that people hold; none after a cancellation."""
-    latest = find_sending(session, meeting_id, SendingKind.SUMMONS, SendingKind.CANCELLATION)
-    return latest if latest and latest.kind is SendingKind.SUMMONS else None
-
-
-def is_email_outdated(session: Session, message: OutboxMessage) -> bool:
-    """Whether a later sending or a move has overtaken an e-mail about a group's meeting."""
-    if message.subject_type != GroupSending.__tablename__:
-        return False
-    sending = session.get_one(GroupSending, message.subject_id)
-    return (
-        sending is not find_sending(session, sending.meeting_id, *SendingKind)
-        or sending.held_on != sending.meeting.held_on
-    )
-
-
-def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:
-    return session.scalar(select(GroupRecipient).filter_by(token_hash=token_hash))
-
-
-def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeting]:
-    return execute(session, _select_summoned(today=today, since=today - NOTES_TASK_TERM)).scalars().all()
-
-
-@prepared
-def _select_summoned(*, today: date, since: date) -> Statement:
-    return _select_meetings().where(may_need_sending(today, since))
-
-
-def may_need_sending(today: date, since: date) -> ColumnElement[bool]:
-    """Build a condition: a summoned meeting is coming, or was held lately with points and has no notes sent."""
-    lacks_notes = and_(
-        GroupMeeting.held_on >= since,
-        ~GroupMeeting.is_cancelled,
-        exists().where(GroupPoint.meeting_id == GroupMeeting.id),
-        ~_HAS_NOTES,
-    )
-    return and_(GroupMeeting.calendar_sequence > 0, or_(GroupMeeting.held_on >= today, lacks_notes))

@@ -1,0 +1,113 @@
+"""Queries about applications that are ready for the board, with their briefs and proposals."""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session, aliased, joinedload
+
+from app.association.register.models import Record, RecordFile
+from app.documents.files.models import Document, FileVersion
+from app.funding.applications import domain
+from app.funding.applications.domain import ApplicationState, changes
+from app.funding.applications.models import Application, Preparation
+from app.funding.applications.queries import TOPIC
+from app.funding.rulings.domain import Stage
+from app.funding.rulings.models import ApplicationDecision
+from app.kernel.database.prepared import Statement, execute, prepared
+
+BRIEF = "beredningsunderlag"
+
+
+def find_stored_brief(session: Session, case_id: int) -> FileVersion | None:
+    """Return the latest brief to the board that is registered in a case, or None."""
+    return session.scalar(
+        select(FileVersion)
+        .join(Document, Document.id == FileVersion.document_id)
+        .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
+        .join(Record, Record.id == RecordFile.record_id)
+        .where(Record.case_id == case_id, Document.kind == BRIEF)
+        .options(joinedload(FileVersion.document))
+        .order_by(FileVersion.id.desc())
+        .limit(1)
+    )
+
+
+def map_proposals(session: Session, application_ids: Collection[int]) -> dict[int, ApplicationDecision]:
+    """Return the present proposal of each application that has one."""
+    proposal = aliased(ApplicationDecision)
+    statement = (
+        select(proposal)
+        .join(Application, Application.id == proposal.application_id)
+        .where(Application.id.in_(application_ids), proposal.stage == Stage.PROPOSAL)
+        .where(proposal.round == _count_ended_rounds() + 1)
+        .options(joinedload(proposal.lines))
+    )
+    return {row.application_id: row for row in session.scalars(statement).unique()}
+
+
+def list_case_ids_with_document(session: Session, document_id: int) -> list[int]:
+    """Return the ids of the cases in which a version of a document is registered."""
+    rows = session.scalars(
+        select(Record.case_id)
+        .join(RecordFile, RecordFile.record_id == Record.id)
+        .join(FileVersion, FileVersion.id == RecordFile.file_version_id)
+        .where(FileVersion.document_id == document_id)
+        .distinct()
+        .order_by(Record.case_id)
+    )
+    return list(rows)
+
+
+@dataclass(frozen=True, slots=True)
+class ReadyRow:
+    """An application that is ready for the board, and whether the office has proposed anything."""
+
+    case_id: int
+    heading: str
+    proposed: bool
+
+
+def _count_ended_rounds() -> ColumnElement[int]:
+    """Count the times that the board has tabled the statement's application or referred it back."""
+    return (
+        select(func.count())
+        .where(
+            ApplicationDecision.application_id == Application.id,
+            ApplicationDecision.record_id.is_not(None),
+            ApplicationDecision.kind.in_((domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)),
+        )
+        .correlate(Application)
+        .scalar_subquery()
+    )
+
+
+@prepared
+def _select_ready_for_board() -> Statement:
+    proposed = exists().where(
+        ApplicationDecision.application_id == Application.id,
+        ApplicationDecision.stage == Stage.PROPOSAL,
+        ApplicationDecision.round == _count_ended_rounds() + 1,
+    )
+    has_position = Application.id.in_(
+        select(Preparation.application_id).where(Preparation.closed_at.is_(None), Preparation.position.is_not(None))
+    )
+    return (
+        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
+        .where(
+            (Application.state == ApplicationState.READY_FOR_BOARD)
+            | ((Application.state == ApplicationState.IN_PREPARATION) & has_position),
+            Application.case_id.is_not(None),
+        )
+        .order_by(Application.id)
+    )
+
+
+def list_ready_for_board(session: Session) -> list[ReadyRow]:
+    """List applications ready for the board or with a group position, oldest first."""
+    rows = execute(session, _select_ready_for_board())
+    return [
+        ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made)
+        for row in rows
+        if row.case_id is not None
+    ]
