@@ -16,8 +16,9 @@ from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationEvent, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
-from app.funding.initiatives import queries, services
+from app.funding.initiatives import services
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative, sum_granted
 from app.funding.rulings.queries import frame as frame_queries
@@ -167,6 +168,6 @@ class Story:
         by_year = read_initiative(self.session, initiative).by_year(Measure.GRANTED)
         assert by_year == {year: amount * KR for year, amount in kronor.items()}
         assert sum_granted(self.session, initiative) == total
-        assert sum(line.ore for line in queries.list_granted_lines(self.session, initiative)) == total
-        assert sum(payment.ore for payment in queries.list_planned_payments(self.session, initiative)) == total
+        assert sum(line.ore for line in grant_queries.list_granted_lines(self.session, initiative)) == total
+        assert sum(payment.ore for payment in grant_queries.list_planned_payments(self.session, initiative)) == total
         assert sum(grant.granted_ore for grant in open_data_queries.list_public_grants(self.session)) == total

@@ -36,6 +36,7 @@ from app.finance.budget.domain.plan import BudgetItem, apply_grants
 from app.finance.ledger import queries as ledger_queries
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import spread_over_lines
 from app.funding.payments.services import adjusting
@@ -152,7 +153,7 @@ def _choose_request_day(session: Session, initiative: Initiative, ore: int, toda
 
 
 def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative, today: date) -> None:
-    plan = [(payment.due_on, payment.ore) for payment in initiatives.list_planned_payments(session, initiative)]
+    plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
     for number, (planned, ore) in enumerate(plan):
         day = max(planned, initiative.grant.signed_on)
         if day.year < today.year and (amounts := spread_over_lines(payments.get_account(session, initiative), ore)):

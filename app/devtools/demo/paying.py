@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import frozen_on
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import ITEMS
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import spread_over_lines
@@ -26,7 +26,7 @@ def play_payments(cast: Cast, today: date) -> None:
     session = cast.session
     clerk = build_actor(cast.people["jonas"], Role.ADMINISTRATOR)
     initiative = session.scalars(select(Initiative).filter_by(name=ITEMS["stegen"].heading)).one()
-    first_year_ore = initiatives.list_planned_payments(session, initiative)[0].ore
+    first_year_ore = grant_queries.list_planned_payments(session, initiative)[0].ore
     requested_on = initiative.starts_on + timedelta(days=45)
     pay_request(cast, initiative, first_year_ore // 200 * 100, "den första perioden", requested_on)
     with frozen_on(today - timedelta(days=1)):

@@ -16,7 +16,7 @@ from app.finance.ledger import queries as ledger_queries
 from app.finance.ledger.domain.outlook import OutlookColumn
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Table, WholeDocument
 from app.funding.figures.domain.secrecy import mask_chapters
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor

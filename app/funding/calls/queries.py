@@ -11,7 +11,7 @@ from app.funding.applications.domain import ONGOING
 from app.funding.applications.models import Application, Call, EarlierCall
 from app.funding.calls.models import SignUp
 from app.funding.figures.domain.secrecy import mask_names
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core.errors import NotFound
 from app.kernel.database.prepared import Statement, execute, prepared
 

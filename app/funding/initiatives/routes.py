@@ -21,6 +21,7 @@ from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import (
     build_initiative_activity,
@@ -227,7 +228,7 @@ def public_initiative(initiative_id: int) -> ViewResponse:
 def map_public_links(session: Session, application_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map application ids to links to their initiatives' public pages, where they exist."""
     public_initiatives, masked = (
-        queries.map_public_initiatives(session),
+        name_queries.map_public_initiatives(session),
         open_data_queries.get_masked_application_ids(session),
     )
     listed = {key: public_initiatives[key] for key in application_ids if key in public_initiatives}

@@ -8,6 +8,7 @@ from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secret_text.queries import other_passages
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
+from app.funding.initiatives.queries import names as name_queries
 from app.kernel.core import errors
 
 
@@ -16,8 +17,8 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(routes.public)
     agreement_signed.subscribe(services.on_agreement_signed)
-    case_names.subscribe(queries.list_case_names)
-    initiative_names.subscribe(queries.list_names_with_case_ids)
-    files_naming.subscribe(queries.list_files_naming)
+    case_names.subscribe(name_queries.list_case_names)
+    initiative_names.subscribe(name_queries.list_names_with_case_ids)
+    files_naming.subscribe(name_queries.list_files_naming)
     related_cases.subscribe(queries.list_related_cases)
-    other_passages.subscribe(queries.list_name_passages)
+    other_passages.subscribe(name_queries.list_name_passages)

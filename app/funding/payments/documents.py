@@ -11,7 +11,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.funding.applications.queries.doubts import list_doubt_errors
-from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries
 from app.funding.payments.domain import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.account import Account, Key, LineAccount, allocate_to_grants
@@ -45,7 +45,7 @@ def list_paying_decisions(session: Session, request: PaymentRequest) -> list[Cit
     paying_ids = {
         part.application_id for part in allocate_to_grants(queries.get_account(session, initiative), request.amounts)
     }
-    citations = [cite_latest(grant.application) for grant in initiatives.list_grants(session, initiative)]
+    citations = [cite_latest(grant.application) for grant in grant_queries.list_grants(session, initiative)]
     return [citation for citation in citations if citation.application_id in paying_ids] or citations
 
 

@@ -23,7 +23,7 @@ from app.funding.figures import queries as figures
 from app.funding.figures.domain import Gender, display, prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import Chapter, Picture, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.funding.ledger.domain import Measure, Stage
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import Schedule, list_unreported_names, map_reported_figures

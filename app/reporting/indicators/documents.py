@@ -11,7 +11,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, build_count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
-from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
 from app.funding.reports import queries as reports
@@ -97,7 +97,7 @@ def list_result_offers(session: Session, year: int) -> list[Offer]:
 
 def list_initiative_offers(session: Session, year: int) -> list[Offer]:
     """List the year's publishable initiatives, except those that may be secret (rule O2)."""
-    year_initiatives = initiatives.list_public_in_year(session, year)
+    year_initiatives = name_queries.list_public_in_year(session, year)
 
     @cache
     def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:

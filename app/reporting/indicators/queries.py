@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.queries import names as name_queries
 from app.kernel.database import db, memo
 from app.reporting.indicators.domain import MIN_ANSWERS, KeyFigure
 from app.reporting.indicators.domain.entries import FigureEntry, Source
@@ -59,7 +59,7 @@ def compute_results(session: Session, year: int, *, exact: bool = False, public:
 def _aggregate_year(session: Session, year: int, counted: Sequence[Counted], *, exact: bool) -> Results:
     charter = settings_queries.get_charter(session)
     linked_ids = {link.initiative_id for survey in counted for link in survey.links if link.initiative_id}
-    non_secret = initiatives.map_public_ids(session).values() if linked_ids else ()
+    non_secret = name_queries.map_public_ids(session).values() if linked_ids else ()
     return aggregate_results(
         year,
         surveys=counted,

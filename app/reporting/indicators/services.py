@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.figures.domain import secrecy
 from app.funding.figures.domain.exhibits import Chapter
-from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.queries import names as name_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
@@ -34,7 +34,7 @@ def map_offers(session: Session, year: int) -> dict[str, Offer]:
     """Return a year's publishable offers by key, with secret names masked (rule O3)."""
 
     def mask(read: Callable[[], Sequence[Chapter]]) -> Callable[[], Sequence[Chapter]]:
-        return lambda: secrecy.mask_chapters(read(), initiatives.list_secret_names(session))
+        return lambda: secrecy.mask_chapters(read(), name_queries.list_secret_names(session))
 
     return {
         offer.key: replace(offer, chapters=mask(offer.chapters), preview=mask(offer.preview) if offer.preview else None)

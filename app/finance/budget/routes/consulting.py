@@ -17,7 +17,7 @@ from app.finance.budget.services import consulting
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.figures.services import render_word
 from app.funding.figures.services.paging import measures_pages
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound

@@ -17,6 +17,7 @@ from app.funding.applications.models import Application, Collaborator
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.reports import queries as reports
 from app.kernel.core import clock
@@ -109,8 +110,8 @@ def find_in_force(session: Session, application_id: int) -> InForce | None:
 
 
 def _build_in_force(session: Session, initiative: Initiative) -> InForce:
-    agreements = initiatives.list_signed_agreements(session, initiative)
-    lines = tuple(((line.text, line.year), line.ore) for line in initiatives.list_granted_lines(session, initiative))
+    agreements = grant_queries.list_signed_agreements(session, initiative)
+    lines = tuple(((line.text, line.year), line.ore) for line in grant_queries.list_granted_lines(session, initiative))
     organisation_number = initiatives.get_current_owner_application(initiative).organisation_number
     paid = _without_zeros(payments.map_committed_by_line(session, initiative))
     moves = _without_zeros(payments.map_moved_by_line(session, initiative))
@@ -126,11 +127,11 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
             ),
             reports=tuple(
                 domain.PlannedReport(report.due_on, report.final)
-                for report in initiatives.list_initiative_report_days(session, initiative)
+                for report in grant_queries.list_initiative_report_days(session, initiative)
             ),
             payments=tuple(
                 domain.PlannedPayment(payment.due_on, payment.ore)
-                for payment in initiatives.list_planned_payments(session, initiative)
+                for payment in grant_queries.list_planned_payments(session, initiative)
             ),
             terms=domain.merge_terms([agreement.terms for agreement in agreements]),
             our_signatory=agreements[-1].our_signatory,

@@ -14,7 +14,7 @@ from app.funding.applications.domain.changes import describe_applied_amount
 from app.funding.applications.models import Application
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
-from app.funding.initiatives.queries import GrantRow, list_grants
+from app.funding.initiatives.queries.granted import GrantRow, list_grants
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain.vat import format_with_vat

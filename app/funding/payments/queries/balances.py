@@ -10,9 +10,9 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries.carrying import list_carry_overs
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
@@ -42,7 +42,7 @@ def get_account(session: Session, initiative: Initiative) -> Account:
 
 def _compute_account(session: Session, initiative: Initiative) -> Account:
     sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
-    for line in initiatives.list_granted_lines(session, initiative):
+    for line in grant_queries.list_granted_lines(session, initiative):
         sums[Key(line.text, line.year)]["agreed"] += line.ore
     signed_ids = initiative.application_ids
     unsigned_ids = _list_unsigned_change_ids(session, signed_ids)
@@ -52,7 +52,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         else:
             sums[change.key]["moved"] -= change.ore
             sums[Key(change.target, change.year)]["moved"] += change.ore
-    for line_key, ore in initiatives.sum_signed_moves(session, initiative).items():
+    for line_key, ore in grant_queries.sum_signed_moves(session, initiative).items():
         sums[Key(*line_key)]["moved"] -= ore
     parts = []
     has_claimed_costs = False
@@ -192,12 +192,12 @@ def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, in
 
 def compute_due_now(session: Session, initiative: Initiative, balances: Account) -> Due:
     """Return the amount that the payment plan lets the owner request today."""
-    plan = [(payment.due_on, payment.ore) for payment in initiatives.list_planned_payments(session, initiative)]
+    plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
     return rules.compute_due(balances, plan, clock.today())
 
 
 def find_next_payment_day(session: Session, initiative: Initiative, balances: Account) -> date | None:
-    plan = [(payment.due_on, payment.ore) for payment in initiatives.list_planned_payments(session, initiative)]
+    plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
     return rules.find_next_payment_day(balances, plan, clock.today())
 
 

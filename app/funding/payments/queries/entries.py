@@ -8,9 +8,9 @@ from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import Session, defaultload, joinedload, selectinload
 
 from app.funding.applications.models import Application
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import models
 from app.funding.payments.domain import WITH_ASSOCIATION, PaymentKind, RequestState
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
@@ -174,7 +174,7 @@ def _select_claims() -> Statement:
 def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple[str, int], models.VoidableEntry]:
     """Map (URL kind, id) to each of the office's own entries that can still be voided."""
     manual_kinds = {PaymentKind.EARLIER, PaymentKind.REPAID}
-    last_signed_day = initiatives.get_last_signed_move_day(initiative)
+    last_signed_day = grant_queries.get_last_signed_move_day(initiative)
     changes = [
         line_change
         for line_change in list_line_changes(session, initiative)

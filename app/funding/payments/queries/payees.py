@@ -10,6 +10,7 @@ from app.association.organisation import queries as organisation
 from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments.domain import GIROS, RequestState
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.entries import HAS_DOUBTFUL_ACCOUNT
@@ -57,7 +58,7 @@ def load_payee(session: Session, initiative: Initiative, name: str = "") -> Paye
     certain = [request.giro for request in approved if request.is_other_party or request.written_by_id in owner_side]
     numbers = [request.organisation_number for request in approved if request.is_other_party and request.payee == name]
     agreed_signatories = []
-    for grant in reversed(initiatives.list_grants(session, initiative)):
+    for grant in reversed(grant_queries.list_grants(session, initiative)):
         if grant.application.organisation == name:
             answers = applications.get_answers(session, grant.application.id).get("organisation", {})
             stated = [f"{kind} {answers[kind.lower()]}" for kind in GIROS if answers.get(kind.lower())]

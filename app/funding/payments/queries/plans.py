@@ -8,17 +8,17 @@ from sqlalchemy.orm import Session
 from app.funding.agreements.domain import PlannedPayment
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments
 from app.funding.agreements.queries import map_imported_payments
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.kernel.core import clock
 
 
 def list_agreed_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
     generated = map_imported_payments(session, initiative.first_application)
-    for agreement in initiatives.list_signed_agreements(session, initiative) if generated else ():
+    for agreement in grant_queries.list_signed_agreements(session, initiative) if generated else ():
         if agreement.restates and agreement.payments_chosen and agreement.signed_on:
             generated = {day: ore for day, ore in generated.items() if day <= agreement.signed_on}
-    return remove_generated_payments(initiatives.list_planned_payments(session, initiative), generated)
+    return remove_generated_payments(grant_queries.list_planned_payments(session, initiative), generated)
 
 
 def has_agreed_plan(session: Session, initiative: Initiative) -> bool:
@@ -26,5 +26,5 @@ def has_agreed_plan(session: Session, initiative: Initiative) -> bool:
     if not initiative.first_application.moved_in:
         return True
     agreed = list_agreed_payments(session, initiative)
-    not_agreed = set(initiatives.list_planned_payments(session, initiative)).difference(agreed)
+    not_agreed = set(grant_queries.list_planned_payments(session, initiative)).difference(agreed)
     return bool(agreed) and all(payment.due_on.year < clock.today().year for payment in not_agreed)

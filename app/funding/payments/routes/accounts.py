@@ -12,6 +12,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.domain import clean_filename_part
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
 from app.funding.payments import documents, forms, queries, routes
@@ -44,7 +45,7 @@ def show(initiative_id: int) -> ViewResponse:
     """Show an initiative's budget lines, payments and changes, and what each § has paid."""
     session, actor = db.session(), require_actor()
     initiative = initiatives.get_permitted_grant(session, actor, initiative_id, READ_MONEY)
-    grants = [grant.application for grant in initiatives.list_grants(session, initiative)]
+    grants = [grant.application for grant in grant_queries.list_grants(session, initiative)]
     cutting = [
         change
         for change, years in queries.map_lowering_changes(session, initiative).items()

@@ -22,7 +22,7 @@ from app.funding.figures.domain.goals import JudgedGoal, describe_counted_time, 
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeAccess, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.initiatives.queries import list_report_days
+from app.funding.initiatives.queries.granted import list_report_days
 from app.funding.reports import domain
 from app.funding.reports.domain import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results

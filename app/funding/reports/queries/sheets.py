@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 from app.funding.agreements.domain import GrantedLine
 from app.funding.agreements.queries.carrying import map_carrying_years, sum_carried_by_line
 from app.funding.figures import queries as figures
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.reports.domain import ReportState
 from app.funding.reports.domain.sheet import Sheet
@@ -63,7 +63,7 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
 
 def _list_usable_lines(session: Session, initiative: Initiative) -> list[GrantedLine]:
     """List the öre per line: granted, adjusted by the office's moves and releases."""
-    ore = Counter({(line.text, line.year): line.ore for line in initiatives.list_granted_lines(session, initiative)})
+    ore = Counter({(line.text, line.year): line.ore for line in grant_queries.list_granted_lines(session, initiative)})
     ore.update(payments.map_moved_by_line(session, initiative))
     ore.subtract(payments.map_released_by_line(session, initiative))
     return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]

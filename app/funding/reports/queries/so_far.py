@@ -9,6 +9,7 @@ from app.funding.applications.models import Application
 from app.funding.figures.domain.goals import VERDICT_WORDS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.ledger.domain.balance import Balance
 from app.funding.payments.queries.costs import read_balance
 from app.funding.reports.queries import InitiativeResults, compute_public_results, get_schedule
@@ -45,7 +46,7 @@ def describe_results_so_far(session: Session, application: Application) -> list[
 
 def _describe_costs(session: Session, initiative: Initiative, balance: Balance) -> str:
     used = sum(row.used for row in balance.years)
-    granted = sum(line.ore for line in initiatives.list_granted_lines(session, initiative))
+    granted = sum(line.ore for line in grant_queries.list_granted_lines(session, initiative))
     text = f"Insatsen har använt {format_kronor(used)} av beviljade {format_kronor(granted)}."
     if disallowed := sum(row.cost.disallowed for row in balance.years):
         text += f" Av det använda godtar förbundet inte {format_kronor(disallowed)}."

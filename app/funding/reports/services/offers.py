@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.documents.kinds.reports import LAGET
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
 from app.kernel.core import clock

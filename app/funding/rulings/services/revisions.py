@@ -21,6 +21,7 @@ from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payment_queries
 from app.funding.payments.services import revising as payment_revising
 from app.funding.payments.services.waivers import lower_groundless_waivers
@@ -222,7 +223,7 @@ def _changes_more_than_money(session: Session, application: Application) -> bool
     if earlier is None:
         return False
     initiative = initiative_queries.find_initiative_for_application(session, application.id)
-    grants = initiative_queries.list_grants(session, initiative) if initiative else []
+    grants = grant_queries.list_grants(session, initiative) if initiative else []
     ends = [grant.ends_on for grant in grants if grant.application.id < application.id]
     return application.ends_on != (ends[-1] if ends else earlier.ends_on)
 

@@ -15,9 +15,9 @@ from app.association.register.models import Record
 from app.funding.applications.domain import DIRECTION_WORDS
 from app.funding.applications.models import Application, ApplicationSection
 from app.funding.figures.domain.exhibits import Picture, Table
-from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives.domain import InitiativeState, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as report_queries
 from app.funding.rulings.queries import open_data
@@ -92,7 +92,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
     ).all()
     if not running_initiatives:
         return []
-    open_ids = set(initiative_queries.map_public_ids(session).values())
+    open_ids = set(name_queries.map_public_ids(session).values())
     own_ids = {row.id for row in running_initiatives if row.is_own and row.case}
     open_ids |= own_ids - secrecy.map_grounds(session, Initiative, own_ids).keys()
     marked_ids, marked_case_ids = _list_marked(session)

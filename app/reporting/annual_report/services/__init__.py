@@ -17,7 +17,7 @@ from app.finance.statements.domain import MissingInput, Statements, checks, earl
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import secrecy, snapshots
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
-from app.funding.initiatives import queries as initiative_queries
+from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.queries import read_grants
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -147,7 +147,7 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
         pictures=dict(pictures),
         board=content_queries.build_board_table(session, document.year) if is_annual else None,
         pages=pages,
-        secret_names=sorted(initiative_queries.list_secret_names(session)),
+        secret_names=sorted(name_queries.list_secret_names(session)),
         confirmed_figures=document.confirmed_figures or {},
     )
 
@@ -200,7 +200,7 @@ def find_plan_for_consultation(session: Session, year: int) -> WholeDocument | N
             return None
     if document.state not in _UNADOPTED_STATES:
         return None
-    paper, secret_names = (load_paper(session, document), initiative_queries.list_secret_names(session))
+    paper, secret_names = (load_paper(session, document), name_queries.list_secret_names(session))
     return None if secrecy.find_names_in_paper(paper, secret_names) else paper
 
 

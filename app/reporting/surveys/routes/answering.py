@@ -8,7 +8,7 @@ from typing import Any
 from flask import Blueprint, request
 from sqlalchemy.orm import Session
 
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.errors import DomainError, NotFound

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from app.association.register import queries as register
 from app.funding.applications.policies import MANAGE_CALLS
 from app.funding.figures.domain.secrecy import mask_names
-from app.funding.initiatives.queries import list_secret_names
+from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db

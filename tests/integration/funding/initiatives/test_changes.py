@@ -33,6 +33,7 @@ from app.funding.casework.queries import after_decision
 from app.funding.casework.services import intake
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import OwnDescription
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key
 from app.funding.payments.models import LineChange
@@ -146,7 +147,9 @@ def test_rule_change_each_kind_is_shown_everywhere_and_counted_once(story, topic
     story.holds(kronor)
     initiative = story.initiative
     assert [
-        str(report.due_on) for report in queries.list_initiative_report_days(story.session, initiative) if report.final
+        str(report.due_on)
+        for report in grant_queries.list_initiative_report_days(story.session, initiative)
+        if report.final
     ] == final
     assert all(initiative.starts_on <= payment.due_on <= initiative.ends_on for payment in agreement.payments)
     cancelled = topic == "cancel"

@@ -22,6 +22,7 @@ from app.funding.applications.models import Application, Preparation
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative, sum_granted
 from app.kernel.core.actor import Role
@@ -192,7 +193,7 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
         2021: 5_000_000,
     }
     assert queries.find_initiative_for_application(db_session, application.id) is initiative
-    assert [row.granted_ore for row in queries.list_grants(db_session, initiative)] == [60_000_000, 10_000_000]
+    assert [row.granted_ore for row in grant_queries.list_grants(db_session, initiative)] == [60_000_000, 10_000_000]
 
 
 @pytest.mark.parametrize(
@@ -208,7 +209,7 @@ def test_extension_without_money_updates_end_date_and_reports(db_session, world,
     application = board.create_ready_application(
         db_session, world, answers=answers, extends_id=initiative.application_id
     )
-    before = [report.due_on for report in queries.list_grants(db_session, initiative)[0].agreement.reports]
+    before = [report.due_on for report in grant_queries.list_grants(db_session, initiative)[0].agreement.reports]
     clock.stop("2019-10-01T12:00")
     _extend_board_terms(db_session, world)
     meeting = create_meeting(db_session, world, held_on=date(2019, 10, 25))
@@ -224,11 +225,11 @@ def test_extension_without_money_updates_end_date_and_reports(db_session, world,
     assert added == [date(2020, 8, 15), date(2021, 1, 15), date(2021, 5, 30)]
     assert not set(added) & set(before)
 
-    in_effect = queries.list_initiative_report_days(db_session, initiative)
+    in_effect = grant_queries.list_initiative_report_days(db_session, initiative)
     assert [report.due_on for report in in_effect] == [*before[:-1], *added]  # one final report only
     assert [report.due_on for report in in_effect if report.final] == [date(2021, 5, 30)]
-    assert sum(payment.ore for payment in queries.list_planned_payments(db_session, initiative)) == 60_000_000
-    lines = queries.list_granted_lines(db_session, initiative)
+    assert sum(payment.ore for payment in grant_queries.list_planned_payments(db_session, initiative)) == 60_000_000
+    lines = grant_queries.list_granted_lines(db_session, initiative)
     assert sum(line.ore for line in lines) == 60_000_000
 
 

@@ -25,6 +25,7 @@ from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.prose import check_prose
 from app.funding.initiatives import queries
+from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.notifications import list_awaited
@@ -234,8 +235,8 @@ def test_a_mark_on_its_case_makes_the_project_secret(office):
 
     register_marks.mark_case(office.session, actor=office.actor, case_id=office.team.case_id, mark=mark)
 
-    assert queries.list_secret_names(office.session) == {"Bron", "Teamet"}
-    assert [marked.name for marked in queries.list_case_names(office.session, None)] == ["Bron", "Teamet"]
+    assert name_queries.list_secret_names(office.session) == {"Bron", "Teamet"}
+    assert [marked.name for marked in name_queries.list_case_names(office.session, None)] == ["Bron", "Teamet"]
     assert office.list_pages() == []
 
 

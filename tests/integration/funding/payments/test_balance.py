@@ -6,7 +6,7 @@ import pytest
 
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements.domain.operations import build_initiative_amounts_table
-from app.funding.initiatives.queries import list_planned_payments
+from app.funding.initiatives.queries.granted import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
 from app.funding.payments.queries.costs import read_balance

@@ -22,9 +22,9 @@ from app.funding.applications.domain import ApplicationKind, ApplicationOutcome,
 from app.funding.applying.services import declines
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
-from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import InitiativeState
+from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.ledger.queries import read_entries, sum_granted
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
@@ -338,7 +338,7 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
         ledger.approve(pending)
     assert sum_granted(db_session, ledger.initiative) == 70_000 * KR
     assert {line.key: line.left // KR for line in ledger.account.lines} == {STAFF: 20_000, RENT: 20_000}
-    plan = initiatives.list_planned_payments(db_session, ledger.initiative)
+    plan = grant_queries.list_planned_payments(db_session, ledger.initiative)
     assert [payment.ore // KR for payment in plan] == [50_000, 20_000]
     assert (read_terms(agreement), agreement.file_version_id) == (signed_terms, signed_file)
     assert ledger.claims == []

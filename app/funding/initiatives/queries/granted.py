@@ -1,0 +1,198 @@
+"""The amounts, planned payments and report days that an initiative's signed agreements grant."""
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.association.organisation.queries.settings import get_charter
+from app.funding.agreements import domain as agreement_domain
+from app.funding.agreements.domain import GrantedLine, PlannedPayment
+from app.funding.agreements.models import Agreement, AgreementReport
+from app.funding.agreements.queries import carrying
+from app.funding.applications import models
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.changes import Line, sum_by_year
+from app.funding.initiatives.domain import FINISHED_STATES
+from app.funding.initiatives.models import Initiative
+from app.funding.rulings import queries as ruling_queries
+from app.kernel.core import clock
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, execute, prepared
+
+
+@prepared
+def _select_agreements(*, ids: list[int]) -> Statement:
+    return select(Agreement).where(Agreement.id.in_(ids)).options(selectinload(Agreement.payments))
+
+
+def _list_agreement_ids(initiative: Initiative) -> list[int]:
+    if initiative.is_own:
+        return []
+    return [initiative.grant.agreement_id, *(row.agreement_id for row in initiative.extensions)]
+
+
+def list_signed_agreements(session: Session, initiative: Initiative) -> Sequence[Agreement]:
+    """List an initiative's signed agreements that are not superseded, in signing order."""
+    ids = _list_agreement_ids(initiative)
+    query = _select_agreements(ids=ids)
+    rows = memo.memoize(session, f"agreements {ids}", lambda: execute(session, query).scalars().all())
+    return agreement_domain.list_effective_agreements(sorted(rows, key=lambda row: ids.index(row.id)))
+
+
+class ReportDayRow(NamedTuple):
+    """A due date for a report from the owner."""
+
+    due_on: date
+    final: bool
+
+
+class _AgreedReports(NamedTuple):
+    restates: bool
+    signed_on: date | None
+    days: list[ReportDayRow]
+
+
+@prepared
+def _select_agreed_reports(*, agreement_ids: list[int]) -> Statement:
+    """Select the agreements with their report dates, one row per date."""
+    return (
+        select(Agreement.id, Agreement.restates, Agreement.signed_on)
+        .add_columns(AgreementReport.due_on, AgreementReport.final)
+        .outerjoin(AgreementReport)
+        .where(Agreement.id.in_(agreement_ids))
+    )
+
+
+def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[ReportDayRow]]:
+    """Map the ids of granted initiatives to their report due dates, after all changes."""
+    ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives if not initiative.is_own}
+    if not ids:
+        return {}
+    agreement_ids = [key for keys in ids.values() for key in keys]
+    rows = db.fetch_rows(session, _select_agreed_reports(agreement_ids=agreement_ids))
+    reports_by_agreement: dict[int, _AgreedReports] = {}
+    for row in rows:
+        agreement = reports_by_agreement.setdefault(row.id, _AgreedReports(row.restates, row.signed_on, []))
+        if row.due_on:
+            agreement.days.append(ReportDayRow(row.due_on, row.final))
+    days = {
+        initiative_id: agreement_domain.merge_report_days(
+            [
+                (row, row.days)
+                for row in agreement_domain.list_effective_agreements([reports_by_agreement[key] for key in keys])
+            ]
+        )
+        for initiative_id, keys in ids.items()
+    }
+    for initiative in initiatives:
+        is_ended_team = initiative.budgeted_from and initiative.state in FINISHED_STATES
+        if is_ended_team and not any(day.final for day in days[initiative.id]):
+            ends_on = initiative.agreed_ends_on or initiative.ends_on
+            due_on = ends_on + timedelta(days=get_charter(session).final_report_days)
+            days[initiative.id][-1:] = [ReportDayRow(due_on, final=True)]
+        if initiative.agreed_ends_on:
+            days[initiative.id] = _bring_final_report_forward(
+                days[initiative.id], initiative.ends_on, initiative.agreed_ends_on
+            )
+    return days
+
+
+def _bring_final_report_forward(
+    days: Sequence[ReportDayRow], last_day: date, agreed_ends_on: date
+) -> list[ReportDayRow]:
+    """Give the owner as long for the final report as the agreement did, and drop the reports due after it."""
+    agreed_due_on = max((day.due_on for day in days if day.final), default=agreed_ends_on)
+    due_on = last_day + max(agreed_due_on - agreed_ends_on, timedelta())
+    return [*(day for day in days if not day.final and day.due_on < due_on), ReportDayRow(due_on, final=True)]
+
+
+def list_initiative_report_days(session: Session, initiative: Initiative) -> list[ReportDayRow]:
+    return list_report_days(session, [initiative])[initiative.id]
+
+
+def list_planned_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
+    """List the planned payments by date, after all changes and cuts."""
+    plan = [
+        payment
+        for agreement in list_signed_agreements(session, initiative)
+        for payment in agreement_domain.cut_payments(
+            (PlannedPayment(row.due_on, row.ore) for row in agreement.payments), sum_by_year(agreement.cuts_by_line)
+        )
+    ]
+    return sorted(plan, key=lambda payment: payment.due_on)
+
+
+def list_granted_lines(session: Session, initiative: Initiative) -> tuple[GrantedLine, ...]:
+    """List the öre granted per cost and year, after all changes, cuts and carry-overs.
+
+    It is the budget that both parties have signed, less what revised decisions have cut; each year
+    adds up to what §§ have granted.
+    """
+    agreements = list_signed_agreements(session, initiative)
+    cuts: Counter[Line] = Counter()
+    for agreement in agreements:
+        cuts.update(agreement.cuts_by_line)
+    cuts.subtract(carrying.sum_carried_since_agreement(session, initiative))
+    signed_lines = agreement_domain.sum_granted_lines(read_budget(agreement.budget) for agreement in agreements)
+    return agreement_domain.cut_lines(signed_lines, cuts)
+
+
+def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
+    """Sum, by line, the office's budget moves that later agreements have absorbed.
+
+    They are those from before a change was begun, and what its budget has beyond its §.
+    """
+    moves: Counter[Line] = Counter()
+    for extension in initiative.extensions:
+        if change := extension.application.form.change:
+            budget = read_budget(session.get_one(Agreement, extension.agreement_id).budget)
+            moves.update(dict(change.moved))
+            moves.update({(line.text, line.year): line.ore for line in agreement_domain.sum_granted_lines([budget])})
+            moves.subtract(ruling_queries.get_grant_after_change(session, extension.application, change).amounts)
+    return moves
+
+
+def get_last_signed_move_day(initiative: Initiative) -> date:
+    """Return the last date whose budget moves have become part of an agreement."""
+    signed_times = (extension.added_at for extension in initiative.extensions if extension.application.topic)
+    return max(map(clock.local_date, signed_times), default=date.min)
+
+
+@dataclass(frozen=True, slots=True)
+class GrantRow:
+    """One grant of the initiative: which application, which §, which agreement."""
+
+    application: models.Application
+    agreement: Agreement
+    granted_ore: int
+    ends_on: date | None
+
+
+def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
+    """Return each grant with its agreement, the first one first."""
+    agreements = {
+        agreement.id: agreement
+        for agreement in session.scalars(
+            select(Agreement)
+            .where(Agreement.application_id.in_(initiative.application_ids))
+            .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
+        )
+    }
+    original = initiative.first_application
+    return [
+        GrantRow(original, agreements[initiative.grant.agreement_id], original.granted_ore or 0, original.ends_on),
+        *(
+            GrantRow(
+                extension.application,
+                agreements[extension.agreement_id],
+                extension.application.granted_ore or 0,
+                extension.ends_on,
+            )
+            for extension in initiative.extensions
+        ),
+    ]
