@@ -11,7 +11,7 @@ from app.meetings.agenda.services import agenda, annexes
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, counter_name, series_of
 from app.meetings.minutes.queries import writing as writing_queries
-from app.meetings.minutes.services import attendance, changes, session, writing
+from app.meetings.minutes.services import attendance, changes, duties, session, writing
 
 
 def plan_meeting(cast: Cast) -> Meeting:
@@ -116,7 +116,7 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
                 from_paragraph_id=paragraph_ids[person.arrives_before],
                 at=person.clock,
             )
-    session.set_duties(
+    duties.set_duties(
         **meeting_args,
         chair_id=ids["ingrid"],
         secretary_id=ids["helena"],

@@ -28,7 +28,8 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.decision import Decision
 from app.meetings.minutes.queries import list_open_treatments
 from app.meetings.minutes.services import set_ruling
-from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import close_meeting, open_meeting
 from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons

@@ -21,7 +21,8 @@ from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.services import confirm_text, freezing, writing
-from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import close_meeting, open_meeting
 from app.meetings.signing import services as signing
 from tests.factories.people import PASSWORD, World, create_member_boards
 from tests.support.second_factor import build_signing_credentials

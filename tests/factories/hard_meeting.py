@@ -48,8 +48,10 @@ from app.meetings.minutes.domain.terms import (
     StatementKind,
 )
 from app.meetings.minutes.services import attendance, changes, deliberating, freezing, outcomes, rulings, writing
+from app.meetings.minutes.services.adjournments import adjourn
 from app.meetings.minutes.services.attendance import ModeMark, RosterMark
-from app.meetings.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import close_meeting, open_meeting
 from tests.factories.cycle import office
 from tests.factories.people import World
 from tests.support.snapshots import snapshot

@@ -30,7 +30,7 @@ from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import MinutesVersion, Paragraph
-from app.meetings.minutes.services import Proof, freezing, session, writing
+from app.meetings.minutes.services import Proof, duties, freezing, session, writing
 from app.meetings.minutes.services.attendance import set_distance
 from app.meetings.minutes.services.decisions import list_typed_clauses
 from app.meetings.minutes.services.rulings import confirm_text
@@ -184,7 +184,7 @@ class Player:
             attestation_on = self.today
             attestation_time = ENDS
         rows = self.cast.attendance(meeting)
-        session.set_duties(
+        duties.set_duties(
             **self.cast.on(meeting),
             chair_id=rows["ingrid"],
             secretary_id=rows["helena"],

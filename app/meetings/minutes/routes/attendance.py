@@ -38,7 +38,8 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.routes.notes import confirm_roll
 from app.meetings.minutes.routes.outcomes import describe_substitute
 from app.meetings.minutes.services import attendance as attendance_services
-from app.meetings.minutes.services import changes, remote
+from app.meetings.minutes.services import changes, remote, roster
+from app.meetings.minutes.services import duties as duty_services
 from app.meetings.minutes.services import session as session_services
 
 if TYPE_CHECKING:
@@ -99,7 +100,7 @@ def _render_roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.Roste
         groups=[(name, [_build_roster_row(facts, form, p) for p in people]) for name, people in groups],
         quorum=list_quorum_runs(facts),
         warnings=_list_roster_warnings(facts, {seat.person_id for seat in seats}),
-        other_seats=session_services.seats_differ(seats, facts),
+        other_seats=roster.seats_differ(seats, facts),
         vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
         remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in list_remote_attendees(table)],
         duties=[(duty_name, holder.name if holder else "") for duty_name, holder in duties],
@@ -157,7 +158,7 @@ def follow_seats(day: date) -> ViewResponse:
     """Update the roster from the seats that are valid on the meeting's day."""
     meeting, _ = routes.load_writable_or_redirect(day)
     form = Form()
-    if form.run_on_submit(session_services.sync_roster_with_seats, meeting=meeting):
+    if form.run_on_submit(roster.sync_roster_with_seats, meeting=meeting):
         flash("Närvarolistan är uppdaterad. Pricka av dem som har tillkommit.")
     form.flash_errors()
     return redirect_to("minutes.attendance", day=day)
@@ -239,7 +240,7 @@ def duties(day: date) -> ViewResponse:
         form.change.errors = ["Valet står redan i protokollet. Ange varför det ändras."]
     elif is_valid:
         with form.catch_domain_errors(), db.transaction() as session:
-            session_services.set_duties(session, actor=require_actor(), meeting=meeting, **form.duties())
+            duty_services.set_duties(session, actor=require_actor(), meeting=meeting, **form.duties())
             session_services.set_times(session, actor=require_actor(), meeting=meeting, **form.times())
             session_services.refuse_future_closing(session, meeting=meeting)
         if not form.summary_errors:

@@ -38,8 +38,7 @@ from app.meetings.minutes.forms.attendance import RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes.sheet import render_in_paragraph
-from app.meetings.minutes.services import changes, elections, freezing, outcomes
-from app.meetings.minutes.services import session as session_services
+from app.meetings.minutes.services import adjournments, changes, elections, freezing, outcomes
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -104,7 +103,7 @@ def adjourn(day: date, place: int) -> ViewResponse:
     meeting, facts = routes.load_writable_or_redirect(day)
     paragraph = _get_target_paragraph(facts, place)
     form = AdjournmentForm(paragraph=paragraph.id)
-    if form.run_on_submit(session_services.adjourn, meeting=meeting, paragraph_id=paragraph.id):
+    if form.run_on_submit(adjournments.adjourn, meeting=meeting, paragraph_id=paragraph.id):
         return routes.redirect_to_paragraph("Ajourneringen är antecknad.", day, paragraph.place)
     return render_in_paragraph("meetings/minutes/adjournment.html", form, meeting, facts, paragraph)
 
@@ -114,7 +113,7 @@ def adjourn(day: date, place: int) -> ViewResponse:
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> ViewResponse:
     """Take an adjournment out of the minutes."""
     meeting, facts = routes.load_for_writer(day)
-    routes.run_in_transaction(session_services.remove_adjournment, meeting, adjournment_id=adjournment_id)
+    routes.run_in_transaction(adjournments.remove_adjournment, meeting, adjournment_id=adjournment_id)
     return routes.redirect_to_paragraph("Ajourneringen är borttagen.", day, _get_target_paragraph(facts, place).place)
 
 

@@ -22,7 +22,8 @@ from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Adjournment
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import access, untreated
-from app.meetings.minutes.services.session import delete_adjournment, end_at_adjournment, follow_adjournments
+from app.meetings.minutes.services.adjournments import delete_adjournment, follow_adjournments
+from app.meetings.minutes.services.session import end_at_adjournment
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

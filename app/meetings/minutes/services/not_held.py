@@ -19,7 +19,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import access, taking_back
-from app.meetings.minutes.services.session import build_initial_roster, delete_roster
+from app.meetings.minutes.services.roster import build_initial_roster, delete_roster
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -16,7 +16,7 @@ from app.meetings.agenda.services import planning
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services import access, taking_back
+from app.meetings.minutes.services import access, roster, taking_back
 from app.meetings.minutes.services import session as sitting
 
 if TYPE_CHECKING:
@@ -54,7 +54,7 @@ def correct_day(
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
         return
     _validate_day(session, facts, held_on)
-    is_untouched = sitting.is_roster_untouched(session, meeting, facts)
+    is_untouched = roster.is_roster_untouched(session, meeting, facts)
     first_break = next(iter(facts.day_breaks), facts.called_off)
     with sitting.rewriting_closing(session, meeting) as minutes:
         shift = held_on - meeting.held_on
@@ -67,9 +67,9 @@ def correct_day(
                 row.starts_on += shift
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
     if is_untouched:
-        sitting.rebuild_roster(session, meeting)
-    elif sitting.seats_differ(_list_seats(session, facts, held_on), facts):
-        sitting.sync_roster_with_seats(session, actor=actor, meeting=meeting)
+        roster.rebuild_roster(session, meeting)
+    elif roster.seats_differ(_list_seats(session, facts, held_on), facts):
+        roster.sync_roster_with_seats(session, actor=actor, meeting=meeting)
 
 
 def _compute_hours(facts: MinutesFacts, meeting: Meeting, held_on: date, ends_on: date | None) -> Hours:

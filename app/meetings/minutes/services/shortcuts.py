@@ -16,7 +16,7 @@ from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import outcomes
 from app.meetings.minutes.services.access import record_audit, require_writable
 from app.meetings.minutes.services.decisions import lock_decision_for_edit
-from app.meetings.minutes.services.session import set_duties
+from app.meetings.minutes.services.duties import set_duties
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -29,7 +29,9 @@ from app.meetings.minutes.domain.outcomes import list_decided
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import access
-from app.meetings.minutes.services.session import delete_adjournment, delete_roster, format_closing_sentence
+from app.meetings.minutes.services.adjournments import delete_adjournment
+from app.meetings.minutes.services.roster import delete_roster
+from app.meetings.minutes.services.session import format_closing_sentence
 from app.meetings.minutes.services.writing import log_removed_paragraph
 
 if TYPE_CHECKING:

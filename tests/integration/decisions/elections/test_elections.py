@@ -30,7 +30,9 @@ from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.services import changes, freezing
-from app.meetings.minutes.services.session import open_meeting, seats_differ, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.roster import seats_differ
+from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle, immediately
 from tests.factories.decisions import countersign_correction
 from tests.factories.meetings import create_meeting

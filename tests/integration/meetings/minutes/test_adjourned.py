@@ -25,7 +25,8 @@ from app.meetings.minutes.domain.outcomes import NEVER_REACHED_SENTENCE, course_
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.queries.writing import list_day_adjournments, list_untold_resumptions
 from app.meetings.minutes.services import adjourning, freezing, not_held, outcomes, redating, taking_back
-from app.meetings.minutes.services.session import close_meeting, remove_adjournment
+from app.meetings.minutes.services.adjournments import remove_adjournment
+from app.meetings.minutes.services.session import close_meeting
 from tests.factories import cycle
 from tests.integration.meetings.agenda.test_calendar_clients import CalendarClient
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting

@@ -13,7 +13,7 @@ from app.association.organisation.services.board_size import confirm_board_seats
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, Ruling
-from app.meetings.minutes.services import attendance, changes, session, writing
+from app.meetings.minutes.services import attendance, changes, duties, session, writing
 from app.meetings.minutes.services.attendance import RosterMark
 from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_summoned
 
@@ -197,7 +197,7 @@ def assign_duties(seed_meeting: SeedMeeting, **values: Any) -> None:
         "attester_ids": [seed_meeting.attendee("karin")],
         **values,
     }
-    session.set_duties(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
+    duties.set_duties(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
 
 
 def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(opened: SeedMeeting) -> None:

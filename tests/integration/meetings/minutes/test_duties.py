@@ -14,7 +14,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, Ruling, SignerRole
 from app.meetings.minutes.services import attendance, changes, freezing, writing
 from app.meetings.minutes.services.attendance import ModeMark
-from app.meetings.minutes.services.session import set_duties
+from app.meetings.minutes.services.duties import set_duties
 from tests.factories.minutes import SeedMeeting, add_change, seed_minutes_closed, seed_minutes_opened
 
 

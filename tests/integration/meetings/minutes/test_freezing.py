@@ -22,7 +22,8 @@ from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
 from app.meetings.minutes.services import changes, writing
 from app.meetings.minutes.services import freezing as freezing_services
 from app.meetings.minutes.services.closing import close_and_freeze
-from app.meetings.minutes.services.session import open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle
 
 

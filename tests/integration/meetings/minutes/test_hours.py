@@ -12,7 +12,7 @@ from icalendar import Calendar
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services.session import adjourn
+from app.meetings.minutes.services.adjournments import adjourn
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import NEW
 

@@ -23,7 +23,8 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import frozen
 from app.meetings.minutes.routes.immediate import build_signer_rows
 from app.meetings.minutes.services import changes, freezing, outcomes
-from app.meetings.minutes.services.session import open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle, immediately
 
 

@@ -13,7 +13,7 @@ from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing, outcomes, session, writing
+from app.meetings.minutes.services import duties, freezing, outcomes, session, writing
 from tests.factories import cycle
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
 
@@ -50,7 +50,7 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
     numbers_before = list_numbers(opened)
     cycle.read_every_decision(opened.session, world, opened.meeting)
     rows = {p.person_id: p.id for p in opened.facts.attendees}
-    session.set_duties(
+    duties.set_duties(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,

@@ -18,7 +18,7 @@ from app.meetings.minutes.domain.facts import ActKind
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome, RecusalGround
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import changes, deliberating, freezing, outcomes, writing
-from app.meetings.minutes.services.session import adjourn
+from app.meetings.minutes.services.adjournments import adjourn
 from tests.factories import cycle, immediately
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from app.meetings.minutes import services
 from app.meetings.minutes.services import access, freezing
-from app.meetings.minutes.services.session import set_duties
+from app.meetings.minutes.services.duties import set_duties
 from tests.factories import cycle, immediately
 
 DAY = "/sammantraden/2016-11-18"

@@ -20,7 +20,7 @@ from app.meetings.minutes.domain.options import TODAY
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
 from app.meetings.minutes.models import Adjournment, Paragraph
 from app.meetings.minutes.services import deliberating, freezing, outcomes, returning, writing
-from app.meetings.minutes.services.session import adjourn, remove_adjournment
+from app.meetings.minutes.services.adjournments import adjourn, remove_adjournment
 from tests.factories import board, cycle
 from tests.integration.meetings.minutes.deliberating_help import build_option
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting

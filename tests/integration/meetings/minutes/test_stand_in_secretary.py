@@ -9,7 +9,8 @@ import pytest
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.services import attendance, changes
-from app.meetings.minutes.services.session import open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle
 from tests.factories.people import create_login, create_person
 

@@ -20,7 +20,7 @@ from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.services import attendance, changes, freezing
 from app.meetings.minutes.services.attendance import RosterMark
 from app.meetings.minutes.services.elections import record_office_election
-from app.meetings.minutes.services.session import sync_roster_with_seats
+from app.meetings.minutes.services.roster import sync_roster_with_seats
 from tests.factories import cycle, immediately
 
 

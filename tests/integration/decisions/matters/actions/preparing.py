@@ -21,7 +21,8 @@ from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning, telling, waiting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.services import attendance, decisions, not_held
-from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
+from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services.session import close_meeting, open_meeting
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.integration.decisions.matters import model

@@ -1,0 +1,108 @@
+"""Records and removes the adjournments of a meeting. ``adjourning`` continues one on another day."""
+
+from __future__ import annotations
+
+from datetime import date, time
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.text.swedish import format_time
+from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.agenda.services.planning import advance_calendar_sequence
+from app.meetings.minutes.domain import outcomes, sittings
+from app.meetings.minutes.domain.facts import Break
+from app.meetings.minutes.models import Adjournment, Minutes
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.services.access import (
+    audit_roster_change,
+    get_editable_paragraph,
+    record_audit,
+    require_writable,
+)
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def adjourn(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, starts_at: time, ends_at: time
+) -> Adjournment:
+    """Record at a § that the meeting was adjourned from one time to another.
+
+    Raises:
+        DomainError: ``break.backwards``, ``break.before_opening``, ``break.after_closing`` or
+            ``break.overlaps`` on the field that is wrong; ``minutes.not_open``.
+    """
+    minutes = require_writable(session, meeting)
+    paragraph = get_editable_paragraph(session, meeting, paragraph_id)
+    adjournment = Adjournment(meeting_id=meeting.id, paragraph_id=paragraph.id, starts_at=starts_at, ends_at=ends_at)
+    _validate_adjournment(session, meeting, minutes, adjournment)
+    session.add(adjournment)
+    record_audit(session, actor, paragraph, "adjourned", f"antecknade ajourneringen {_format_adjournment(adjournment)}")
+    return adjournment
+
+
+def _validate_adjournment(session: Session, meeting: Meeting, minutes: Minutes, adjournment: Adjournment) -> None:
+    existing = writing.list_adjournments(session, minutes.meeting_id)
+    error_code = outcomes.check_break(
+        meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on),
+        _to_break(adjournment),
+        ended=minutes.closed_at is not None,
+        others=[_to_break(other) for other in existing],
+    )
+    if error_code:
+        raise DomainError(
+            error_code,
+            field="starts_at" if error_code in {"break.before_opening", "break.overlaps"} else "ends_at",
+            opened=format_time(minutes.opened_at) if minutes.opened_at else "",
+            closed=format_time(minutes.closed_at) if minutes.closed_at else "",
+        )
+
+
+def _to_break(row: Adjournment) -> Break:
+    return Break(0, 0, row.starts_at, row.ends_at)
+
+
+def _format_adjournment(row: Adjournment) -> str:
+    return outcomes.format_break(_to_break(row))
+
+
+def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meeting, adjournment_id: int) -> None:
+    """Take an adjournment out of the minutes.
+
+    Raises:
+        NotFound: when it is another meeting's.
+        DomainError: ``minutes.not_open``.
+    """
+    require_writable(session, meeting)
+    adjournment = session.get(Adjournment, adjournment_id)
+    if adjournment is None or adjournment.meeting_id != meeting.id:
+        raise NotFound
+    paragraph = get_editable_paragraph(session, meeting, adjournment.paragraph_id)
+    delete_adjournment(session, meeting, adjournment)
+    if adjournment.resumes_on:
+        sentence = f"tog bort ajourneringen till {sittings.format_moment(adjournment.resumes_on, adjournment.ends_at)}"
+        audit_roster_change(session, actor, meeting, "day_break_removed", sentence)
+    else:
+        sentence = f"tog bort ajourneringen {_format_adjournment(adjournment)}"
+        record_audit(session, actor, paragraph, "break_removed", sentence)
+
+
+def delete_adjournment(session: Session, meeting: Meeting, adjournment: Adjournment) -> None:
+    """Delete an adjournment. If it was to another day, the meeting gets back the last day that it had."""
+    session.delete(adjournment)
+    session.flush()
+    if adjournment.resumes_on:
+        follow_adjournments(session, None, meeting, adjournment.planned_ends_on)
+
+
+def follow_adjournments(session: Session, actor: Actor | None, meeting: Meeting, planned_ends_on: date | None) -> None:
+    """Give the meeting the day and time of its last resumption, or without one the last day that it had."""
+    rows = writing.list_day_adjournments(session, [meeting.id])
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        meeting.ends_on = rows[-1].resumes_on if rows else planned_ends_on
+        meeting.resumes_at = rows[-1].ends_at if rows else None
+        advance_calendar_sequence(session, meeting)
