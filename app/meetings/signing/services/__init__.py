@@ -30,7 +30,7 @@ from app.meetings.signing import queries
 from app.meetings.signing.documents import build_attested_context, build_attested_properties
 from app.meetings.signing.domain import OPEN_STATES, Evidence, SigningState, VerifiedSignatures
 from app.meetings.signing.models import AttestedDocument, SigningRequest
-from app.meetings.signing.services.methods import check_scan
+from app.meetings.signing.services.scans import check_scan
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

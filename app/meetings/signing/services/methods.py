@@ -1,4 +1,4 @@
-"""Scans of paper signatures, and clients and settings for external signing services."""
+"""Clients and settings for the retired external signing services, which only complete existing requests (ADR 36)."""
 
 import binascii
 import hashlib
@@ -15,8 +15,7 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from app.config import Settings, SettingsError
-from app.documents.files import services as files
-from app.documents.files.domain import PDF, SCAN_TYPES
+from app.documents.files.domain import PDF
 from app.kernel.core import clock, tls
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
@@ -30,15 +29,6 @@ from app.meetings.signing.domain import (
     Unreadable,
     VerifiedSignatures,
 )
-
-
-def check_scan(filename: str, content: bytes) -> str:
-    """Return the media type of a scan; raises DomainError on ``file`` for other files."""
-    media_type = files.validate_upload(filename, content)
-    if media_type not in SCAN_TYPES:
-        raise DomainError("attest.scan_kind", field="file")
-    return media_type
-
 
 CMS = "application/pkcs7-signature"
 _MAX_RESPONSE_AGE = timedelta(minutes=10)  # how old an answer may be, and how far clocks may differ
