@@ -14,7 +14,7 @@ CONTAINERS |= {"WeakKeyDictionary", "WeakValueDictionary"}
 
 SHARED = {
     "made from the program alone: statements, schemas, registrations, class defaults": """
-        association/organisation/queries:_select_board
+        association/organisation/queries/__init__:_select_board
         association/register/routes/__init__:_build_tab_conditions association/register/queries:_build_is_bound
         association/register/queries:_build_is_followed kernel/jobs/worker:punctual_jobs
         association/organisation/services/features:unless_hidden kernel/jobs/worker:throttle

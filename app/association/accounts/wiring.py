@@ -7,7 +7,7 @@ from app.association.accounts import cli, queries, routes
 from app.association.accounts.domain import SENTENCES, outside
 from app.association.accounts.routes import account, answers, bindings, demonstration, entry_links, people, visits
 from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.jobs import worker

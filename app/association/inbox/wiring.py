@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.inbox import domain, routes, services
 from app.association.inbox.services import checking, fetching, refetching, screening
 from app.association.register.services.hooks import waiting_post
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
 

@@ -3,7 +3,7 @@
 import click
 from flask import Flask
 
-from app.association.organisation import queries, routes, services
+from app.association.organisation import queries, routes
 from app.association.organisation.domain import SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
 from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES

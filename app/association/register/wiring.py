@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.numbering import number_series
-from app.association.register import domain, exchange, routes, services
+from app.association.register import domain, exchange, routes
 from app.association.register.routes import moving
 from app.association.register.services import cases, handover
 from app.kernel.core import errors

@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services.duties import duties
 from app.decisions.assignments import domain, routes, services
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.meetings.minutes.services import (
     attested,

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.decisions.budget_meeting import domain, queries, routes, services
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.meetings.agenda.queries.holders import other_recipients
 from app.meetings.agenda.services import summons_sent, workspace_panels
 from app.meetings.agenda.services.resumption import resumption_changed

@@ -6,7 +6,7 @@ from app.association.bounces import services as bounces
 from app.association.register.services.hooks import case_panels
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.extracts import domain, routes, services
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes.services import attested, attested_immediately
 

@@ -2,7 +2,6 @@
 
 from flask import Flask
 
-from app.association.register import services as register
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.decisions.governing import domain, queries, routes

@@ -3,7 +3,6 @@
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from app.association.register import services as register
 from app.association.register.domain import authority
 from app.association.register.services import hooks as register_hooks
 from app.decisions.after_meeting import services as after_meeting
@@ -13,7 +12,7 @@ from app.decisions.matters.routes import appeals, findings, recusals
 from app.decisions.matters.services import audit, lifecycle, signed
 from app.decisions.matters.services.recusals import map_hints
 from app.kernel.cli import audit_commands
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.core.actor import Actor
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded

@@ -11,7 +11,7 @@ from app.decisions.notice_board import domain, queries, routes, services
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import last_day, proving
 from app.documents.files.services import register_renderer
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 from app.meetings.agenda.services import workspace_panels

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.association.register.services.hooks import case_panels
 from app.decisions.own_duties import domain, queries, routes, services
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.meetings.calendar.queries import own_duties
 from app.meetings.minutes.services import attested, attested_immediately

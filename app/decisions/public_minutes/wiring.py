@@ -13,7 +13,7 @@ from app.association.register.services.readers import exposures
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.public_minutes import domain, routes, services
 from app.documents.secret_text.queries import other_passages
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 

@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.documents.sealing import cli, domain, routes, services
 from app.documents.sealing.services import mailing
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.jobs import worker

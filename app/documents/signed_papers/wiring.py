@@ -5,7 +5,7 @@ from flask import Flask
 from app.documents.signed_papers import routes
 from app.documents.signed_papers.domain import SENTENCES
 from app.documents.signed_papers.services import rechecks
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 
 

@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
-from app.association.register import services as register
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail

@@ -2,7 +2,6 @@
 
 from flask import Flask
 
-from app.association.register import services as register
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.reminders import services as reminders
@@ -26,7 +25,7 @@ from app.funding.casework.routes import (
 from app.funding.casework.services import court
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 
 
 def init_app(app: Flask) -> None:

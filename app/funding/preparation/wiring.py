@@ -6,12 +6,11 @@ from app.association.bounces.services import outdated
 from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
-from app.association.register import services as register
 from app.association.register.services import hooks as register_hooks
 from app.association.saved_mail.services import deeds
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
-from app.funding.preparation import domain, queries
+from app.funding.preparation import domain
 from app.funding.preparation.queries import select_attached_file_ids
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes import (

@@ -7,7 +7,6 @@ from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.seats import seat_used
 from app.association.personal_links.services import link_kinds
-from app.association.register import services as register
 from app.association.register.services import followers
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
@@ -17,7 +16,7 @@ from app.association.saved_mail.services import deeds
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
 from app.documents.secret_text.queries.files import printed_marks
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.meetings.agenda import domain, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.personal_links.services import link_kinds
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.meetings.calendar import domain, routes, services
 
 

@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.register.exchange import FILES
 from app.association.register.services.hooks import case_panels
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.database.audit_chain import verifications
 from app.kernel.database.exchange import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.records.archive import cli, domain, routes
 
 

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.outgoing.queries import blanked_receipts
 from app.association.register.services import readers
 from app.kernel.cli import audit_commands
-from app.kernel.core import hooks, todo
+from app.kernel.core import todo
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.records.exposure import cli, routes

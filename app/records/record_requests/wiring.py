@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.register.services.hooks import case_deadlines, case_panels
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.records.record_requests import domain, routes
 
 

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.kernel.core import errors, hooks, todo
+from app.kernel.core import errors, todo
 from app.kernel.database import wordings
 from app.kernel.jobs import worker
 from app.records.retention import domain, routes

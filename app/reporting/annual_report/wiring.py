@@ -3,7 +3,6 @@
 from flask import Flask
 
 from app.association.organisation.services.duties import duties
-from app.association.register import services as register
 from app.association.register.services import hooks as register_hooks
 from app.association.reminders.services import awaited
 from app.documents.sealing.services import may_read_pdf
