@@ -1,4 +1,4 @@
-"""Money that a budget gives an own project for the years after its last day. Pure, in öre."""
+"""Find and remove money that a budget gives one of the association's own projects after it has ended. Pure, in öre."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection
@@ -11,7 +11,7 @@ from app.kernel.text.swedish import format_day, join_words
 
 
 def map_amounts(plan: BudgetPlan, years: Collection[int]) -> dict[Activity, Counter[int]]:
-    """Map each project that has money after its end, in any of some years, to that money by year."""
+    """Map each project to the amounts that are budgeted after its end, by year. Only ``years`` are looked at."""
     ore_by_project: dict[Activity, Counter[int]] = defaultdict(Counter)
     for item, amounts in plan.amounts.items():
         for year, ore in zip(plan.years, amounts, strict=True):
@@ -21,7 +21,7 @@ def map_amounts(plan: BudgetPlan, years: Collection[int]) -> dict[Activity, Coun
 
 
 def leave_out(plan: BudgetPlan) -> BudgetPlan:
-    """Return a version without that money. It goes to no other row, as that would raise the frame unasked."""
+    """Return the plan without those amounts. No other row gets them, since that would raise the funding budget."""
     amounts = {
         item: tuple(
             0 if plan.find_ended_project(item, year) else ore
@@ -33,7 +33,7 @@ def leave_out(plan: BudgetPlan) -> BudgetPlan:
 
 
 def list_warnings(plan: BudgetPlan, years: Collection[int]) -> list[str]:
-    """List a warning for each project that has money after its end, in any of some years."""
+    """List a warning for each project that has money budgeted after its end in any of ``years``."""
     advice = (
         "Budgeten är fastställd, men prognosen räknar inte med medlen. Ändra slutdatum om projektet fortsätter."
         if plan.adopted

@@ -1,4 +1,4 @@
-"""Offers the year's Budgetuppföljning as a dated annex."""
+"""Offer the budget follow-up (Budgetuppföljning) as an annex on agenda items whose heading is about finances."""
 
 from __future__ import annotations
 

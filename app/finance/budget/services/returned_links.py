@@ -1,4 +1,7 @@
-"""A new link to a samråd, for a member whose link has come back in post."""
+"""Recognise a member's personal link to the budget consultation (samråd), so that it can be replaced.
+
+A link is a secret, so it is revoked when it turns up in incoming mail, such as a reply that quotes it.
+"""
 
 from functools import partial
 

@@ -1,4 +1,7 @@
-"""Make a budget row a standing initiative, and grant it what each adopted budget has on that row."""
+"""Turn a budget row into a standing initiative, and keep its grant equal to that row.
+
+A standing initiative is funded without an application: each year's adopted budget is the decision to grant it money.
+"""
 
 from datetime import date
 
@@ -21,7 +24,10 @@ from app.kernel.database import db
 
 
 def make_standing(session: Session, *, actor: Actor, year: int, activity: Activity, owner: str = "") -> int:
-    """Let the budget decide for an imported grant, or for a project that ``owner`` takes over. Return its id."""
+    """Make an activity a standing initiative from ``year`` on, and return the initiative's id.
+
+    The activity is either an imported grant, or one of the association's own projects, which ``owner`` takes over.
+    """
     budget_year = lock_budget_year(session, year)
     _require_outside_frames(session, year, activity)
     plan = db.or_404(queries.find_plan(session, year))
@@ -36,7 +42,7 @@ def make_standing(session: Session, *, actor: Actor, year: int, activity: Activi
     if initiative.budgeted_from or initiative.state in FINISHED_STATES or not is_only_registered(session, initiative):
         raise DomainError("initiative.cannot_stand")
     initiative.budgeted_from = year
-    for item in plan.amounts:
+    for item in plan.amounts:  # end the own projects whose rows count as this activity
         if item.counts_as == activity and item.activity and (project_id := item.activity.project_id):
             grants.end_project_before(session, db.require(initiatives.find_own_project(session, project_id)), year)
     record_change(session, actor, budget_year, "tied", f"gjorde {initiative.name} till en stående insats från {year}")
@@ -47,7 +53,10 @@ def make_standing(session: Session, *, actor: Actor, year: int, activity: Activi
 
 
 def _require_outside_frames(session: Session, year: int, activity: Activity) -> None:
-    """Refuse if the board has a frame with the row's money in it, which would then seem free to grant again."""
+    """Refuse if the row is part of a proposed or adopted funding budget (frame) from ``year`` on.
+
+    Standing initiatives are not charged to the funding budget, so the row's money would seem free to grant again.
+    """
     for budget_year in range(year, max(queries.list_years(session)) + 1):
         for budget in (
             queries.find_adopted_version(session, budget_year),
@@ -67,9 +76,9 @@ def follow_all_budgets(session: Session, actor: Actor | None) -> None:
 
 
 def follow_budget(session: Session, actor: Actor | None, year: int, day: date) -> None:
-    """Grant the standing initiatives what a year's budget in force has for them, from a day on. Idempotent.
+    """Grant each standing initiative its amount in the year's adopted budget, with effect from ``day``. Idempotent.
 
-    The plan years grant nothing: each year waits for its own budget.
+    A budget also plans the two following years. Those grant nothing until their own budgets are adopted.
     """
     budget = queries.find_adopted_version(session, year)
     for initiative in initiatives.list_standing(session, year):
@@ -79,5 +88,6 @@ def follow_budget(session: Session, actor: Actor | None, year: int, day: date) -
             ore = plan.sum_for(build_initiative_activity(initiative))
             cited = f"{plan.kind} {year}, {plan.reference}, {plan.decided_on}"
         grants.set_granted(session, actor, initiative, year=year, ore=ore, cited=cited, day=day)
+        # A budget for the year after its last funded one has left it out, so the initiative is ending.
         is_dropped = queries.find_adopted_version(session, initiative.ends_on.year + 1) is not None
         grants.plan_reports(session, initiative, is_dropped=is_dropped)
