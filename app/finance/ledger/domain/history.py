@@ -13,38 +13,40 @@ OVERVIEW_YEARS = 5
 
 
 def drop_missing_equity(figures: KeyFigures) -> KeyFigures:
-    """Make the equity unknown for books that have no balansräkning, as comparison figures may lack."""
+    """Mark the equity as unknown, rather than zero, for a booked year that has no balance sheet."""
     return replace(figures, equity=None) if figures.booked and not (figures.assets or figures.equity) else figures
 
 
 def build_history_chart(
     years: Iterable[KeyFigures], forecast_years: Iterable[int] = (), limits: Mapping[int, int] | None = None
 ) -> Chart | None:
-    """Build the chart from the first year with figures; None unless two years have any. ``limits``: of the equity."""
+    """Build the chart from the first year that has figures, or return None unless two years have any.
+
+    ``limits`` maps years to the association's upper limit on its equity, which is shown as a third bar.
+    """
 
     def is_empty(figures: KeyFigures) -> bool:
         return figures.result is None and figures.equity is None
 
-    shown = list(dropwhile(is_empty, sorted(map(drop_missing_equity, years), key=lambda figures: figures.year)))
+    in_order = sorted(map(drop_missing_equity, years), key=lambda figures: figures.year)
+    shown = list(dropwhile(is_empty, in_order))
     if sum(not is_empty(figures) for figures in shown) < 2:  # noqa: PLR2004 -- one year is no development
         return None
+
     suffixes = dict.fromkeys(forecast_years, ", prognos")
-    rows = tuple(
-        Row(
-            str(figures.year),
-            f"{figures.year}{suffixes.get(figures.year, '')}",
-            (kronor_cell(figures.result), kronor_cell(figures.equity)),
-        )
-        for figures in shown
-    )
+    rows = []
+    for figures in shown:
+        cells = [kronor_cell(figures.result), kronor_cell(figures.equity)]
+        if limits:
+            cells.append(kronor_cell(limits.get(figures.year)))
+        rows.append(Row(str(figures.year), f"{figures.year}{suffixes.get(figures.year, '')}", tuple(cells)))
+
     incomplete = join_words(str(figures.year) for figures in shown if None in (figures.result, figures.equity))
     remark = f"Uppgifter saknas för {incomplete}." if incomplete else ""
-    table = Table(
-        "history", "Resultat och eget kapital, kronor", ("År", "Årets resultat", "Eget kapital"), rows, remark
-    )
+    columns = ("År", "Årets resultat", "Eget kapital")
+    table = Table("history", "Resultat och eget kapital, kronor", columns, tuple(rows), remark)
     description = "Staplar för varje års resultat och det egna kapitalet vid årets slut"
     if not limits:
         return Chart(table, (0, 1), f"{description}.")
-    rows = tuple(replace(row, cells=(*row.cells, kronor_cell(limits.get(int(row.key))))) for row in rows)
-    table = replace(table, columns=(*table.columns, "Gräns för kapitalet"), rows=rows)
+    table = replace(table, columns=(*columns, "Gräns för kapitalet"))
     return Chart(table, (0, 1, 2), f"{description}, och för förbundets gräns.")

@@ -1,4 +1,10 @@
-"""Each initiative's booked cost against its budget and its time, and the deviations that matter. Pure."""
+"""Compare a year's spending with its budget, for the budget follow-up. Pure, in öre.
+
+``Pace`` gives a chart of each initiative's booked cost, and a list of the significant deviations. A row can deviate in
+two ways: its forecast for the year differs from its budget, or the share of the budget that is booked differs from the
+share of the time that has passed. The forecast is checked first. A difference is significant if it is at least 10 % of
+the row's budget and 0.5 % of all budgeted costs. An initiative that has already exceeded its budget is always listed.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -20,21 +26,22 @@ from app.kernel.text.swedish import format_day, join_words
 
 Period = tuple[date, date]
 
-_PERCENT_OF_ROW = 10
-_PERCENT_OF_SUM = 5
-_PER_MILLE_OF_COSTS = 5
+# The smallest significant deviation, as a share of:
+_PERCENT_OF_ROW = 10  # one row's budget
+_PERCENT_OF_SUM = 5  # the budgets of several initiatives together
+_PER_MILLE_OF_COSTS = 5  # all budgeted costs
 _THOUSAND_KRONOR = 100_000
 
 
 class Elapsed(NamedTuple):
-    """How many of a period's days in a year the books cover."""
+    """The part of a period that the books cover: ``days`` out ``of`` so many."""
 
     days: int
     of: int
 
 
 def count_elapsed(period: Period, booked_to: date) -> Elapsed:
-    """Count within the year of ``booked_to``. A period before that year is over, and one after it has not begun."""
+    """Count the period's days up to ``booked_to``, within that year. A period in another year is over or not begun."""
     first = max(period[0], date(booked_to.year, 1, 1))
     last = min(period[1], date(booked_to.year, 12, 31))
     if last < first:
@@ -64,6 +71,7 @@ class InitiativePace:
 
     @property
     def allowed(self) -> int | None:
+        """The amount that the cost is compared with: its budget, or else its grant."""
         return self.row.committed if self.is_held_to_grant else self.row.budget
 
     @property
@@ -76,7 +84,7 @@ class InitiativePace:
 
 
 class Deviation(NamedTuple):
-    """A difference that matters; ``ore`` is its size, and ``key`` that of its row."""
+    """A significant difference from the budget. ``key`` is that of its row, and ``ore`` is its absolute size."""
 
     key: str
     ore: int
@@ -85,7 +93,7 @@ class Deviation(NamedTuple):
 
 
 def compute_least_deviation(outlook: Outlook) -> int:
-    """Return the öre below which no deviation matters: a share of the budgeted costs, in whole thousands."""
+    """Return the smallest significant deviation: 0.5 % of the budgeted costs, rounded down to whole thousand kronor."""
     costs = outlook.plan.total(StatementSection.COST) if outlook.plan else 0
     return max(costs * _PER_MILLE_OF_COSTS // 1000 // _THOUSAND_KRONOR, 1) * _THOUSAND_KRONOR
 
@@ -96,7 +104,7 @@ def _format_percent(percent: int | None) -> str:
 
 @dataclass(frozen=True)
 class Pace:
-    """A year's initiatives and deviations. ``periods`` has the first and last day of those that have any."""
+    """A year's initiatives and deviations. ``periods`` has each initiative's first and last day, where known."""
 
     outlook: Outlook
     periods: Mapping[Activity, Period]
@@ -156,16 +164,16 @@ class Pace:
 
     def _iter_remarks(self) -> Iterator[str]:
         yield "Tiden räknas till den dagen, inom insatsens period under året."
-        remarks: dict[str, Callable[[InitiativePace], object]] = {
-            "Jämförs med det beviljade, eftersom egen rad i budgeten saknas": lambda one: one.is_held_to_grant,
-            "Tiden räknas på hela året, eftersom period saknas": lambda one: (
-                one.elapsed and one.row.item.activity not in self.periods
+        condition_by_remark: dict[str, Callable[[InitiativePace], object]] = {
+            "Jämförs med det beviljade, eftersom egen rad i budgeten saknas": lambda pace: pace.is_held_to_grant,
+            "Tiden räknas på hela året, eftersom period saknas": lambda pace: (
+                pace.elapsed and pace.row.item.activity not in self.periods
             ),
-            "Budget saknas": lambda one: one.allowed is None,
-            "Kostnaden är okänd, eftersom en del är bokfört utan insats": lambda one: one.booked is None,
-            "Tiden är okänd tills överenskommelsen är undertecknad": lambda one: one.elapsed is None,
+            "Budget saknas": lambda pace: pace.allowed is None,
+            "Kostnaden är okänd, eftersom en del är bokfört utan insats": lambda pace: pace.booked is None,
+            "Tiden är okänd tills överenskommelsen är undertecknad": lambda pace: pace.elapsed is None,
         }
-        for remark, applies in remarks.items():
+        for remark, applies in condition_by_remark.items():
             if names := join_words(initiative.row.label for initiative in filter(applies, self.initiatives)):
                 yield f"{remark}: {names}."
 
@@ -173,17 +181,17 @@ class Pace:
     def least_deviation(self) -> int:
         return compute_least_deviation(self.outlook)
 
-    def _matters(self, difference: int, budget: int) -> bool:
+    def _is_significant(self, difference: int, budget: int) -> bool:
         return abs(difference) >= self.least_deviation and abs(difference) * 100 >= abs(budget) * _PERCENT_OF_ROW
 
     @property
     def reassurance(self) -> str:
-        """What stands in place of an empty list of deviations."""
+        """The text that is shown when there are no deviations."""
         return "Inga större avvikelser." if self.outlook.plan else ""
 
     @property
     def rule(self) -> str:
-        """The rule by which a deviation is named, or the reason why none can be."""
+        """The text that explains which deviations are listed, or why none can be."""
         if self.outlook.plan is None:
             return "Året saknar budget att jämföra med."
         return (
@@ -195,121 +203,126 @@ class Pace:
 
     @cached_property
     def deviations(self) -> list[Deviation]:
-        """The deviations that matter, at most one for each row: those for the worse first, and then by size."""
+        """The significant deviations, at most one for each row: the unfavourable ones first, and then by size."""
         if self.outlook.plan is None:
             return []
-        others = (row for row in self.outlook.rows if not (row.item.activity or row.is_unallocated))
-        found = [
-            *map(self._judge_initiative, self.initiatives),
-            self._judge_sum(),
-            self._judge_unallocated(),
-            *map(self._judge_line, others),
+        other_rows = (row for row in self.outlook.rows if not (row.item.activity or row.is_unallocated))
+        candidates = [
+            *map(self._check_initiative, self.initiatives),
+            self._check_sum(),
+            self._check_unallocated(),
+            *map(self._check_line, other_rows),
         ]
-        return sorted(filter(None, found), key=lambda deviation: (not deviation.is_worse, -deviation.ore))
+        return sorted(filter(None, candidates), key=lambda deviation: (not deviation.is_worse, -deviation.ore))
 
-    def _judge_initiative(self, initiative: InitiativePace) -> Deviation | None:
+    def _check_initiative(self, initiative: InitiativePace) -> Deviation | None:
+        """Check for an exceeded budget, then the forecast, then the time. Return the first deviation."""
         row, booked, allowed = initiative.row, initiative.booked, initiative.allowed or 0
         against = "det beviljade" if initiative.is_held_to_grant else self.outlook.budget_name
         forecast = row.sum(Stage.FORECAST)
         if initiative.allowed is None:
-            return self._judge_forecast(row.item.key, row.label, forecast, None)
+            return self._check_forecast(row.item.key, row.label, forecast, None)
         if booked is not None and whole_kronor(booked - allowed) > 0:
             text = f"{row.label} har överskridit {against} med {format_whole_kronor(booked - allowed)}"
             if forecast is not None and forecast > booked:
                 text += f", och väntas göra det med {format_whole_kronor(forecast - allowed)}"
             return Deviation(row.item.key, max(booked, forecast or 0) - allowed, f"{text}.", is_worse=True)
-        by_forecast = self._judge_forecast(row.item.key, row.label, forecast, allowed, against=against)
+        by_forecast = self._check_forecast(row.item.key, row.label, forecast, allowed, against=against)
         if by_forecast or booked is None or initiative.elapsed is None or not allowed:
             return by_forecast
-        return self._judge_time(row.item.key, row.label, booked, allowed, initiative.elapsed, against=against)
+        return self._check_time(row.item.key, row.label, booked, allowed, initiative.elapsed, against=against)
 
-    def _judge_sum(self) -> Deviation | None:
-        """Judge together the initiatives that are not named by themselves: by their forecasts, or else by time."""
-        rest = [one for one in self.initiatives if one.allowed and not self._judge_initiative(one)]
-        if len(rest) <= 1:
+    def _check_sum(self) -> Deviation | None:
+        """Check the sum of the initiatives that do not deviate one by one: by forecast, and then by time."""
+        unlisted = [pace for pace in self.initiatives if pace.allowed and not self._check_initiative(pace)]
+        if len(unlisted) <= 1:
             return None
-        allowed = by_forecast = by_time = 0
-        for one in rest:
-            own = one.allowed or 0
-            allowed += own
-            if (forecast := one.row.sum(Stage.FORECAST)) is not None:
-                by_forecast += forecast - own
-            if one.booked is not None and one.elapsed:
-                by_time += one.booked - own * one.elapsed.days // one.elapsed.of
-        label = "Insatserna" if len(rest) == len(self.initiatives) else "Övriga insatser"
+        total_allowed = forecast_difference = time_difference = 0
+        for pace in unlisted:
+            allowed = pace.allowed or 0
+            total_allowed += allowed
+            if (forecast := pace.row.sum(Stage.FORECAST)) is not None:
+                forecast_difference += forecast - allowed
+            if pace.booked is not None and pace.elapsed:
+                time_difference += pace.booked - allowed * pace.elapsed.days // pace.elapsed.of
+        label = "Insatserna" if len(unlisted) == len(self.initiatives) else "Övriga insatser"
         budget = self.outlook.budget_name
         for ore, verb, against in (
-            (by_forecast, "kostade" if self.outlook.closed else "väntas kosta", budget),
-            (by_time, "har kostat", f"{budget} för den tid som har gått"),
+            (forecast_difference, "kostade" if self.outlook.closed else "väntas kosta", budget),
+            (time_difference, "har kostat", f"{budget} för den tid som har gått"),
         ):
-            if abs(ore) >= max(self.least_deviation, allowed * _PERCENT_OF_SUM // 100):
-                amount = f"{format_whole_kronor(abs(ore))} {'mer' if ore > 0 else 'mindre'}"
-                return Deviation("initiatives", abs(ore), f"{label} {verb} sammanlagt {amount} än {against}.", ore > 0)
+            if abs(ore) >= max(self.least_deviation, total_allowed * _PERCENT_OF_SUM // 100):
+                text = f"{label} {verb} sammanlagt {_format_more_or_less(ore)} än {against}."
+                return Deviation("initiatives", abs(ore), text, is_worse=ore > 0)
         return None
 
-    def _judge_time(
+    def _check_time(
         self, key: str, label: str, booked: int, allowed: int, elapsed: Elapsed, *, against: str, is_cost: bool = True
     ) -> Deviation | None:
+        """Compare the booked amount with the budget's share of the elapsed time. ``against`` names that budget."""
         ahead = booked - allowed * elapsed.days // elapsed.of
-        if not self._matters(ahead, allowed):
+        if not self._is_significant(ahead, allowed):
             return None
         share, time = _format_percent(compute_percent(booked, allowed)), _format_percent(compute_percent(*elapsed))
         verb = "är redan" if ahead > 0 else "är bara"
         text = f"För {label} {verb} {share} av {against} bokfört, när {time} av tiden har gått."
         return Deviation(key, abs(ahead), text, is_worse=(ahead > 0) == is_cost)
 
-    def _judge_rows(
+    def _check_rows(
         self, key: str, label: str, rows: Sequence[LedgerRow], budget: int | None, *, is_cost: bool = True
     ) -> Deviation | None:
-        """Judge by the forecast, or by the year's time if only that is for the worse. Few lines are booked evenly."""
+        """Check rows by their forecast. Few lines are booked evenly, so time counts only if it alone shows bad news."""
         outlook = self.outlook
-        by_forecast = self._judge_forecast(key, label, _sum_stage(rows, Stage.FORECAST), budget, is_cost=is_cost)
+        by_forecast = self._check_forecast(key, label, _sum_stage(rows, Stage.FORECAST), budget, is_cost=is_cost)
         elapsed = None if outlook.closed else count_year_elapsed(outlook)
         if (by_forecast and by_forecast.is_worse) or elapsed is None or budget is None or budget <= 0:
             return by_forecast
         booked, against = _sum_stage(rows, Stage.BOOKED), outlook.budget_name
-        by_time = self._judge_time(key, label, booked, budget, elapsed, against=against, is_cost=is_cost)
+        by_time = self._check_time(key, label, booked, budget, elapsed, against=against, is_cost=is_cost)
         return by_time if by_time and by_time.is_worse else by_forecast
 
-    def _judge_unallocated(self) -> Deviation | None:
-        """Compare the unallocated funds, and the initiatives that the books cannot tell from them, as one row."""
+    def _check_unallocated(self) -> Deviation | None:
+        """Check the unallocated funds, together with the initiatives that are paid from them or not booked apart."""
         rows = [row for row in self.outlook.rows if row.is_unallocated]
         has_funds = any(row.budget for row in rows)
-        unknown = [
-            one.row
-            for one in self.initiatives
-            if self.outlook.booked_to and (one.booked is None or one.row.sum(Stage.FORECAST) is None)
-        ]
-        rows += [
-            one.row
-            for one in self.initiatives
-            if one.row in unknown or (one.row.budget is None and (has_funds or one.is_held_to_grant))
-        ]
-        if not unknown:
+        unknown_count = 0
+        for pace in self.initiatives:
+            is_unknown = self.outlook.booked_to and (pace.booked is None or pace.row.sum(Stage.FORECAST) is None)
+            is_paid_from_funds = pace.row.budget is None and (has_funds or pace.is_held_to_grant)
+            if is_unknown:
+                unknown_count += 1
+            if is_unknown or is_paid_from_funds:
+                rows.append(pace.row)
+        if not unknown_count:
             label = "Insatser utan egen rad i budgeten"
+        elif unknown_count == len(self.initiatives):
+            label = "Insatserna"
         else:
-            label = "Insatserna" if len(unknown) == len(self.initiatives) else "Insatser utan egen bokföring"
-        deviation = self._judge_rows("unallocated", label, rows, sum(row.budget or 0 for row in rows) or None)
+            label = "Insatser utan egen bokföring"
+        deviation = self._check_rows("unallocated", label, rows, sum(row.budget or 0 for row in rows) or None)
         if deviation and not deviation.is_worse and self.outlook.ungranted and not self.outlook.closed:
             return deviation._replace(text=f"{deviation.text.removesuffix('.')}, om inget mer beviljas.")
         return deviation
 
-    def _judge_line(self, row: LedgerRow) -> Deviation | None:
-        return self._judge_rows(row.item.key, row.label, [row], row.budget, is_cost=row.line.section.sign > 0)
+    def _check_line(self, row: LedgerRow) -> Deviation | None:
+        return self._check_rows(row.item.key, row.label, [row], row.budget, is_cost=row.line.section.sign > 0)
 
-    def _judge_forecast(
+    def _check_forecast(
         self, key: str, label: str, forecast: int | None, budget: int | None, *, is_cost: bool = True, against: str = ""
     ) -> Deviation | None:
-        if forecast is None or not self._matters(difference := forecast - (budget or 0), budget or 0):
+        if forecast is None or not self._is_significant(difference := forecast - (budget or 0), budget or 0):
             return None
         expected, happened = ("väntas kosta", "kostade") if is_cost else ("väntas ge", "gav")
         verb = happened if self.outlook.closed else expected
         if budget is None:
             text = f"{label} {verb} {format_whole_kronor(forecast)}, men saknar budget."
         else:
-            amount = f"{format_whole_kronor(abs(difference))} {'mer' if difference > 0 else 'mindre'}"
-            text = f"{label} {verb} {amount} än {against or self.outlook.budget_name}."
+            text = f"{label} {verb} {_format_more_or_less(difference)} än {against or self.outlook.budget_name}."
         return Deviation(key, abs(difference), text, is_worse=(difference > 0) == is_cost)
+
+
+def _format_more_or_less(difference: int) -> str:
+    return f"{format_whole_kronor(abs(difference))} {'mer' if difference > 0 else 'mindre'}"
 
 
 def _sum_stage(rows: Sequence[LedgerRow], stage: Stage) -> int:

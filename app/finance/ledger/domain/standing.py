@@ -1,8 +1,14 @@
-"""How a year stands: its result, its equity and what is left to grant, as one sentence and three figures. Pure."""
+"""Summarise a financial year in one Swedish sentence and three headline figures. Pure.
+
+The figures are the result, the equity and the money that is left to grant. They rest on the forecast, which is checked
+against the books: the booked result is compared with the forecast's share of the elapsed time. If they are far apart,
+the forecast is "in doubt". The sentence then begins with the books, and the figures get a warning.
+"""
 
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
+from typing import NamedTuple
 
 from app.finance.books.domain.outcome import KeyFigures, format_whole_kronor, whole_kronor
 from app.finance.budget.domain.plan import is_contribution
@@ -14,14 +20,21 @@ from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import capfirst, format_day
 
 UNKNOWN = "Okänt"
-_FAR = 10  # times the least deviation, so a twentieth of the budgeted costs
-_MUCH = 0.5  # of the opening equity
-_BOOKS_ARE_WORSE = "osäkert: bokföringen är sämre", "warning"
-_BOOKS_ARE_BETTER = "osäkert: bokföringen visar ett högre resultat", "warning"
-_MAY_EXCEED = "osäkert: kan hamna över förbundets gräns", "warning"
+_LARGE_LEAD = 10  # times the smallest significant deviation, which makes 5 % of the budgeted costs
+_LARGE_EQUITY_CHANGE = 0.5  # of the opening equity
 
 
-def _name_result(ore: int) -> str:
+class _Verdict(NamedTuple):
+    text: str = ""
+    mark: str = ""  # the icon: "done" is good, "info" neutral, "warning" bad and "late" worst
+
+
+_BOOKS_ARE_WORSE = _Verdict("osäkert: bokföringen är sämre", "warning")
+_BOOKS_ARE_BETTER = _Verdict("osäkert: bokföringen visar ett högre resultat", "warning")
+_MAY_EXCEED = _Verdict("osäkert: kan hamna över förbundets gräns", "warning")
+
+
+def _format_result(ore: int) -> str:
     kronor = whole_kronor(ore)
     if not kronor:
         return "ett nollresultat"
@@ -39,7 +52,7 @@ def compute_equity_limit(contributions: int, percent: int) -> int:
 
 @dataclass(frozen=True, slots=True)
 class HeadlineFigure:
-    """An amount, how it compares, and what it rests on. ``mark`` is the shape beside the verdict."""
+    """An amount, with a verdict on it and a text on its basis. ``mark`` is the icon beside the verdict."""
 
     key: str
     label: str
@@ -62,7 +75,7 @@ class Standing:
     opening_equity: int | None
     is_opening_forecast: bool  # last year is not fully booked
     equity_percent: int
-    frame: FrameYear | None  # None for an association that takes no applications
+    frame: FrameYear | None  # the funding budget; None for an association that takes no applications
     entered: KeyFigures | None = None  # the result and equity of a past year whose books are not all here
 
     @property
@@ -107,7 +120,10 @@ class Standing:
         return self.opening_equity + self.booked_result
 
     def _compute_lead(self, whole_year: int | None) -> float:
-        """Return how far the booked result is above a whole year's share of the time, in least deviations."""
+        """Return how far the booked result is ahead of the elapsed share of the result ``whole_year``.
+
+        The unit is the smallest significant deviation, and a negative lead means that the books are behind.
+        """
         elapsed = count_year_elapsed(self.outlook)
         if whole_year is None or self.booked_result is None or elapsed is None:
             return 0
@@ -119,7 +135,7 @@ class Standing:
 
     @property
     def _are_books_better(self) -> bool:
-        return self._compute_lead(self.result) >= _FAR
+        return self._compute_lead(self.result) >= _LARGE_LEAD
 
     @cached_property
     def _may_exceed_limit(self) -> bool:
@@ -128,24 +144,23 @@ class Standing:
         if self.equity is None or self.equity_limit is None or elapsed is None:
             return False
         lead = self._compute_lead(self.result)
-        if lead >= 1:  # a smaller one says nothing of the rest of the year
+        if lead >= 1:  # extrapolate a significant lead to the whole year
             lead *= elapsed.of / elapsed.days
         return self.equity <= self.equity_limit < self.equity + lead * compute_least_deviation(self.outlook)
 
     @cached_property
     def _are_books_worse(self) -> bool:
-        """Whether the books are far worse than the forecast, or gainsay its good news of the budget or the equity."""
+        """Whether the books are far behind the forecast, or contradict it on meeting the budget or on the equity."""
         if self.result is None or self.budgeted_result is None:
             return False
-        return (
-            self._compute_lead(self.result) <= -_FAR
-            or (self.result >= self.budgeted_result and self._compute_lead(self.budgeted_result) <= -1)
-            or (_is_negative(self._booked_equity) and not _is_negative(self.equity))
-        )
+        is_far_behind = self._compute_lead(self.result) <= -_LARGE_LEAD
+        only_books_miss_budget = self.result >= self.budgeted_result and self._compute_lead(self.budgeted_result) <= -1
+        only_books_lack_equity = _is_negative(self._booked_equity) and not _is_negative(self.equity)
+        return is_far_behind or only_books_miss_budget or only_books_lack_equity
 
     @cached_property
     def _ungranted(self) -> int:
-        """What the budget has set aside and may still be granted, which the forecast leaves out."""
+        """The budgeted money that may still be granted. The forecast leaves it out."""
         return 0 if self.is_past or self.is_final else self.outlook.ungranted
 
     @property
@@ -157,26 +172,30 @@ class Standing:
         return f"{first}; {', och '.join(others)}." if others else f"{first}."
 
     def _describe_books(self) -> str:
-        booked = _name_result(self.booked_result or 0)
+        booked = _format_result(self.booked_result or 0)
         text = f"Bokföringen visar {booked} till och med den {format_day(self.outlook.booked_to or self.today)}"
         if _is_negative(equity := self._booked_equity):
             text += f", och det egna kapitalet var då negativt: {format_whole_kronor(equity or 0)}"
         return f"{text}."
 
     def _describe_doubt(self) -> str:
-        """Say what the forecast takes for granted, and of the rest only the bad news."""
+        """Describe what a doubtful forecast assumes. Equity and funding budget are mentioned only for bad news."""
         result = self.result or 0
-        text = f"Prognosen för året är {_name_result(result)}"
+        text = f"Prognosen för året är {_format_result(result)}"
         if result < (self.budgeted_result or 0):
-            text += f", vilket är {self._compare_result()[0]}"
-        text += f". Den förutsätter att resten av året ger {_name_result(result - (self.booked_result or 0))}"
-        is_over_limit = self._compare_equity()[1] == "warning" and not self._are_books_worse
-        bad_news = [
-            self._describe_equity() if _is_negative(self.equity) or is_over_limit else "",
-            "i bokföringens takt hamnar det egna kapitalet över förbundets gräns" if self._may_exceed_limit else "",
-            self._describe_room() if self.frame and _is_negative(self.frame.room) else "",
-        ]
-        return f"{text}; {', och '.join(filter(None, bad_news))}." if any(bad_news) else f"{text}."
+            text += f", vilket är {self._compare_result().text}"
+        text += f". Den förutsätter att resten av året ger {_format_result(result - (self.booked_result or 0))}"
+        bad_news = []
+        is_over_limit = self._compare_equity().mark == "warning" and not self._are_books_worse
+        if _is_negative(self.equity) or is_over_limit:
+            bad_news.append(self._describe_equity())
+        if self._may_exceed_limit:
+            bad_news.append("i bokföringens takt hamnar det egna kapitalet över förbundets gräns")
+        if self.frame and _is_negative(self.frame.room):
+            bad_news.append(self._describe_room())
+        if bad_news:
+            text += f"; {', och '.join(bad_news)}"
+        return f"{text}."
 
     @property
     def figures(self) -> list[HeadlineFigure]:
@@ -185,7 +204,7 @@ class Standing:
 
     @property
     def caveat(self) -> str:
-        """What a reader must know of what the result rests on, or ""."""
+        """A note on the source of the result, or "" if it needs none."""
         outlook = self.outlook
         if self.entered:
             return "Uppgifterna är inskrivna under Nyckeltal, eftersom hela årets bokföring inte är inläst."
@@ -201,29 +220,30 @@ class Standing:
             return f"Året är slut, men bokföringen är bara inläst till och med den {day}. {assumption}"
         return assumption
 
-    def _compare_result(self) -> tuple[str, str]:
-        """Return how the result compares with the budget, and its mark."""
+    def _compare_result(self) -> _Verdict:
+        """Compare the result with the budget."""
         if self.result is None or self.budgeted_result is None:
-            return "", ""
+            return _Verdict()
         difference = whole_kronor(self.result) * 100 - self.budgeted_result
         budget = self.outlook.budget_name
         if not whole_kronor(difference):
-            return f"samma som i {budget}", "done"
-        if difference > 0 and self._ungranted:  # money that waits to be granted is no saving
-            return "om inget mer beviljas", "info"
-        word, mark = ("bättre", "done") if difference > 0 else ("sämre", "warning")
-        return f"{format_whole_kronor(abs(difference))} {word} än {budget}", mark
+            return _Verdict(f"samma som i {budget}", "done")
+        if difference < 0:
+            return _Verdict(f"{format_whole_kronor(-difference)} sämre än {budget}", "warning")
+        if self._ungranted:  # money that waits to be granted is no saving
+            return _Verdict("om inget mer beviljas", "info")
+        return _Verdict(f"{format_whole_kronor(difference)} bättre än {budget}", "done")
 
-    def _compare_equity(self) -> tuple[str, str]:
-        """Return how the equity compares with zero and with its limit, and its mark."""
-        if self.equity is not None and whole_kronor(self.equity) < 0:
-            return "negativt", "late"
+    def _compare_equity(self) -> _Verdict:
+        """Compare the equity with zero and with its upper limit."""
+        if _is_negative(self.equity):
+            return _Verdict("negativt", "late")
         if self.equity is None or self.equity_limit is None:
-            return "", ""
+            return _Verdict()
         excess = self.equity - self.equity_limit
         if whole_kronor(excess) > 0:
-            return f"{format_whole_kronor(excess)} över förbundets gräns", "warning"
-        return "inom förbundets gräns", "done"
+            return _Verdict(f"{format_whole_kronor(excess)} över förbundets gräns", "warning")
+        return _Verdict("inom förbundets gräns", "done")
 
     @property
     def _why_no_result(self) -> str:
@@ -235,12 +255,12 @@ class Standing:
         year = self.outlook.year
         if self.result is None:
             return f"Resultatet för {year} kan inte beräknas, eftersom {self._why_no_result}"
-        outcome = f"År {year} {'gav' if self.is_final else 'väntas ge'} {_name_result(self.result)}"
+        outcome = f"År {year} {'gav' if self.is_final else 'väntas ge'} {_format_result(self.result)}"
         if self._ungranted:
             outcome += " om inget mer beviljas"
         comparison, mark = self._compare_result()
         if mark == "info":
-            return f"{outcome}, mot {_name_result(self.budgeted_result or 0)} i {self.outlook.budget_name}"
+            return f"{outcome}, mot {_format_result(self.budgeted_result or 0)} i {self.outlook.budget_name}"
         return f"{outcome}, vilket är {comparison}" if comparison else outcome
 
     def _describe_equity(self) -> str:
@@ -252,8 +272,9 @@ class Standing:
             if _is_negative(self.opening_equity):
                 verb = "förblev" if self.is_final else "förblir"
             return f"det egna kapitalet {verb} negativt ({amount})"
-        (comparison, mark), opening = self._compare_equity(), self.opening_equity
-        if opening is not None and abs(self.equity - opening) > abs(opening) * _MUCH:
+        comparison, mark = self._compare_equity()
+        opening = self.opening_equity
+        if opening is not None and abs(self.equity - opening) > abs(opening) * _LARGE_EQUITY_CHANGE:
             change = f"{verb} {amount} ({format_whole_kronor(opening)} vid årets början)"
             return f"det egna kapitalet {change}" + (f", vilket är {comparison}" if mark == "warning" else "")
         if comparison:
@@ -261,6 +282,7 @@ class Standing:
         return f"det egna kapitalet {verb} {amount}"
 
     def _describe_room(self) -> str:
+        """Describe the money that is left to grant in the funding budget."""
         if self.frame is None or self.frame.room is None:
             return ""
         room = self.frame.room
