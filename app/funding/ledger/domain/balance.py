@@ -1,4 +1,8 @@
-"""A grant's balance: paid − repaid − accepted cost − waived. Positive when the owner holds money. Pure, in öre."""
+"""Compute a grant's balance between the association and the initiative's owner. Pure, in öre.
+
+The balance is paid − repaid − accepted cost − waived. It is positive when the owner holds unused money, and negative
+when the association has costs left to pay.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -58,6 +62,7 @@ class Balance:
 
     @property
     def has_deductions(self) -> bool:
+        """Whether less is accepted than the owner has reported as used."""
         return any(row.accepted != row.used for row in self.years)
 
     def get_year(self, year: int) -> YearBalance:
@@ -87,45 +92,47 @@ class Balance:
 
     @property
     def handover_sentence(self) -> str:
-        """The same, for those who apply for or decide on a change of owner."""
+        """The ``sentence``, with a note for a change of owner that the balance follows the initiative."""
         if not self.ore:
             return self.sentence
         return f"{self.sentence} Saldot följer insatsen: efter bytet regleras det med den nya insatsägaren."
 
 
 def compute_balance(ledger: Ledger, activity: Activity, day: date = date.max) -> Balance:
-    """Return a grant's balance at the end of a day, from the present ledger of all its years.
+    """Return a grant's balance at the end of ``day``. ``ledger`` is the present one, with all of the grant's years.
 
-    Payments count from their days. A year that has ended by the day has the cost that is known now, since its
-    report and the office's statement always come afterwards. Any other year has the cost reported up to the day.
+    Payments count from their dates. A year that has ended by ``day`` gets the cost that is known today, since its
+    report always comes afterwards. Any other year gets the cost that was reported up to ``day``.
     """
-    then = ledger
+    ledger_on_day = ledger
     if day != date.max:
-        then = Ledger.on((entry for entry in ledger.history if entry.activity == activity), day)
+        ledger_on_day = Ledger.on((entry for entry in ledger.history if entry.activity == activity), day)
     stages = (Stage.GRANTED, Stage.PAID, Stage.USED, Stage.WAIVED)
     years = sorted({entry.year for stage in stages for entry in ledger.list_at(stage, activity)})
     rows = []
     for year in years:
-        source = ledger if date(year, 12, 31) <= day else then
+        source = ledger if date(year, 12, 31) <= day else ledger_on_day
         has_grant = _has_grant(source, year, activity)
         cost = compute_cost_so_far(source, year, activity)
+        if not has_grant:  # all that was used is beyond the grant
+            cost = YearCost(used=cost.used, overspent=cost.used, disallowed=0, waived=cost.waived)
         rows.append(
             YearBalance(
                 year,
                 granted=source.total(Measure.GRANTED, year, activity),
-                paid=then.total(Measure.PAID_FOR_YEAR, year, activity),
-                cost=cost if has_grant else YearCost(cost.used, cost.used, 0, waived=cost.waived),
+                paid=ledger_on_day.total(Measure.PAID_FOR_YEAR, year, activity),
+                cost=cost,
                 has_grant=has_grant,
                 is_complete=not has_grant or compute_year_cost(source, year, activity) is not None,
                 unknown=activity.lacks_payments(None),
             )
         )
-    reports = then.list_at(Stage.USED, activity)
+    reports = ledger_on_day.list_at(Stage.USED, activity)
     return Balance(rows, max((report.covers_to for report in reports if report.covers_to), default=None))
 
 
 def _has_grant(ledger: Ledger, year: int, activity: Activity) -> bool:
-    """Return whether a year has money, or had until a claim was repaid after its end."""
+    """Return whether money is granted for a year, or was until a claim was repaid after the year's end."""
     returns = ledger.list_at(Stage.RETURNED, activity, year)
     is_returned_later = any(entry.claim_id and entry.day and entry.day.year > year for entry in returns)
     return bool(ledger.committed(year, activity)) or is_returned_later

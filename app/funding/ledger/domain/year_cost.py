@@ -1,4 +1,10 @@
-"""What an initiative costs the association in a year: the accepted cost, within the grant. In öre."""
+"""Compute what an initiative costs the association in a year. In öre.
+
+The cost is the amount that the owner has reported as used, less the costs that the office does not accept and those
+beyond the grant, plus any debt that is waived. The office records unaccepted costs on the report. Earlier releases used
+repayment claims for that, and two kinds of those still count: claims from 1.0.0, which state the disallowed amount, and
+older ones, for which it has to be estimated.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -11,13 +17,13 @@ from app.funding.reports.domain.acceptance import compute_accepted, count_claime
 
 @dataclass(frozen=True, slots=True)
 class YearCost:
-    """The way from what an owner has used in a year to what that costs the association."""
+    """The steps from the amount that the owner has used to the association's cost, ``ore``."""
 
     used: int
     overspent: int  # accepted, but beyond the grant or a line of it
     disallowed: int
-    assumed: int = 0  # of ``disallowed``, what comes from claims that do not say why they were made
-    waived: int = 0  # paid beyond that, and not claimed back
+    assumed: int = 0  # the part of ``disallowed`` that is estimated from claims older than 1.0.0
+    waived: int = 0  # paid in excess, and not claimed back
 
     @property
     def ore(self) -> int:
@@ -25,18 +31,20 @@ class YearCost:
 
 
 def _sum_on_claim(entries: Sequence[Entry], claim: Entry, after: int = 0) -> int:
-    """Sum the repayments on a claim, or the returns that followed them, optionally only those after a year."""
-    return abs(sum(e.ore for e in entries if e.claim_id == claim.claim_id and e.day and e.day.year > after))
+    """Sum the entries that belong to a claim, as a positive amount. With ``after``, only those after that year."""
+    of_claim = [entry for entry in entries if entry.claim_id == claim.claim_id]
+    return abs(sum(entry.ore for entry in of_claim if entry.day and entry.day.year > after))
 
 
 def _sum_claimed_costs(ledger: Ledger, year: int, activity: Activity, *, in_doubt: bool) -> int:
-    """Sum what claims of 1.0.0 disallow and no statement has taken over."""
+    """Sum the costs that claims from 1.0.0 disallow. A cost is ``in_doubt`` if a later report may include it."""
     payments = ledger.list_at(Stage.PAID, activity, year)
-    return sum(
-        count_claimed_cost(claim.disallowed, claim.ore if claim.counts_on(None) else 0, _sum_on_claim(payments, claim))
-        for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year)
-        if claim.disallowed and claim.is_in_doubt == in_doubt
-    )
+    total = 0
+    for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year):
+        if claim.disallowed and claim.is_in_doubt == in_doubt:
+            standing = claim.ore if claim.counts_on(None) else 0
+            total += count_claimed_cost(claim.disallowed, standing, _sum_on_claim(payments, claim))
+    return total
 
 
 def sum_undecided(ledger: Ledger, year: int, activity: Activity) -> int:
@@ -53,33 +61,45 @@ def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost
 
 
 def compute_cost_so_far(ledger: Ledger, year: int, activity: Activity) -> YearCost:
-    """Return the cost of as much of a year as the accepted reports cover."""
+    """Return the cost of the part of a year that the accepted reports cover."""
     used = ledger.total(Measure.USED, year, activity)
     reports = ledger.list_at(Stage.USED, activity, year)
-    stated = sum(report.disallowed or 0 for report in reports)
-    accepted = compute_accepted(used, stated + _sum_claimed_costs(ledger, year, activity, in_doubt=False))
+    disallowed = sum(report.disallowed or 0 for report in reports)
+    disallowed += _sum_claimed_costs(ledger, year, activity, in_doubt=False)
+    accepted = compute_accepted(used, disallowed)
     within_lines = accepted - sum(report.beyond_lines for report in reports)
-    covered, assumed = _apply_unexplained_claims(ledger, year, activity, within_lines)
-    return YearCost(used, accepted - covered, used - accepted + assumed, assumed, ledger.waived(year, activity))
+    within_grant, assumed = _apply_unexplained_claims(ledger, year, activity, within_lines)
+    return YearCost(
+        used=used,
+        overspent=accepted - within_grant,
+        disallowed=used - accepted + assumed,
+        assumed=assumed,
+        waived=ledger.waived(year, activity),
+    )
 
 
 def _apply_unexplained_claims(ledger: Ledger, year: int, activity: Activity, accepted: int) -> tuple[int, int]:
-    """Return the accepted cost within the grant, and what claims from before 1.0.0 are assumed to disallow of it.
+    """Return the accepted cost within the grant, and the part of it that claims older than 1.0.0 disallow.
 
-    They give no reason. So that closed years keep their cost, they count as they always have: by what was open at
-    the year's end, less what was paid but not used.
+    Those claims give no reason. The amount that was open on 31 December is taken to be unused money as far as there
+    was any, and disallowed costs for the rest. Later repayments are added back, so that a closed year keeps its cost.
     """
     payments = ledger.list_at(Stage.PAID, activity, year)
     returns = ledger.list_at(Stage.RETURNED, activity, year)
-    limit = ledger.committed(year, activity)
+    granted = ledger.committed(year, activity)
     paid = ledger.total(Measure.PAID_FOR_YEAR, year, activity)
     open_at_year_end = 0
     for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year):
-        if claim.disallowed is None:
-            repaid = _sum_on_claim(payments, claim)
-            later = _sum_on_claim(payments, claim, after=year)
-            open_at_year_end += max(claim.ore - repaid + later, 0) if claim.counts_on(None) else later
-            limit += min(_sum_on_claim(returns, claim, after=year), later)
-            paid += later
-    covered = min(accepted, limit)
-    return covered, max(open_at_year_end - max(paid - covered, 0), 0)
+        if claim.disallowed is not None:
+            continue
+        repaid_later = _sum_on_claim(payments, claim, after=year)
+        if claim.counts_on(None):
+            repaid_by_year_end = _sum_on_claim(payments, claim) - repaid_later
+            open_at_year_end += max(claim.ore - repaid_by_year_end, 0)
+        else:  # withdrawn
+            open_at_year_end += repaid_later
+        granted += min(_sum_on_claim(returns, claim, after=year), repaid_later)
+        paid += repaid_later
+    within_grant = min(accepted, granted)
+    unused = max(paid - within_grant, 0)
+    return within_grant, max(open_at_year_end - unused, 0)
