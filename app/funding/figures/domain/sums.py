@@ -1,7 +1,7 @@
-"""What the sums of a table add up, for the formulas in Excel. Pure.
+"""Work out which cells each total in a table adds up, so that the Excel export can write it as a formula. Pure.
 
-A cell has terms only if they give exactly its value, so recalculating never changes a figure. A share, a count of
-distinct persons and a total of hidden groups therefore stay plain numbers.
+A total gets a formula only if its terms give exactly its value, so recalculating never changes a figure. Percentages,
+counts of distinct persons and totals of hidden groups therefore stay plain numbers.
 """
 
 from collections.abc import Iterator, Sequence
@@ -19,24 +19,29 @@ _TOTAL_HEADINGS = {"Summa", "Totalt", "Alla"}
 def map_sums_down(table: Table) -> dict[Place, Terms]:
     """Map the cells of the sum rows to the rows that they add up.
 
-    A row that does not name its terms, as in a frozen document, gets the nearest rows above that give its values.
+    A sum row usually names its terms. For one that does not, as in a frozen document, they are searched for among the
+    rows above that no other sum has used. A sum then replaces its terms, so that a grand total can add up subtotals.
     """
     grid = [table.get_padded_cells(row) for row in table.rows]
     index_by_key = {row.key: index for index, row in enumerate(table.rows)}
     sums: dict[Place, Terms] = {}
-    earlier: list[int] = []  # rows above the section that no sum has taken yet
+    unused: list[int] = []  # the rows that no sum has used yet
     section: list[int] = []  # the plain rows since the last heading or sum
     for index, row in enumerate(table.rows):
         if row.weight is RowWeight.PLAIN:
-            section += [] if row.label.startswith("varav ") else [index]
+            if not row.label.startswith("varav "):  # "of which": already part of the row above
+                section.append(index)
             continue
-        earlier += section
+        unused += section
         if row.weight is RowWeight.SUM:
-            terms = {index_by_key[key]: sign for key, sign in row.terms.items() if key in index_by_key}
-            if not row.terms:
-                terms = _find_terms(grid, index, section, earlier)
-            sums |= {(index, column): terms for column in _list_agreeing_columns(grid, index, terms)}
-            earlier = [*(other for other in earlier if other not in terms), index]
+            if row.terms:
+                terms = {index_by_key[key]: sign for key, sign in row.terms.items() if key in index_by_key}
+            else:
+                terms = _find_terms(grid, index, section, unused)
+            for column in _list_agreeing_columns(grid, index, terms):
+                sums[index, column] = terms
+            unused = [other for other in unused if other not in terms]
+            unused.append(index)
         section = []
     return sums
 
@@ -46,11 +51,13 @@ def _list_amount_columns(cells: Sequence[Cell]) -> list[int]:
 
 
 def _list_agreeing_columns(grid: _Grid, index: int, terms: Terms) -> list[int]:
-    return [
-        column
-        for column in _list_amount_columns(grid[index])
-        if terms and _adds_up(grid[index][column], [(grid[row][column], sign) for row, sign in terms.items()])
-    ]
+    """List the columns in which the terms add up to the value in row ``index``."""
+    columns = []
+    for column in _list_amount_columns(grid[index]):
+        cells = [(grid[row][column], sign) for row, sign in terms.items()]
+        if cells and _adds_up(grid[index][column], cells):
+            columns.append(column)
+    return columns
 
 
 def _adds_up(total: Cell, terms: Sequence[tuple[Cell, int]]) -> bool:
@@ -58,26 +65,29 @@ def _adds_up(total: Cell, terms: Sequence[tuple[Cell, int]]) -> bool:
     return has_one_unit and total.value == sum(sign * (cell.value or 0) for cell, sign in terms)
 
 
-def _find_terms(grid: _Grid, index: int, section: Sequence[int], untaken: Sequence[int]) -> Terms:
-    """Return the first candidate that holds in every column, or else the section if it explains some amount.
+def _find_terms(grid: _Grid, index: int, section: Sequence[int], unused: Sequence[int]) -> Terms:
+    """Return the first candidate that adds up in every column, or else the section if it adds up in any.
 
-    A column in which the section has no figures, such as a year that is known only by its balances, has no say.
+    A column in which the section has no figures, such as a year that is known only by its balances, is ignored.
     """
-    columns = {
-        column
-        for column in _list_amount_columns(grid[index])
-        if not section or any(grid[row][column].value is not None for row in section)
-    }
-    for terms in _iter_candidates(section, untaken):
+    columns = set(_list_amount_columns(grid[index]))
+    if section:
+        columns = {column for column in columns if any(grid[row][column].value is not None for row in section)}
+    for terms in _iter_candidates(section, unused):
         if columns.issubset(_list_agreeing_columns(grid, index, terms)):
             return terms
     terms = dict.fromkeys(section, 1)
-    return terms if any(grid[index][column].value for column in _list_agreeing_columns(grid, index, terms)) else {}
+    explains_an_amount = any(grid[index][column].value for column in _list_agreeing_columns(grid, index, terms))
+    return terms if explains_an_amount else {}
 
 
-def _iter_candidates(section: Sequence[int], untaken: Sequence[int]) -> Iterator[Terms]:
-    """Yield the section, then runs that begin higher up or lower down, and last those runs as differences."""
-    runs = [untaken[start:] for start in range(len(untaken))]
+def _iter_candidates(section: Sequence[int], unused: Sequence[int]) -> Iterator[Terms]:
+    """Yield the possible terms of a sum, the likeliest first.
+
+    Each is a run of unused rows that ends just above the sum: first the section, then longer runs, then shorter ones.
+    After those come the same runs as differences, such as income less costs.
+    """
+    runs = [unused[start:] for start in range(len(unused))]
     if section:
         runs.sort(key=lambda run: (len(run) < len(section), abs(len(run) - len(section))))
     for run in runs:
@@ -89,18 +99,20 @@ def _iter_candidates(section: Sequence[int], untaken: Sequence[int]) -> Iterator
 
 
 def map_sums_across(table: Table) -> dict[Place, range]:
-    """Map the cells under a heading such as "Totalt" to the cells on their left that they add up in every row."""
+    """Map the cells under a heading such as "Totalt" to the widest range on their left that adds up in every row."""
     grid = [table.get_padded_cells(row) for row in table.rows]
     sums: dict[Place, range] = {}
-    for column, heading in enumerate(table.columns[1:]):
+    for column, heading in enumerate(table.columns[1:]):  # the first heading is that of the labels
         if heading not in _TOTAL_HEADINGS:
             continue
-        totals = [index for index, cells in enumerate(grid) if column in _list_amount_columns(cells)]
+        rows_with_total = [row for row, cells in enumerate(grid) if column in _list_amount_columns(cells)]
         for start in range(column - 1):
-            rows = [index for index in totals if all(cell.value is not None for cell in grid[index][start:column])]
-            if rows and all(
-                _adds_up(grid[row][column], [(cell, 1) for cell in grid[row][start:column]]) for row in rows
-            ):
-                sums |= {(row, column): range(start, column) for row in rows}
+            terms_by_row = {}
+            for row in rows_with_total:
+                cells = grid[row][start:column]
+                if all(cell.value is not None for cell in cells):
+                    terms_by_row[row] = [(cell, 1) for cell in cells]
+            if terms_by_row and all(_adds_up(grid[row][column], terms) for row, terms in terms_by_row.items()):
+                sums |= {(row, column): range(start, column) for row in terms_by_row}
                 break
     return sums

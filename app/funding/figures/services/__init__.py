@@ -1,4 +1,7 @@
-"""Saving a batch of figures, changing the breakdowns, and making files of exhibits."""
+"""Save reported figures and their breakdowns (categories such as age groups), and render reports as Word or Excel.
+
+A Word report's table of contents gets its page numbers from a trial rendering; see ``paging``.
+"""
 
 from __future__ import annotations
 
@@ -29,8 +32,10 @@ if TYPE_CHECKING:
 
 
 _record_audit = audit_log.Recorder("breakdown")
-_PAGE, _FINAL_PAGE = "sida", "sida_som_faststalld"  # keys of an entry in the contents
-_LAYOUT = "layout_sha256"  # changes with anything that could move a heading
+# Keys in a Word file's data:
+_PAGE = "sida"  # the page of an entry in the table of contents
+_FINAL_PAGE = "sida_som_faststalld"  # its page in the adopted form of the document
+_LAYOUT = "layout_sha256"  # a checksum that changes with anything that could move a heading
 
 
 def save_batch(
@@ -78,7 +83,8 @@ def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownCh
         raise DomainError("breakdown.years", field="last_year")
     if before and before.common is not choice.common and queries.is_breakdown_used(session, choice.key):
         raise DomainError("breakdown.used", field="common")
-    choice = choice if before else replace(choice, key=f"own{len(others)}")
+    if not before:
+        choice = replace(choice, key=f"own{len(others)}")
     row = queries.find_breakdown(session, choice.key) or Breakdown()
     for name, value in asdict(choice).items():
         setattr(row, name, value)
@@ -115,12 +121,14 @@ def store_as_word(
 ) -> FileVersion:
     """Store a document as a Word file: a new one, or a new version ``after`` another.
 
-    The page numbers are stored with its data. So are those of ``when_final``, which ``store_final_word`` uses.
+    ``when_final`` is the document as it will read once adopted. Its page numbers are measured now and stored with the
+    file's data, for ``store_final_word``.
     """
     data = build_word_data(session, document)
     pages = _measure_pages(session, data)
     final_pages = _measure_pages(session, build_word_data(session, when_final)) if pages and when_final else []
-    data = with_entry_values(with_entry_values(data, _PAGE, pages), _FINAL_PAGE, final_pages)
+    data = with_entry_values(data, _PAGE, pages)
+    data = with_entry_values(data, _FINAL_PAGE, final_pages)
     if final_pages:
         data[_LAYOUT] = _render(session, data, marks.EXAMPLE).sha256
     # "version 1" could be taken for the budget's own version
@@ -135,7 +143,7 @@ def store_final_word(
 ) -> FileVersion:
     """Store the adopted form of a frozen document as its next version.
 
-    That happens within a signature's transaction, so it gets the page numbers that were measured for it at the lock.
+    This runs in a signature's transaction, where pages cannot be measured, so it falls back on the stored numbers.
     """
     data = build_word_data(session, document)
     pages = _measure_pages(session, data) or _recall_final_pages(session, frozen)
@@ -147,13 +155,14 @@ def store_final_word(
 
 
 def _recall_final_pages(session: Session, frozen: FileVersion) -> list[str]:
-    """Return no numbers if the template or the letterhead has changed since they were measured."""
+    """Return the page numbers that were stored at freezing, or none if the template or letterhead has changed since."""
     data = db.require(frozen.data)
     pages = [entry[_FINAL_PAGE] for entry in list_contents(data) if _FINAL_PAGE in entry]
     return pages if pages and _render(session, data, marks.EXAMPLE).sha256 == data[_LAYOUT] else []
 
 
 def _measure_pages(session: Session, data: Block) -> list[str]:
+    """Return the page of each entry in the table of contents; none without a cover page or a way to measure."""
     measure = paging.find_measure(session) if data["framsida"] else None
     if measure is None:
         return []

@@ -1,4 +1,9 @@
-"""Page numbers for a report's contents, measured while no write lock is held (ADR 46)."""
+"""Find the page numbers for a report's table of contents without holding a write lock (ADR 46).
+
+The numbers come from converting a trial rendering, the "probe", to PDF with LibreOffice. That is too slow to do in a
+write transaction. So a view with ``@measures_pages`` is aborted when it reaches a probe, the probe is converted outside
+the transaction, and the view is run again with the numbers at hand.
+"""
 
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
@@ -16,7 +21,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 Measure = Callable[[bytes], list[str]]
 
-_MAX_INTERRUPTIONS = 4  # a lock measures two layouts, and somebody may change the report meanwhile
+_MAX_INTERRUPTIONS = 4  # freezing a report measures two layouts, and it may be edited meanwhile
 _measure: ContextVar[Measure | None] = ContextVar("measure", default=None)
 
 
@@ -29,7 +34,7 @@ class _UnmeasuredError(Exception):
 
 
 def find_measure(session: Session) -> Measure | None:
-    """Return what gives a probe's page numbers; None without LibreOffice, or if it would hold up writers."""
+    """Return a function from a probe to its page numbers; None without LibreOffice, or if it would block writers."""
     if libreoffice.find_executable() is None:
         return None
     return _measure.get() or (read_page_numbers if db.is_read_only(session) else None)
@@ -50,10 +55,9 @@ def measuring_in_place() -> AbstractContextManager[None]:
 
 
 def measures_pages(view: Callable[P, R]) -> Callable[P, R]:
-    """Give page numbers to the reports that a view stores.
+    """Decorate a view that stores reports, so that they get page numbers.
 
-    At such a report the view is rolled back, the layout measured, and the view run anew with all its checks. So it
-    must have one transaction, and read no upload or one-time code.
+    The view may be rolled back and run again, so it must have one transaction, and read no upload or one-time code.
     """
 
     @wraps(view)
