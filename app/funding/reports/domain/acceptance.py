@@ -1,4 +1,9 @@
-"""What the association accepts of the costs that a report states (ADR 75). Pure, in öre."""
+"""Rules for accepting or refusing the costs in a report from an initiative's owner (ADR 75). Pure, in öre.
+
+The office gets one ``CostQuestion`` for each budget line. Its answers form a "statement": a ``Refusal`` for each line,
+with the amount that it does not accept. Reports are cumulative, so a line with an earlier refusal must be answered
+again on every later report.
+"""
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
@@ -11,11 +16,11 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.text.sensitive import truncated_personal_numbers
 
-Line = tuple[str, int]  # a cost and its year
+Line = tuple[str, int]  # a budget line: the name of a cost, and its year
 
 
 class Refusal(NamedTuple):
-    """What the office does not accept on one line, and why."""
+    """The amount that the office does not accept on one line, and the reason."""
 
     ore: int
     reason: str = ""
@@ -27,7 +32,7 @@ def compute_accepted(reported: int, disallowed: int) -> int:
 
 @dataclass(frozen=True, slots=True)
 class ReportedCosts:
-    """The amounts of the accepted report that applies, and what is not accepted of them."""
+    """The reported and the disallowed amounts, by line, of the latest accepted report."""
 
     reported: Mapping[Line, int]
     disallowed: Mapping[Line, int]
@@ -42,7 +47,7 @@ class ReportedCosts:
 
 
 class ClaimedCost(NamedTuple):
-    """A cost that a claim of an earlier release disallows. The claim names only the year, so the line is assumed."""
+    """A cost that a repayment claim from 1.0.0 disallows. The claim names only the year, so the line is a guess."""
 
     line: Line
     ore: int
@@ -51,21 +56,22 @@ class ClaimedCost(NamedTuple):
 
 
 def count_claimed_cost(disallowed: int, standing: int, repaid: int) -> int:
-    """Return how much of a claim's disallowed costs count: of a withdrawn claim, only what was repaid."""
+    """Return how much of a claim's disallowed costs count. ``standing`` is its amount, or 0 if it is withdrawn."""
     return min(disallowed, max(standing, repaid))
 
 
-def place_claimed_cost(ore: int, rooms_by_preference: Iterable[Mapping[Line, int]]) -> Counter[Line]:
-    """Spread a year's amount over its lines, filling each set of limits before the next."""
+def place_claimed_cost(ore: int, limits_by_preference: Iterable[Mapping[Line, int]]) -> Counter[Line]:
+    """Spread an amount over lines. They are filled up to the first set of limits, then up to the next, and so on."""
     placed = Counter[Line]()
-    for rooms in rooms_by_preference:
-        for line, room in rooms.items():
-            placed[line] += max(min(room - placed[line], ore - placed.total()), 0)
+    for limits in limits_by_preference:
+        for line, limit in limits.items():
+            unplaced = ore - placed.total()
+            placed[line] += max(min(limit - placed[line], unplaced), 0)
     return +placed
 
 
 class EarlierStatement(NamedTuple):
-    """What was not accepted on a line of an earlier report or version, or by a claim."""
+    """A refusal on an earlier report or version. One that comes from a claim has no ``reported`` amount."""
 
     source: str
     reported: int | None
@@ -74,12 +80,12 @@ class EarlierStatement(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class CostQuestion:
-    """One line that the office takes a stand on. With ``earlier`` statements, oldest first, it must answer."""
+    """One line for the office to accept or refuse. It needs an answer if it has ``earlier`` refusals (oldest first)."""
 
     line: Line
     reported: int
     earlier: Sequence[EarlierStatement] = ()
-    stated: Refusal | None = None  # about this very version
+    stated: Refusal | None = None  # the answer that is already stored for this version of the report
 
     @property
     def label(self) -> str:
@@ -87,15 +93,15 @@ class CostQuestion:
 
     @property
     def proposal(self) -> Refusal | None:
-        """What the form is filled with. It is empty unless the amount is one that the office has already judged."""
+        """The answer to prefill the form with, or None if the office has to judge the reported amount anew."""
         if self.stated or not self.earlier:
             return self.stated
         for _, reported, refusal in reversed(self.earlier):
             if reported is None:
                 break
-            if self.reported == reported:
+            if self.reported == reported:  # the owner reports the refused cost again
                 return refusal
-            if self.reported == compute_accepted(reported, refusal.ore):
+            if self.reported == compute_accepted(reported, refusal.ore):  # the owner has removed it
                 return Refusal(0)
         return None if self.reported else Refusal(0)
 
@@ -122,7 +128,7 @@ def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Lin
 def validate_nothing_after(
     last_day: date, questions: Sequence[CostQuestion], statement: Mapping[Line, Refusal]
 ) -> None:
-    """Refuse to accept a cost in a year after an early end, as a report that was sent before the end may state."""
+    """Refuse to accept costs for the years after an early end. A report sent before the end may state such costs."""
     for question in questions:
         refusal = statement.get(question.line) or question.stated or Refusal(0)
         if question.line[1] > last_day.year and question.reported > refusal.ore:
@@ -131,10 +137,12 @@ def validate_nothing_after(
 
 
 def name_amount(line: Line) -> str:
+    """Return the name of the form field for a line's refused amount."""
     return f"refused-{line[1]}-{_hash_text(line)}"
 
 
 def name_reason(line: Line) -> str:
+    """Return the name of the form field for a line's reason."""
     return f"refusal-{line[1]}-{int(_hash_text(line), 16)}"
 
 

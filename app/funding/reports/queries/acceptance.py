@@ -1,4 +1,9 @@
-"""The accepted report that applies, and what the office has not accepted of it."""
+"""Load an initiative's reported costs, and the questions on which of them the office accepts.
+
+Reports are cumulative, so the latest accepted one, the "governing" report, gives the costs of all years. The exception
+is a year that has since been corrected in an earlier report. That correction then gives both the year's costs and the
+office's refusals.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -26,7 +31,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.text.swedish import format_day
 
 claimed_costs: Hook[[Session, Initiative], Sequence[ClaimedCost]] = Hook()
-"""Answered by ``payments`` with the costs that claims disallow and no statement has taken over."""
+"""Answered by ``payments`` with the costs that claims from 1.0.0 disallow and no review has replaced."""
 
 settled_versions: Hook[[Session, ReportVersion], bool] = Hook()
 """Answered by ``payments``: whether the money is settled against this version of the final report."""
@@ -35,17 +40,20 @@ _CLAIM_REASON = "Enligt återkravet den"
 
 
 def _iter_accepted(schedule: Schedule) -> Iterator[tuple[int, ReportVersion]]:
-    for number, row in sorted(schedule.rows.items()):
-        yield from ((number, version) for version in row.versions if version.accepted_at)
+    for number, report in sorted(schedule.rows.items()):
+        for version in report.versions:
+            if version.accepted_at:
+                yield number, version
 
 
 def find_governing(schedule: Schedule) -> tuple[int, ReportVersion] | None:
-    """Return the number and version of the latest accepted report. It states all that is used so far."""
-    return next(reversed(list(_iter_accepted(schedule))), None)
+    """Return the number and version of the latest accepted report."""
+    accepted = list(_iter_accepted(schedule))
+    return accepted[-1] if accepted else None
 
 
 def _map_refused(schedule: Schedule) -> dict[Line, int]:
-    """Return the öre that are not accepted. A corrected year has the statement about its correction."""
+    """Map each line to its refused öre, taken from the governing report or from the correction of the line's year."""
     if (governing := find_governing(schedule)) is None:
         return {}
     number, latest = governing
@@ -59,7 +67,10 @@ def _map_refused(schedule: Schedule) -> dict[Line, int]:
 
 
 def find_overtaken_year(session: Session, schedule: Schedule, number: int) -> int | None:
-    """Return a year of which a correction changes a part, while an older version of a later report states more."""
+    """Return the year in which a report's correction has no effect, if there is one.
+
+    That happens when it changes the costs for part of a year, and a later report had already been sent.
+    """
     row = schedule.rows[number]
     *_, previous, version = row.versions
     year = row.ends_on.year
@@ -70,12 +81,12 @@ def find_overtaken_year(session: Session, schedule: Schedule, number: int) -> in
 
 
 def is_refusal_lowered(schedule: Schedule, *, since: date) -> bool:
-    """Return whether less is refused now, on some line, than at some time on a day."""
+    """Return whether any line has less refused now than it had at some time on the day ``since``."""
     versions = [version for _, version in _iter_accepted(schedule)]
     refused = _map_refused(schedule)
     for version, successor in zip_longest(versions, versions[1:]):
         if successor and successor.accepted_at and clock.local_date(successor.accepted_at) < since:
-            continue
+            continue  # this version was replaced before that day
         for row in version.disallowed_costs:
             refused_now = refused.get((row.text, row.year), 0)
             if row.made_on <= since <= (row.replaced_on or date.max) and row.ore > refused_now:
@@ -84,7 +95,11 @@ def is_refusal_lowered(schedule: Schedule, *, since: date) -> bool:
 
 
 def load_reported_costs(session: Session, initiative: Initiative, *, always: bool = False) -> ReportedCosts:
-    """Load the costs of the report that applies; unless ``always``, only if they can limit what is paid."""
+    """Load the costs of the governing report.
+
+    Unless ``always``, they are left empty if they cannot limit payments: the report is not final and nothing is
+    refused.
+    """
     schedule = get_schedule(session, initiative)
     if (governing := find_governing(schedule)) is None:
         return ReportedCosts({}, {})
@@ -99,7 +114,7 @@ def load_reported_costs(session: Session, initiative: Initiative, *, always: boo
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """A version whose costs the office can take a stand on now."""
+    """The questions that the office can answer about the costs in one version of a report."""
 
     version: ReportVersion
     questions: Sequence[CostQuestion]
@@ -111,22 +126,24 @@ class Review:
 
 
 def load_review(session: Session, schedule: Schedule, number: int, *, to_accept: bool) -> Review | None:
-    """Load the questions about a report that is to be accepted, or about the accepted one that applies.
+    """Load the questions on report ``number``: before it is accepted if ``to_accept``, or else to change the answers.
 
-    None for an own project, for a report that a later one has replaced, and after the settlement.
+    Return None for the association's own project, for a report that a later one has replaced, and after the settlement.
     """
     governing_number, governing = find_governing(schedule) or (0, None)
     if schedule.initiative.is_own or number not in schedule.sent:
         return None
-    if governing and number < governing_number:
+    if governing and number < governing_number:  # an earlier report counts only for the years that it corrects
         corrections = schedule.map_corrections(governing_number, governing, with_unaccepted=to_accept)
-        is_closed = not to_accept and any(settled_versions(session, governing))
-        return None if is_closed else _load_correction_review(session, schedule, schedule.sent[number], corrections)
+        if not to_accept and any(settled_versions(session, governing)):
+            return None
+        return _load_correction_review(session, schedule, schedule.sent[number], corrections)
     version = schedule.sent[number]
     if not to_accept:
         if governing is None or number != governing_number:
             return None
         version = governing
+
     report = schedule.rows[number]
     claimed = [
         cost
@@ -137,6 +154,8 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
     is_in_doubt = any(cost.is_in_doubt for cost in claimed)
     if not to_accept and report.final and not is_in_doubt and any(settled_versions(session, version)):
         return None
+
+    # A corrected year is reviewed on its correction instead.
     corrections = schedule.map_corrections(number, version)
     claimed = [cost for cost in claimed if cost.line[1] not in corrections]
     questions = _list_questions(session, schedule, version, claimed)
@@ -158,33 +177,33 @@ def _load_correction_review(
 def _list_questions(
     session: Session, schedule: Schedule, version: ReportVersion, claimed: Sequence[ClaimedCost]
 ) -> list[CostQuestion]:
-    judged = [other for _, other in _iter_accepted(schedule) if other is not version and other.refusals]
-    judged.sort(key=lambda other: other.id)  # a correction is newer than the later reports that it replaces
-    batch_ids = {other.batch_id for other in (version, *judged)}
-    reported = {
-        batch_id: map_used_by_line(counts)
-        for batch_id, counts in figures.map_counts_by_batch(session, batch_ids).items()
-    }
+    """List a question for each line that has a reported amount or an earlier refusal, by year."""
+    reviewed = [other for _, other in _iter_accepted(schedule) if other is not version and other.refusals]
+    reviewed.sort(key=lambda other: other.id)  # a correction is newer than the later reports that it replaces
+    counts_by_batch = figures.map_counts_by_batch(session, {other.batch_id for other in (version, *reviewed)})
+    reported_by_batch = {batch_id: map_used_by_line(counts) for batch_id, counts in counts_by_batch.items()}
+
     earlier: defaultdict[Line, list[EarlierStatement]] = defaultdict(list)
-    for other in judged:
+    for other in reviewed:
         for line, refusal in other.refusals.items():
             if refusal.reason.startswith(_CLAIM_REASON):
                 earlier[line].append(_recall_claim(refusal))
             else:
-                amount = reported[other.batch_id].get(line, 0)
+                amount = reported_by_batch[other.batch_id].get(line, 0)
                 earlier[line].append(EarlierStatement(other.batch.source, amount, refusal))
-    stated = version.refusals
+
+    # A claimed cost adds to its line's refusal, and the line must then be answered anew.
+    stored_answers = version.refusals
     disallowed = Counter(_map_refused(schedule))
     for cost in claimed:
         disallowed[cost.line] += cost.ore
         earlier[cost.line].append(_recall_claim(Refusal(disallowed[cost.line], describe_claim(cost))))
-        stated.pop(cost.line, None)
-    amounts = reported[version.batch_id]
-    lines = dict.fromkeys([*(line for line, ore in amounts.items() if ore), *earlier])
-    return [
-        CostQuestion(line, amounts.get(line, 0), earlier.get(line, ()), stated.get(line))
-        for line in sorted(lines, key=lambda line: line[1])
-    ]
+        stored_answers.pop(cost.line, None)
+
+    amounts = reported_by_batch[version.batch_id]
+    reported_lines = [line for line, ore in amounts.items() if ore]
+    lines = sorted(dict.fromkeys([*reported_lines, *earlier]), key=lambda line: line[1])
+    return [CostQuestion(line, amounts.get(line, 0), earlier.get(line, ()), stored_answers.get(line)) for line in lines]
 
 
 def _recall_claim(refusal: Refusal) -> EarlierStatement:

@@ -1,4 +1,4 @@
-"""Let a corrected cost for a finished year reach the later reports, which only repeat it."""
+"""Copy a corrected cost for a finished year to the later reports. Reports are cumulative, so they repeat that year."""
 
 from datetime import date
 
@@ -10,22 +10,23 @@ from app.funding.reports.models import CorrectedYear, ProgressReport
 
 
 def pass_on_correction(session: Session, schedule: queries.Schedule, row: ProgressReport) -> None:
-    """Note the finished years that a report's new version corrects, and put their costs in the later reports' forms.
+    """Record which finished years a report's new version corrects, and put their costs in the later reports' forms.
 
-    A year that it leaves unchanged is not noted, since a later report may have restated it on purpose.
+    A year that it leaves unchanged is not recorded, since a later report may have restated it on purpose.
     """
     session.flush()
     *_, previous, version = row.versions
-    old = queries.map_stated_costs(session, previous)
-    new = queries.map_stated_costs(session, version)
-    changed_years = {line[1] for line, ore in new.items() if ore != old.get(line, 0)}
+    old_costs = queries.map_stated_costs(session, previous)
+    new_costs = queries.map_stated_costs(session, version)
+    changed_years = {year for (text, year), ore in new_costs.items() if ore != old_costs.get((text, year), 0)}
     years = {year for year in changed_years if date(year, 12, 31) <= row.ends_on}
     last_number = max(schedule.sent)
     if last_number > row.number:
+        # The new version also takes over the years that the previous one corrected.
         corrections = schedule.map_corrections(last_number, schedule.sent[last_number], with_unaccepted=True)
         years |= {year for year, correction in corrections.items() if correction is previous}
         version.corrected_years = [CorrectedYear(year=year, replaces_number=last_number) for year in sorted(years)]
-    answers = {name_used_field(*line): ore for line, ore in new.items() if line[1] in years}
+    answers = {name_used_field(text, year): ore for (text, year), ore in new_costs.items() if year in years}
     for later in schedule.rows.values():
         if later.number > row.number:
             later.answers = later.answers | answers

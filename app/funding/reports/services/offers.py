@@ -1,4 +1,4 @@
-"""Offers the year's Insatsuppföljning as a dated annex."""
+"""Offer the overview of the initiatives (Insatsuppföljning) as an annex on agenda items whose heading suggests it."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def offer_situation(session: Session, _meeting: Meeting, items: Sequence[ItemRow
 
 
 def _build_data(session: Session, year: int | None) -> DocumentData:
-    """Build the overview without small groups (rule SMALL) and secret names (rule O3), since an annex travels."""
+    """Build the overview without small groups (rule SMALL) and secret names (rule O3), since annexes are passed on."""
     today = clock.today()
     year = year or queries.load_reporting_years(session, today)[1]
     schedules = queries.list_schedules_since(session, year - 1)

@@ -1,4 +1,4 @@
-"""Store what the office does not accept of a report's costs."""
+"""Store the office's statement on a report: the amount that it refuses on each budget line, and the reason."""
 
 from __future__ import annotations
 
@@ -19,27 +19,29 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 costs_stated: Hook[[Session, Actor, Initiative, Collection[int]], None] = Hook()
-"""The office has said what it does not accept for these years."""
+"""Called with the years whose refused costs have been stated or changed."""
 
 
 def save_statement(
     session: Session, actor: Actor, schedule: Schedule, review: Review, statement: Mapping[Line, Refusal]
 ) -> bool:
-    """Validate and store a statement, before its version is accepted or afterwards. Return whether it is news.
+    """Validate and store a statement, before or after the report is accepted. Return whether anything changed.
 
-    A line that it leaves out stays as it is. An answer of 0 is stored where something was refused earlier.
+    A line that the statement leaves out stays as it is.
     """
-    validate_statement(review.questions, statement)
-    if schedule.initiative.agreed_ends_on and schedule.sent.get(len(schedule.periods)) is review.version:
-        validate_nothing_after(schedule.initiative.ends_on, review.questions, statement)
     version = review.version
+    validate_statement(review.questions, statement)
+    is_final_report = schedule.sent.get(len(schedule.periods)) is version
+    if is_final_report and schedule.initiative.agreed_ends_on:  # set only when the initiative was ended early
+        validate_nothing_after(schedule.initiative.ends_on, review.questions, statement)
     _keep_claimed_costs(actor, schedule, review)
-    years = {cost.line[1] for cost in review.claimed}
+    changed_years = {cost.line[1] for cost in review.claimed}
     for question in review.questions:
         if question.line not in statement:
             continue
-        refusal = statement[question.line] if statement[question.line].ore else Refusal(0)
-        answer = refusal if refusal.ore or question.earlier else None
+        answer: Refusal | None = statement[question.line]
+        if not statement[question.line].ore:  # 0 is stored only where it overrides an earlier refusal
+            answer = Refusal(0) if question.earlier else None
         if answer == version.refusals.get(question.line):
             continue
         for row in version.disallowed_costs:
@@ -47,14 +49,14 @@ def save_statement(
                 row.replaced_on = row.replaced_on or clock.today()
         if answer:
             _add_row(actor, version, question.line, answer)
-        years.add(question.line[1])
-    if years:
-        costs_stated(session, actor, schedule.initiative, years)
-    return bool(years)
+        changed_years.add(question.line[1])
+    if changed_years:
+        costs_stated(session, actor, schedule.initiative, changed_years)
+    return bool(changed_years)
 
 
 def _keep_claimed_costs(actor: Actor, schedule: Schedule, review: Review) -> None:
-    """Note what claims disallow on the report that is being replaced, so that later ones are asked about it too."""
+    """Copy the costs that old claims disallow to the report being replaced, so that later reviews ask about them."""
     _, governing = find_governing(schedule) or (0, None)
     if governing and governing is not review.version:
         for cost in review.claimed:
