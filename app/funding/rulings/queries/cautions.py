@@ -1,4 +1,4 @@
-"""What to know before a ruling is proposed or signed. Nothing here blocks it."""
+"""Warnings to show before a ruling on an application is proposed or signed. None of them blocks it."""
 
 from collections.abc import Sequence
 
@@ -18,7 +18,7 @@ _BELOW_PAID = (
 def list_ruling_cautions(
     session: Session, application: Application, ruling: Ruling, lines: Sequence[AppliedLine]
 ) -> list[str]:
-    """Warn of years left without money, and of a change that payments have overtaken (rule CHANGE)."""
+    """Warn if the grant's last years get no money, or if a change cuts a line below what is paid (rule CHANGE)."""
     matter = build_matter(application)
     if sentence := describe_unfunded_end(ruling, matter, lines):
         return [sentence]

@@ -1,4 +1,7 @@
-"""The dated history of an application: the groups' positions, its completions and the board's återremisser."""
+"""Build an application's dated history, for agenda items, briefs and the preparatory groups' pages.
+
+Its events are the groups' positions, the applicant's completions and the board's referrals back (återremisser).
+"""
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
@@ -22,7 +25,7 @@ from app.kernel.text.swedish import format_day
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """One step. ``sentence`` quotes nobody, so it can be copied to an agenda; ``detail`` is reasons or a question."""
+    """One step in the history. ``sentence`` quotes nobody, so it can go on an agenda. ``detail`` gives the reasons."""
 
     day: date
     entered_at: datetime
@@ -38,14 +41,14 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """An application's rounds and events, the earliest first."""
+    """An application's rounds of preparation and its events, the earliest first."""
 
     rounds: Sequence[Preparation]
     events: Sequence[Event]
 
     @property
     def is_plain(self) -> bool:
-        """Whether there is nothing to tell beyond the latest round."""
+        """Whether all events belong to the latest round, so that the history adds nothing."""
         return all(event.round in self.rounds[-1:] for event in self.events)
 
     @property
@@ -53,7 +56,7 @@ class History:
         return next((event for event in reversed(self.events) if event.is_referral), None)
 
     def summarize(self) -> list[str]:
-        """Return the paragraphs for an agenda item, without the completions that came before anybody's position."""
+        """Return the paragraphs for an agenda item. Completions before the first position or referral are left out."""
         events = list(dropwhile(lambda event: not (event.round or event.is_referral), self.events))
         if History(self.rounds, events).is_plain:
             return [round_.sentence for round_ in self.rounds[-1:]]
@@ -104,19 +107,20 @@ def _iter_positions(rounds: Sequence[Preparation]) -> Iterator[Event]:
 
 
 def _iter_completions(session: Session, applications: Collection[Application]) -> Iterator[tuple[int, Event]]:
+    """Yield (application id, event) for each new version of an application that is worth mentioning."""
     completed = {application.id: application for application in applications if len(application.submissions) > 1}
     if not completed:
         return
     requests = session.scalars(select(CompletionRequest).where(CompletionRequest.application_id.in_(completed)))
-    answers = {(request.application_id, request.answer_number) for request in requests}
+    answer_versions = {(request.application_id, request.answer_number) for request in requests}
     for application in completed.values():
         for before, after in pairwise(application.submissions):
-            if (application.id, after.number) not in answers and before.sha256 == after.sha256:
+            if (application.id, after.number) not in answer_versions and before.sha256 == after.sha256:
                 continue  # an e-mail that was taken for the answer by mistake
             if after.is_correction and before.applied_years == after.applied_years:
-                continue
+                continue  # the office corrected something other than an amount
             if all(version.is_known_to_groups for version in application.submissions[1 : after.number]):
-                continue  # no other event names the wrong amount
+                continue  # the groups knew the right amount all along
             sentence = "Kansliet rättade en felregistrering." if after.is_correction else "Ansökan kompletterades."
             amount = "Det registrerade beloppet" if after.is_correction else "Det sökta beloppet"
             if before.applied_ore != after.applied_ore:
@@ -137,10 +141,10 @@ def _iter_referrals(session: Session, application_ids: Collection[int]) -> Itera
     secret_record_ids = secrecy.map_grounds(session, Record, [paragraph.record_id for _, paragraph in rows])
     for decision, paragraph in rows:
         sentence = f"{paragraph.body_name} återremitterade ärendet ({paragraph.paragraph_label})."
-        question = ""
+        purpose = ""
         if paragraph.record_id in secret_record_ids:
-            question = "Syftet återges inte här, eftersom paragrafen har en sekretessmarkering."
+            purpose = "Syftet återges inte här, eftersom paragrafen har en sekretessmarkering."
         elif decision.refer_to:
-            question = f"Ärendet återremitterades {format_referral_purpose(decision.refer_to)}."
-        event = Event(paragraph.meeting_on, paragraph.recorded_at, sentence, question, is_referral=True)
+            purpose = f"Ärendet återremitterades {format_referral_purpose(decision.refer_to)}."
+        event = Event(paragraph.meeting_on, paragraph.recorded_at, sentence, purpose, is_referral=True)
         yield decision.application_id, event

@@ -1,7 +1,7 @@
-"""Standing initiatives: registered grants whose decision is each year's adopted budget.
+"""Store the grants of standing initiatives, which are decided by each year's adopted budget and not on an application.
 
-They have the rows of an imported grant, so reports and payments need to know nothing of them. Each budget adds a
-decision with the difference that it makes, which keeps the ledger of earlier days as it was.
+They are stored like imported grants, so reports and payments need no special case. Each budget adds a decision with the
+difference from the amount before, which leaves the ledger of earlier days unchanged.
 """
 
 from __future__ import annotations
@@ -41,11 +41,11 @@ if TYPE_CHECKING:
 
 
 def hand_over_project(session: Session, *, actor: Actor, project: Initiative, owner: str, year: int) -> Initiative:
-    """Continue an own project as a member's grant, as yet without money. The project keeps its earlier years."""
+    """Create a grant to ``owner``, without money yet, that continues the association's own project from ``year``."""
     if _has_report_since(session, project, year):
         raise DomainError("initiative.reported_in", year=year)
     starts_on = project.starts_on if project.starts_on.year == year else date(year, 1, 1)
-    # One case for both, so that a mark on it goes on covering the name and the description.
+    # One case for both, so that a confidentiality mark on it still covers the name and the description.
     case = project.case or register_cases.open_case(
         session, actor=actor, heading=f"Stående insats: {project.name}", counterpart=owner
     )
@@ -58,13 +58,13 @@ def hand_over_project(session: Session, *, actor: Actor, project: Initiative, ow
     application.paragraph_label = "Fastställd budget"
     for key, answers in OwnAnswers(**project.own_answers).sections.items():
         imported_grants.merge_answers(session, actor.name, application, key, answers)
-    if project.starts_on.year >= year:  # no time is left for it
+    if project.starts_on.year >= year:  # the grant replaces the project's whole period
         project.case, project.starts_on, project.ends_on = None, NO_DAY, NO_DAY
     return initiative
 
 
 def end_project_before(session: Session, project: Initiative, year: int) -> None:
-    """End a project where its grant takes over, so that nothing is reported twice. Reported time stays."""
+    """End a project before the year in which its grant takes over, unless it has reported on that year or later."""
     if project.starts_on.year < year and not _has_report_since(session, project, year):
         project.ends_on = min(project.ends_on, date(year - 1, 12, 31))
 
@@ -76,15 +76,16 @@ def _has_report_since(session: Session, project: Initiative, year: int) -> bool:
 def set_granted(
     session: Session, actor: Actor | None, initiative: Initiative, *, year: int, ore: int | None, cited: str, day: date
 ) -> None:
-    """Let a budget decide a year's amount. None: the year has no adopted budget, so what was imported applies.
+    """Set a year's granted amount to ``ore``, as the budget ``cited`` has decided.
 
-    A cut sends no claim, since an adoption is also undone to correct a typo. The money page shows what is owed.
+    None means that the year has no adopted budget: earlier budgets are undone, and the imported amount applies. A cut
+    makes no repayment claim, since an adoption may be undone just to correct a typo. The money page shows what is owed.
     """
     lock_initiative(session, initiative)
     application = initiative.first_application
-    earlier = queries.list_budget_decisions(session, application.id)
+    budget_decisions = queries.list_budget_decisions(session, application.id)
     if ore is None:
-        change = -sum(line.ore for decision in earlier for line in decision.lines if line.year == year)
+        change = -sum(line.ore for decision in budget_decisions for line in decision.lines if line.year == year)
     else:
         change = ore - queries.sum_granted_by_year(session, [application.id]).get(year, 0)
     if not change:
@@ -93,7 +94,7 @@ def set_granted(
         ApplicationDecision(
             moved_in=True,
             application_id=application.id,
-            round=len(earlier) + 2,
+            round=len(budget_decisions) + 2,  # the first round is the imported decision
             stage=Stage.DECISION,
             kind=DecisionKind.GRANT,
             reasons=cited,
@@ -104,7 +105,8 @@ def set_granted(
         )
     )
     _update_terms(session, initiative)
-    revising.offset_cuts_against_releases(session, actor, initiative, -Counter({(WHOLE_AMOUNT, year): change}), day)
+    cuts = -Counter({(WHOLE_AMOUNT, year): change})  # empty for an increase
+    revising.offset_cuts_against_releases(session, actor, initiative, cuts, day)
     waivers.lower_groundless_waivers(session, initiative)
     log_text = f"ändrade det beviljade för {year} med {format_kronor(change)} ({cited})"
     record_account_change(session, actor, initiative, "revised", log_text)
@@ -123,7 +125,7 @@ def _update_terms(session: Session, initiative: Initiative) -> None:
 
 
 def plan_reports(session: Session, initiative: Initiative, *, is_dropped: bool) -> None:
-    """Plan the reports on the time that has money. The last is final only if the next budget has dropped the team."""
+    """Plan the reports for the funded years. The last is final only if the next budget has dropped the initiative."""
     starts_on, ends_on, rules = initiative.starts_on, initiative.ends_on, get_rules(session)
     reports = build_default_reports(starts_on, ends_on, rules=rules)
     if not is_dropped:
