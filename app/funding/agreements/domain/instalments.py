@@ -15,11 +15,11 @@ def divide_year(year: int, ore: int, starts_on: date, ends_on: date, *, months: 
 
     A period gets its share of the initiative's months that year, in whole kronor, and the last one gets the rest.
     """
-    active = [month for month in range(1, 13) if _is_within(year, month, starts_on, ends_on)]
-    if not active:
+    active_months = [month for month in range(1, 13) if _is_within(year, month, starts_on, ends_on)]
+    if not active_months:
         return [(max(starts_on, date(year, 12, 31)), ore)]
-    periods = [list(period) for _, period in groupby(active, lambda month: (month - 1) // months)]
-    shares = [ore * len(period) // len(active) // _KRONA * _KRONA for period in periods]
+    periods = [list(period) for _, period in groupby(active_months, lambda month: (month - 1) // months)]
+    shares = [ore * len(period) // len(active_months) // _KRONA * _KRONA for period in periods]
     shares[-1] += ore - sum(shares)
     days = [min(date(year, period[-1], monthrange(year, period[-1])[1]), ends_on) for period in periods]
     return [(day, share) for day, share in zip(days, shares, strict=True) if share]

@@ -1,8 +1,12 @@
-"""The days that a running text names. They only raise a question, and decide nothing. Pure."""
+"""Find the dates in Swedish prose, such as the conditions of a grant. Pure.
+
+They are used to ask the office about deadlines that the agreement's plan lacks, and never change the plan themselves.
+"""
 
 import re
 from calendar import monthrange
 from collections.abc import Iterable
+from contextlib import suppress
 from datetime import date
 
 from app.kernel.text.parsing import MONTHS
@@ -15,10 +19,10 @@ _YEAR = r"(?:\.?,?\s+(?:år\s+)?(?P<year>20\d\d)\b)?"
 _PATTERNS = tuple(
     re.compile(rf"(?<![\w/.-]){pattern}", re.IGNORECASE)
     for pattern in (
-        r"(?P<year>20\d\d|\d\d)-(?P<month>\d\d)-(?P<day>\d\d)\b",
-        rf"(?P<day>\d\d?)(?::?[ae])?\s+{_MONTH}{_YEAR}",
-        rf"(?:(?P<first>första)|sista|utgången\s+av|slutet\s+av)\s+{_MONTH}{_YEAR}",
-        r"(?P<day>\d\d?)[/.](?P<month>\d\d?)(?:[/.]|\s?-|\s(?=20\d\d))(?P<year>(?:20)?\d\d)\b",
+        r"(?P<year>20\d\d|\d\d)-(?P<month>\d\d)-(?P<day>\d\d)\b",  # 2027-03-01
+        rf"(?P<day>\d\d?)(?::?[ae])?\s+{_MONTH}{_YEAR}",  # 1 mars, 1:a mars 2027
+        rf"(?:(?P<first>första)|sista|utgången\s+av|slutet\s+av)\s+{_MONTH}{_YEAR}",  # första mars, slutet av mars
+        r"(?P<day>\d\d?)[/.](?P<month>\d\d?)(?:[/.]|\s?-|\s(?=20\d\d))(?P<year>(?:20)?\d\d)\b",  # 1/3 2027, 1.3.27
         # Without a year, "1/3" is a day only after a word that says so.
         r"(?:(?<=den\s)|(?<=senast\s))(?P<day>\d\d?)/(?P<month>\d\d?)\b(?![/.]\d|\s?-\d|\s20\d\d)",
     )
@@ -37,19 +41,19 @@ def is_about_reporting(text: str) -> bool:
 def find_named_days(texts: Iterable[str], *, not_before: date) -> dict[date, str]:
     """Map each day to the words that name it. A day without a year is the first such from ``not_before`` on."""
     words_by_day: dict[date, str] = {}
-    for match in (match for text in texts for pattern in _PATTERNS for match in pattern.finditer(text)):
-        try:
-            words_by_day.setdefault(_read_day(match.groupdict(), not_before), match[0])
-        except ValueError:
-            continue  # no such day
+    for text in texts:
+        for pattern in _PATTERNS:
+            for match in pattern.finditer(text):
+                with suppress(ValueError):  # no such day
+                    words_by_day.setdefault(_read_day(match.groupdict(), not_before), match[0])
     return dict(sorted(words_by_day.items()))
 
 
 def find_yearly_days(texts: Iterable[str], *, not_before: date, ends_on: date) -> dict[date, str]:
-    """Map the first occurrence of each recurring day to its words.
+    """Map the first occurrence of each yearly day to the words that name it.
 
-    A day recurs if its text says so. One with a year does not, if the text also has a day without:
-    "1 november varje år, och slutrapport 1 mars 2030".
+    A text must say "varje år" or the like. If it has days both with and without a year, only those without recur: "1
+    november varje år, och slutrapport 1 mars 2030".
     """
     yearly_days: dict[date, str] = {}
     for text in filter(_YEARLY.search, texts):
@@ -63,8 +67,8 @@ def _read_day(parts: dict[str, str], not_before: date) -> date:
     month = MONTHS.index(parts["name"][:3].lower()) + 1 if "name" in parts else int(parts["month"])
 
     def in_year(year: int) -> date:
-        unnumbered = 1 if parts.get("first") else monthrange(year, month)[1]
-        return date(year, month, int(parts.get("day") or unnumbered))
+        first_or_last = 1 if parts.get("first") else monthrange(year, month)[1]
+        return date(year, month, int(parts.get("day") or first_or_last))
 
     if parts.get("year"):
         return in_year(2000 + int(parts["year"]) % 100)

@@ -10,15 +10,15 @@ from app.kernel.text.swedish import format_day
 
 @dataclass(frozen=True, slots=True)
 class Undertaking:
-    """``ore`` is the new total if the agreement ``restates`` earlier ones, and what it adds if it ``continues`` one."""
+    """The facts in those sentences. ``blocks`` gives them as paragraphs ("stycke") for the Word template."""
 
     initiative: str
-    ore: int
+    ore: int  # the new total if it ``restates``, and the addition if it ``continues``
     starts_on: date | None = None
     ends_on: date | None = None
-    restates: bool = False
-    continues: bool = False
-    cancels: bool = False
+    restates: bool = False  # it replaces the earlier agreements
+    continues: bool = False  # it adds to an earlier agreement
+    cancels: bool = False  # the initiative will not be carried out
 
     @property
     def blocks(self) -> list[Block]:

@@ -1,4 +1,4 @@
-"""The unused money that an initiative's signed extensions have carried over New Year."""
+"""Read the carry-overs of an initiative: unused money that a signed extension moves from one year to the next."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -20,7 +20,7 @@ def _map_signed_changes(initiative: Initiative) -> dict[Application, Change]:
 
 
 def map_carrying_years(session: Session, initiative: Initiative) -> dict[int, Application]:
-    """Map each year whose unused money is to be carried to the first extension that decided so."""
+    """Map each year whose unused money is to be carried over to the first extension that decided so."""
     extensions: dict[int, Application] = {}
     for application, change in _map_signed_changes(initiative).items():
         after = ruling_queries.get_grant_after_change(session, application, change)
@@ -37,7 +37,7 @@ def list_carry_overs(session: Session, initiative: Initiative) -> Sequence[Carry
 
 
 def sum_carried_by_line(session: Session, initiative: Initiative) -> dict[Line, int]:
-    """Sum the öre that each line has gained; negative for a line that they were taken from."""
+    """Sum the öre that each budget line has gained by carry-overs. The sum is negative for a line that gave money."""
     gains = Counter[Line]()
     for row in list_carry_overs(session, initiative):
         gains[row.text, row.year] -= row.ore
@@ -46,7 +46,10 @@ def sum_carried_by_line(session: Session, initiative: Initiative) -> dict[Line, 
 
 
 def sum_carried_since_agreement(session: Session, initiative: Initiative) -> Counter[Line]:
-    """Sum the gains that the signed budget lacks. A change's budget includes those from before it was begun."""
+    """Sum the carry-overs that the latest signed budget does not include.
+
+    The budget of a change includes those that were made before its application was begun.
+    """
     gains = Counter(sum_carried_by_line(session, initiative))
     if changes := list(_map_signed_changes(initiative).values()):
         gains.subtract(dict(changes[-1].carried))

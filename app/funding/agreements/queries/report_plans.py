@@ -1,7 +1,8 @@
-"""The report dates that a draft agreement is given, and whether anybody has chosen them.
+"""Plan the report dates of a draft agreement from the association's settings.
 
-The association chooses once: by changing the setting, or by confirming its default. Until then a draft's default
-dates are assumed, and they follow the answer when it comes. Dates that a person has saved or added stay.
+The association chooses its dates once, by changing the setting or by confirming the default. Until then a draft's dates
+are "assumed": the page asks about them, and they are replaced when the setting changes. Dates that a person has saved
+or added are kept.
 """
 
 from datetime import date
@@ -36,7 +37,7 @@ def has_association_chosen(session: Session) -> bool:
 
 
 def build_plan(session: Session, application: Application, rules: ReportRules) -> tuple[PlannedReport, ...]:
-    """Plan the reports by these rules. A change keeps the dates that the parties have agreed on."""
+    """Plan the reports by these rules. A change to a grant keeps the dates that the parties have agreed on."""
     form = application.form
     today = clock.today()
     if form.change is None:
@@ -44,16 +45,18 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
         reports = domain.build_default_reports(starts_on, application.ends_on or starts_on, form.reports, rules)
         last_earlier_day = queries.find_last_earlier_report_day(session, application) or date.min
         return tuple(report for report in reports if report.due_on > last_earlier_day)
+
     current = in_force.find_in_force_in_chain(session, application)
     if current is None or application.topic is Topic.CANCEL:
         return ()
     before = form.change.before
     reports = current.terms.reports
-    if current.applications[-1].moved_in:  # the import generated its dates, so the coming ones follow the rules
-        *by_rules, _ = domain.build_default_reports(before.starts_on, before.ends_on, form.reports, rules)
+    if current.applications[-1].moved_in:
+        # Nobody agreed on an imported grant's dates, so its coming progress reports are planned anew.
+        *progress_reports, _ = domain.build_default_reports(before.starts_on, before.ends_on, form.reports, rules)
         generated = [report for report in reports if report.due_on > today and not report.final]
         kept = set(reports).difference(generated)
-        kept.update(report for report in by_rules if report.due_on > today)
+        kept.update(report for report in progress_reports if report.due_on > today)
         reports = tuple(sorted(kept, key=lambda report: report.due_on))
     after = ruling_queries.get_grant_after_change(session, application, form.change)
     return domain.build_changed_reports(reports, before, after, today=today, rhythm=form.reports, rules=rules)
@@ -64,6 +67,7 @@ def follow_setting(session: Session, application: Application, terms: Terms) -> 
     rules = get_rules(session)
     if terms.reports_chosen or rules == USUAL_RULES:
         return terms.reports
+    # The draft was saved with the default dates, and with either the default or today's time for the final report.
     for assumed_rules in (USUAL_RULES, ReportRules(final_days=rules.final_days)):
         assumed = build_plan(session, application, assumed_rules)
         if set(assumed) <= set(terms.reports):
@@ -87,4 +91,5 @@ def list_default_days(session: Session, application: Application, terms: Terms) 
 
 
 def is_assumed(session: Session, application: Application, terms: Terms) -> bool:
+    """Return whether the draft has default dates that the association has yet to confirm."""
     return bool(list_default_days(session, application, terms)) and not has_association_chosen(session)

@@ -1,4 +1,7 @@
-"""Who signs an agreement for the association. The field is typed, so a person is known by her whole name in it."""
+"""Propose and check the person who signs an agreement for the association.
+
+The signatory is free text, such as "Gun Berg, ordförande", so a person is recognised by her full name in it.
+"""
 
 from collections.abc import Sequence
 
@@ -28,26 +31,28 @@ def list_application_recusals(session: Session, application: Application) -> lis
 
 
 def propose_signatory(session: Session, application: Application, earlier: str = "") -> str:
-    """Propose who holds the office of the ``earlier`` signatory, or of the last one, or else the director.
+    """Return the text to prefill the field with, or "" if nobody can be proposed.
 
-    A vice chair stands in for a chair who is recused or lacking. For anybody else, nobody is proposed.
+    It names the present holder of the office in which the previous signatory signed, or the director if there was none.
+    The previous one is ``earlier``, or else that of the last agreement. A vice chair stands in for a chair who is
+    recused or missing. A text that names no known officer is kept, unless it names a recused person.
     """
-    text = earlier or queries.get_last_signatory(session)
+    previous = earlier or queries.get_last_signatory(session)
     seats = _list_signing_seats(session)
     recusals = list_application_recusals(session, application)
-    role = _find_role(text, seats) if text else Role.DIRECTOR
+    role = _find_role(previous, seats) if previous else Role.DIRECTOR
     if role is None:
-        return "" if any(mentions_name(text, recusal.name) for recusal in recusals) else text
+        return "" if any(mentions_name(previous, recusal.name) for recusal in recusals) else previous
     recused_ids = {recusal.person_id for recusal in recusals}
     roles = (role, Role.VICE_CHAIR) if role is Role.CHAIR else (role,)
-    free = [
+    available = [
         seat
         for seat in seats
         if seat.role in roles and covers(seat, clock.today()) and seat.person_id not in recused_ids
     ]
-    if any(seat.role is role and mentions_name(text, seat.name) for seat in free):
-        return text
-    return _format_signatory(free[0]) if free else ""
+    if any(seat.role is role and mentions_name(previous, seat.name) for seat in available):
+        return previous
+    return _format_signatory(available[0]) if available else ""
 
 
 def check_signatory(session: Session, application: Application, text: str) -> list[DomainError]:
@@ -55,12 +60,12 @@ def check_signatory(session: Session, application: Application, text: str) -> li
     if recused := describe_recused_signatory(session, application, text):
         return [DomainError("recusal.recorded", field="our_signatory", recorded=recused)]
     for office in list_named_offices(text):
-        held = [
+        seats = [
             seat for seat in _list_signing_seats(session) if seat.role is office.role and mentions_name(text, seat.name)
         ]
-        if held and all(seat.valid_to and seat.valid_to < clock.today() for seat in held):
+        if seats and all(seat.valid_to and seat.valid_to < clock.today() for seat in seats):
             return [
-                DomainError("agreement.former_signatory", field="our_signatory", name=held[0].name, office=office.word)
+                DomainError("agreement.former_signatory", field="our_signatory", name=seats[0].name, office=office.word)
             ]
     return []
 
@@ -82,9 +87,9 @@ def _load_signing_seats(session: Session) -> list[SeatRow]:
 
 def _find_role(text: str, seats: Sequence[SeatRow]) -> Role | None:
     """Return the office in which a named person signed: the one that the text gives, or else her latest."""
-    own = [seat for seat in seats if seat.valid_from <= clock.today() and mentions_name(text, seat.name)]
-    named = {office.role for office in list_named_offices(text)}
-    seat = max(own, key=lambda seat: (seat.role in named, seat.valid_from), default=None)
+    her_seats = [seat for seat in seats if seat.valid_from <= clock.today() and mentions_name(text, seat.name)]
+    named_roles = {office.role for office in list_named_offices(text)}
+    seat = max(her_seats, key=lambda seat: (seat.role in named_roles, seat.valid_from), default=None)
     return seat.role if seat else None
 
 

@@ -1,4 +1,9 @@
-"""The notes in the margin of a decision letter and of a draft agreement. Every page that sends one asks here."""
+"""Build the notes that are shown in the margin of a decision letter or a draft agreement before it is sent.
+
+A note points out a default that nobody has confirmed, or something that looks wrong, and offers answers as buttons or
+links. Each ``_note_*`` function yields the notes on one subject. The Swedish words in ``within`` and ``part`` name
+sections of the agreement's page.
+"""
 
 from __future__ import annotations
 
@@ -44,14 +49,15 @@ _REPORT_CHOICES = {
 
 
 def get_subject(application: Application) -> str:
+    """Return the key under which the answers to an agreement's notes are stored."""
     return f"agreement:{application.id}"
 
 
 def list_letter_notes(session: Session, decision: ApplicationDecision, context: Context) -> list[Note]:
-    """List what an unsent letter lacks. It assumes nothing: it prints the ruling, the application and the settings."""
+    """List warnings about an unsent decision letter: a missing court of appeal, or a rejection without reasons."""
     notes = []
     if context["overklagande"] and not get_charter(session).appeal_court:
-        back = request.path if request.method == "GET" else None  # the address of a refused post may have no page
+        back = request.path if request.method == "GET" else None  # a POST's URL may have no page to return to
         answer = Answer("Ange förvaltningsrätten", url_for("association.court", next=back))
         text = "Den som vill överklaga får inte veta vart överklagandet ska skickas."
         title = "Brevet anger ingen domstol"
@@ -72,9 +78,9 @@ def list_blocking_notes(open_points: Sequence[DomainError]) -> list[Note]:
 def list_agreement_notes(
     session: Session, application: Application, terms: Terms, *, back: Mapping[str, str] | None = None
 ) -> list[Note]:
-    """List what is assumed or doubtful in a draft, the answered notes too.
+    """List all notes on a draft agreement, including those that are answered.
 
-    ``back`` names the meeting whose page an answer returns to, if it is not the agreement's own.
+    ``back`` has the form fields that make an answer return to a meeting's page instead of the agreement's.
     """
     payment_question = _find_payment_question(session, application, terms, back=back)
     notes = [
@@ -90,19 +96,19 @@ def list_agreement_notes(
 
 
 def find_undo(session: Session, application: Application, *, back: Mapping[str, str] | None = None) -> Answer | None:
-    """Return the press that takes back how the association pays, on the page that the answer has returned to."""
+    """Return the button that undoes the choice of payment schedule, just after it was made (``valt`` in the URL)."""
     rhythm = get_charter(session).payment_rhythm
     if not rhythm or request.args.get("valt") != rhythm:
         return None
-    return _press("Ångra valet", application, {"rhythm": rhythm, "do": "undo", **(back or {})})
+    return _build_button("Ångra valet", application, {"rhythm": rhythm, "do": "undo", **(back or {})})
 
 
-def _press(label: str, application: Application, fields: Mapping[str, str]) -> Answer:
+def _build_button(label: str, application: Application, fields: Mapping[str, str]) -> Answer:
     href = url_for("applications.answer_agreement_note", application_id=application.id)
     return Answer(label, href, is_post=True, fields=fields)
 
 
-def _link(label: str, application: Application, part: str) -> Answer:
+def _build_edit_link(label: str, application: Application, part: str) -> Answer:
     return Answer(label, url_for("applications.agreement", application_id=application.id, andra=part, _anchor=part))
 
 
@@ -116,7 +122,7 @@ def _note_period(application: Application) -> Iterator[Note]:
         "Ingen period är registrerad",
         f"Datumen är räknade som om insatsen börjar den {format_day(starts_on)} och slutar den {format_day(ends_on)}.",
         within="redovisning",
-        answers=(_link("Ändra rapportdatum", application, "redovisning"),),
+        answers=(_build_edit_link("Ändra rapportdatum", application, "redovisning"),),
         confirm_label="Datumen stämmer",
         value=f"{starts_on} {ends_on}",
     )
@@ -140,12 +146,12 @@ def _note_report_dates(
     # On a short grant, "only a final report" would be meant for that grant, but apply to the long ones too.
     is_short = all(report.final for report in terms.reports)
     answers = [
-        _press(label, application, {"report_dates": DATES_BY_RHYTHM[rhythm], **back})
+        _build_button(label, application, {"report_dates": DATES_BY_RHYTHM[rhythm], **back})
         for rhythm, label in _REPORT_CHOICES.items()
         if not (is_short and rhythm is Rhythm.FINAL)
     ]
     answers.append(Answer("Andra datum varje år", setting_url("report_dates")))
-    answers.append(_link("Egna datum för den här insatsen", application, "redovisning"))
+    answers.append(_build_edit_link("Egna datum för den här insatsen", application, "redovisning"))
     yield Note(
         report_plans.QUESTION_KEY,
         NoteKind.ASSUMED,
@@ -165,13 +171,13 @@ def _note_report_dates(
 def _find_payment_question(
     session: Session, application: Application, terms: Terms, *, back: Mapping[str, str] | None = None
 ) -> Note | None:
-    """Return the question of how the association pays, if it is open."""
+    """Return the question about the association's payment schedule, if it is unanswered."""
     assumed_rhythm = drafts.find_assumed_rhythm(session, application, terms)
     if assumed_rhythm is None:
         return None
     back = back or {}
     assumed_words = PAYMENT_WORDS[assumed_rhythm].lower()
-    presses = (_press(words, application, {"rhythm": rhythm, **back}) for rhythm, words in PAYMENT_WORDS.items())
+    buttons = (_build_button(words, application, {"rhythm": rhythm, **back}) for rhythm, words in PAYMENT_WORDS.items())
     return Note(
         "payment_rhythm",
         NoteKind.ASSUMED,
@@ -179,7 +185,7 @@ def _find_payment_question(
         f"Ingen har valt. Klubba antar att ni betalar {assumed_words}. Svaret gäller också kommande överenskommelser.",
         passages=(*(payment.due_on.isoformat() for payment in terms.payments), assumed_words),
         within="utbetalning",
-        answers=(*presses, _link("Egen plan för den här insatsen", application, "utbetalning")),
+        answers=(*buttons, _build_edit_link("Egen plan för den här insatsen", application, "utbetalning")),
     )
 
 
@@ -202,7 +208,7 @@ def _note_late_days(session: Session, application: Application, terms: Terms) ->
             f"Insatsen slutar den {format_day(late.ends_on)}, men planen har en {noun} {named_days}.",
             passages=passages,
             within=part,
-            answers=(_link(label, application, part),),
+            answers=(_build_edit_link(label, application, part),),
             confirm_label="Låt vara",
             confirms_last=True,
             value=" ".join((late.ends_on.isoformat(), *passages)),
@@ -212,6 +218,7 @@ def _note_late_days(session: Session, application: Application, terms: Terms) ->
 def _note_named_days(
     session: Session, application: Application, terms: Terms, back: Mapping[str, str]
 ) -> Iterator[Note]:
+    """Warn of each date that the conditions mention and the report plan lacks."""
     if application.topic is Topic.CANCEL:
         return
     starts_on, ends_on = drafts.get_period(application)
@@ -221,15 +228,17 @@ def _note_named_days(
     named_days = find_named_days(conditions, not_before=not_before)
     report_days = find_named_days(filter(is_about_reporting, conditions), not_before=not_before)
     # The office's own terms also quote earlier rulings, whose days have passed.
-    own_days = find_named_days(filter(is_about_reporting, terms.terms.splitlines()), not_before=not_before)
-    report_days |= {day: words for day, words in own_days.items() if day > not_before}
+    days_in_terms = find_named_days(filter(is_about_reporting, terms.terms.splitlines()), not_before=not_before)
+    report_days |= {day: words for day, words in days_in_terms.items() if day > not_before}
     report_texts = filter(is_about_reporting, [*conditions, *terms.terms.splitlines()])
     yearly_days = find_yearly_days(report_texts, not_before=not_before, ends_on=ends_on)
     yield from _note_yearly_days(application, terms, yearly_days, back)
     for day, words in sorted((report_days | named_days).items()):
         if day in planned or day in yearly_days:
             continue
-        add = _press(f"Lägg till {format_day(day, 'd MMMM')}", application, {"day": day.isoformat(), **back})
+        add_button = _build_button(
+            f"Lägg till {format_day(day, 'd MMMM')}", application, {"day": day.isoformat(), **back}
+        )
         is_plannable = day >= starts_on
         if not is_plannable:
             remark = "Det är innan insatsen börjar."
@@ -244,7 +253,7 @@ def _note_named_days(
             f"Villkoren nämner den {format_day(day)}. {remark}",
             passages=(words,),
             within="villkor",
-            answers=(add,) if is_plannable else (),
+            answers=(add_button,) if is_plannable else (),
             confirm_label="Låt vara",
             confirms_last=day in report_days,
             value=day.isoformat(),
@@ -263,10 +272,10 @@ def _note_yearly_days(
         return
     named = join_words(dict.fromkeys(format_day(day, "d MMMM") for day in words_by_day))
     fields = {"day": " ".join(day.isoformat() for day in sorted(wanted)), **back}
-    answers = [_press(f"Lägg till {named} varje år", application, fields)]
+    answers = [_build_button(f"Lägg till {named} varje år", application, fields)]
     text = "Villkoren nämner en rapport som återkommer."
     if any(not report.final and report.due_on not in wanted for report in terms.reports):
-        answers.insert(0, _press(f"Använd {named} varje år i stället", application, fields | {"do": "replace"}))
+        answers.insert(0, _build_button(f"Använd {named} varje år i stället", application, fields | {"do": "replace"}))
         text += " Den kan lämnas i stället för planens lägesrapporter, eller utöver dem. Slutrapporten ändras inte."
     yield Note(
         "yearly_days",
@@ -293,7 +302,7 @@ def _note_signatory(session: Session, application: Application, terms: Terms) ->
         f"Klubba föreslår {name}. Svaret gäller också kommande överenskommelser.",
         passages=(name,),
         within="underskrifter",
-        answers=(_link("Någon annan", application, "underskrifter"),),
+        answers=(_build_edit_link("Någon annan", application, "underskrifter"),),
         confirm_label="Det stämmer",
         value=name,
         subject=ASSOCIATION,
@@ -301,7 +310,7 @@ def _note_signatory(session: Session, application: Application, terms: Terms) ->
 
 
 def _note_general_clauses(session: Session, application: Application) -> Iterator[Note]:
-    """Ask once about the delivered wording, unless the office has reworded some of it."""
+    """Ask once whether the default general clauses are right, unless the office has reworded any of them."""
     charter = get_charter(session)
     usual = build_general_clauses(Charter(move_percent=charter.move_percent))
     if application.topic is Topic.CANCEL or build_general_clauses(charter) != usual:

@@ -16,7 +16,7 @@ from app.kernel.database import editing
 
 @dataclass(frozen=True, slots=True)
 class UnsentLetter:
-    """With an ``obstacle``, the letter is sent from its own page instead."""
+    """The letter's template data. ``obstacle`` says why it must be sent from its own page instead, or is empty."""
 
     context: Context
     obstacle: str
@@ -27,8 +27,8 @@ class UnsentLetter:
 
 
 def find_unsent_letter(session: Session, application: Application) -> UnsentLetter | None:
-    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
-    if effect is None or ruling_queries.find_letter(session, effect[0].id):
+    decision_and_paragraph = ruling_queries.find_decision_with_paragraph(session, application.id)
+    if decision_and_paragraph is None or ruling_queries.find_letter(session, decision_and_paragraph[0].id):
         return None
     decision, context = letters.get_decision_and_letter(session, application)
     obstacles = [f"{note.title}." for note in list_letter_notes(session, decision, context)]
@@ -36,7 +36,7 @@ def find_unsent_letter(session: Session, application: Application) -> UnsentLett
     if screening.list_unapproved_findings(session, findings):
         obstacles.append("En uppgift i brevet behöver prövas.")
     is_secret = notifications.is_secret(session, application)
-    recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_secret)
-    if by_post or not recipients:
+    by_email, on_paper = notifications.split_by_delivery(session, application, is_withheld=is_secret)
+    if on_paper or not by_email:
         obstacles.append("Brevet behöver skickas på papper.")
     return UnsentLetter(context, " ".join(obstacles))
