@@ -1,4 +1,8 @@
-"""The one gate that holds back letters, agreements and payments while their decision is in doubt."""
+"""Hold back letters, agreements and payments while the decision behind them may not stand.
+
+A ``Doubt`` is one such reason: a court has stayed or annulled the decision, it is appealed, a correction (rättelse)
+awaits signing, or a check of the decision has found a fault. All code that acts on a decision must ask this module.
+"""
 
 from collections.abc import Iterable
 
@@ -17,9 +21,9 @@ IN_DOUBT = "decision.in_doubt"
 
 
 def list_doubts(session: Session, application_ids: Iterable[int]) -> list[Doubt]:
-    """List what doubt there is about the decisions in effect on these applications.
+    """List the doubts about the decisions in effect on these applications.
 
-    A grant passes all of its ``application_ids``: a doubt about one of its decisions holds all of its payments.
+    For a grant, pass all of its ``application_ids``: a doubt about one of its decisions stops all of its payments.
     """
     if not find_pending(session).may_have_doubts:
         return []
@@ -34,22 +38,23 @@ def list_doubts(session: Session, application_ids: Iterable[int]) -> list[Doubt]
 
 
 def _list_with_changed_grants(session: Session, application_ids: Iterable[int]) -> list[Application]:
-    """Add what a granted change or extension builds on, since its letter and agreement restate that grant."""
-    applications = []
+    """List the applications, and the earlier ones that a granted change builds on, since its documents restate them."""
+    applications: list[Application] = []
     for application_id in application_ids:
         application = session.get_one(Application, application_id)
-        applications += (
-            list_application_chain(session, application) if application.outcome in GRANTED else [application]
-        )
+        if application.outcome in GRANTED:
+            applications += list_application_chain(session, application)
+        else:
+            applications.append(application)
     return list(dict.fromkeys(applications))
 
 
 def list_doubt_errors(session: Session, application_ids: Iterable[int]) -> list[DomainError]:
-    """List the doubts that hold things back. An appeal alone does not (13 kap. 14 § kommunallagen)."""
+    """List an error for each doubt that blocks the decision. An appeal alone does not (13 kap. 14 § kommunallagen)."""
     doubts = list_doubts(session, application_ids)
     return [DomainError(IN_DOUBT, sentence=doubt.sentence) for doubt in doubts if doubt.holds]
 
 
 def require_no_doubt(session: Session, application_id: int) -> None:
-    for error in list_doubt_errors(session, [application_id]):
-        raise error
+    if errors := list_doubt_errors(session, [application_id]):
+        raise errors[0]
