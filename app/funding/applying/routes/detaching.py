@@ -34,7 +34,10 @@ def reattach_file(application: Application, _access: Access, file_id: int) -> Vi
 
 
 def detach_file(application: Application, access: Access, file_id: int) -> ViewResponse:
-    """Say who reads an attachment, then detach it. The caller has checked that the user handles the application."""
+    """Show where else an attachment can be read; on POST, detach it and withdraw the ticked copies.
+
+    The calling view has checked that the user may handle the application.
+    """
     attachment = detaching.get_handled_attachment(db.session(), access, file_id)
     exposures = readers.list_exposures(db.session(), {"file_version": {attachment.file_version_id}})
     elsewhere = [exposure for exposure in exposures if exposure.url_values.get("application_id") != application.id]

@@ -1,4 +1,4 @@
-"""Applicants who have seen the day of the meeting that is to consider their application."""
+"""E-mail applicants when the meeting that is to decide on their application is moved, cancelled or adjourned."""
 
 from __future__ import annotations
 

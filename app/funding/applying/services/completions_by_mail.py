@@ -1,7 +1,7 @@
-"""An e-mail can be recorded as the answer to a request for completion.
+"""Record an incoming e-mail as the applicant's answer to a request for completion (komplettering), and undo that.
 
-Its text and files become attachments of the application. They stay the record's files, so a later mark, move or
-erasure reaches them.
+The e-mail's text and files become attachments of the application. They remain the files of the e-mail's record in the
+register, so marking it as confidential, moving it or erasing it affects them too.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from app.association.saved_mail.services.deeds import Deed, Post
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PENDING, CompletionEvent
-from app.funding.applications.models import ApplicationFile, CompletionRequest
+from app.funding.applications.models import Application, ApplicationFile, CompletionRequest
 from app.funding.applications.policies import READ_APPLICATION
 from app.funding.applications.services import advance_request, register_in_case
 from app.funding.applying import queries
@@ -38,19 +38,19 @@ _HELP = "Texten och bilagorna läggs i ansökan, och sökanden får ett kvitto."
 
 
 def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
-    """Offer the open request of the post's case, and those that its sender has been sent."""
+    """List the open requests that an e-mail may answer: that of its case, and those that were sent to its sender."""
     deeds = []
     for completion in queries.list_open_completion_requests(session):
         application = completion.application
         addresses = {person.email.lower() for person in notifications.list_recipients(session, application)}
-        is_meant = application.case_id == post.case_id or addresses.intersection(post.addresses)
-        if is_meant and actor.may(READ_APPLICATION, application_queries.load_access(session, application)):
+        is_match = application.case_id == post.case_id or addresses.intersection(post.addresses)
+        if is_match and actor.may(READ_APPLICATION, application_queries.load_access(session, application)):
             deeds += _offer(session, completion, post)
     return deeds
 
 
 def _offer(session: Session, completion: CompletionRequest, post: Post) -> list[Deed]:
-    """What has been changed in the form but not sent is neither submitted nor discarded without a choice."""
+    """List the ways to record the answer. If the form has unsent changes, the office must keep or discard them."""
     application = completion.application
     label = f"Kompletteringen av {application.name}"
     choices = {"unchanged": (label, _HELP)}
@@ -61,38 +61,33 @@ def _offer(session: Session, completion: CompletionRequest, post: Post) -> list[
         }
     return [
         Deed(
-            f"completion:{completion.id}:{choice}",
-            *words,
-            application.case_id,
-            partial(_record_answer, completion, post, choice),
+            key=f"completion:{completion.id}:{choice}",
+            label=choice_label,
+            help=help_text,
+            case_id=application.case_id,
+            run=partial(_record_answer, completion, post, choice),
         )
-        for choice, words in choices.items()
+        for choice, (choice_label, help_text) in choices.items()
     ]
 
 
 def _record_answer(
     completion: CompletionRequest, post: Post, choice: str, session: Session, actor: Actor, record: Record
 ) -> str:
+    """Attach the e-mail to the application and close the request. Return the message to show the office."""
     application = application_queries.get_application_for_update(session, completion.application_id)
     if application_queries.find_open_completion_request(session, application.id) is not completion:
         raise DomainError("completion.none_open")
     if record.case_id != application.case_id:
         raise DomainError("completion.other_case", field="case_id")
-    if choice != "with":
+    keeps_changes = choice == "with"
+    if not keeps_changes:
         completions.restore_last_submission(session, actor=actor, completion=completion)
-    original = next((link.file_version for link in record.files if link.file_version.sha256 == post.sha256), None)
-    usable, unusable = (
-        saved_mail.unpack_letter(session, actor, record, original, post.letter.text) if original else ([], [])
-    )
-    if not usable:
-        raise DomainError("completion.nothing_to_attach")
-    held = {attachment.file_version_id for attachment in application_queries.list_attachments(session, application.id)}
-    for file in usable:
-        if file.id not in held:
-            attachments.attach_from_record(session, actor, application, record, file)
-    session.flush()
-    if choice == "with" and completions.list_remaining_problems(session, application, completion):
+
+    unusable_names = _attach_email(session, actor, application, record, post)
+    if keeps_changes and completions.list_remaining_problems(session, application, completion):
         raise DomainError("completion.half_changed")
+
     text = f"Svaret kom med e-post den {format_day(record.dated)} och finns bland ansökans bilagor."
     submission = completions.close_with_answer(session, actor, completion, text)
     completion.is_answered_by_mail = True
@@ -102,20 +97,37 @@ def _record_answer(
     content = f"Ansökan efter komplettering med e-post, version {submission.number}"
     register_in_case(session, actor, application, RecordDirection.INTERNAL, content, [submission.file_version_id])
     completions.tell_of_answer(session, actor, application, submission)
-    left_out = join_words(file.filename for file in unusable)
-    return "Kompletteringen är registrerad." + (
-        f" {left_out} går inte att bifoga och finns bara i diariet." if left_out else ""
-    )
+    message = "Kompletteringen är registrerad."
+    if left_out := join_words(unusable_names):
+        message += f" {left_out} går inte att bifoga och finns bara i diariet."
+    return message
+
+
+def _attach_email(session: Session, actor: Actor, application: Application, record: Record, post: Post) -> list[str]:
+    """Attach the e-mail's text and files to the application. Return the names of the files that cannot be attached."""
+    original = next((link.file_version for link in record.files if link.file_version.sha256 == post.sha256), None)
+    if original is None:
+        raise DomainError("completion.nothing_to_attach")
+    usable, unusable = saved_mail.unpack_letter(session, actor, record, original, post.letter.text)
+    if not usable:
+        raise DomainError("completion.nothing_to_attach")
+    attached_ids = {row.file_version_id for row in application_queries.list_attachments(session, application.id)}
+    for file in usable:
+        if file.id not in attached_ids:
+            attachments.attach_from_record(session, actor, application, record, file)
+    session.flush()
+    return [file.filename for file in unusable]
 
 
 def can_reopen(session: Session, completion: CompletionRequest) -> bool:
+    """Return whether this is the latest request on a pending application, and was answered by e-mail."""
     if not completion.is_answered_by_mail or completion.application.state not in PENDING:
         return False
     return completion.number == len(application_queries.list_completion_requests(session, completion.application_id))
 
 
-def _list_brought_files(session: Session, completion: CompletionRequest) -> list[ApplicationFile]:
-    """List the attachments from post that are new in the answer's version."""
+def _list_emailed_files(session: Session, completion: CompletionRequest) -> list[ApplicationFile]:
+    """List the attachments that came by e-mail and are new in the version that answered the request."""
     before, after = (
         {file["sha256"] for file in queries.get_submission(session, completion.application_id, number).content["files"]}
         for number in (completion.before_number, db.require(completion.answer_number))
@@ -125,12 +137,12 @@ def _list_brought_files(session: Session, completion: CompletionRequest) -> list
 
 
 def reopen_request(session: Session, *, actor: Actor, application_id: int, number: int) -> None:
-    """Undo an answer by e-mail, and tell the applicant. Its version stays, with the e-mail's files detached."""
+    """Undo an answer by e-mail, and notify the applicant. Its version stays, but the e-mail's files are detached."""
     application = application_queries.get_application_for_update(session, application_id)
     completion = queries.get_completion_request(session, application_id, number)
     if not can_reopen(session, completion):
         raise DomainError("completion.cannot_reopen")
-    for attachment in _list_brought_files(session, completion):
+    for attachment in _list_emailed_files(session, completion):
         detaching.set_detached(session, actor, application_id=application_id, file_id=attachment.id, detached=True)
     completion.before_number = db.require(completion.answer_number)
     completion.answer_number = completion.answered_at = completion.read_at = completion.is_answered_by_mail = None
@@ -150,7 +162,7 @@ def reopen_request(session: Session, *, actor: Actor, application_id: int, numbe
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """Tell whoever moves or marks an e-mail that it counts as a completion."""
+    """List a warning for each completion that uses these files, for the pages that move or mark a record."""
     file_ids = rows.get("file_version", ())
     return [
         Exposure(
@@ -163,5 +175,5 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
         for application in queries.list_applications_with(session, (), file_ids)
         for completion in application_queries.list_completion_requests(session, application.id)
         if can_reopen(session, completion)
-        if any(row.file_version_id in file_ids for row in _list_brought_files(session, completion))
+        if any(row.file_version_id in file_ids for row in _list_emailed_files(session, completion))
     ]

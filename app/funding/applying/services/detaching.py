@@ -1,4 +1,9 @@
-"""Who reads an application's files, and taking a misfiled one off it. What was submitted does not change."""
+"""Let the office detach a misfiled attachment from an application, or put it back.
+
+A detached file cannot be read through the application. It stays in the register, and submitted versions do not
+change. When a record is marked as confidential or moved, ``list_exposures`` shows who can still read its files through
+an application.
+"""
 
 from collections.abc import Sequence
 from functools import partial
@@ -21,7 +26,7 @@ _PAGE = "applications.handled_files"
 
 
 def list_handled_attachments(session: Session, access: Access) -> list[ApplicationFile]:
-    """List what the office may detach, and what it has detached. An upload that is not sent stays private."""
+    """List the attachments that the office may detach or has detached. An applicant's unsent upload stays private."""
     effective = application_queries.list_effective_attachments(session, access)
     return [
         attachment
@@ -35,14 +40,14 @@ def get_handled_attachment(session: Session, access: Access, file_id: int) -> Ap
 
 
 def map_own_provisions(session: Session, application: Application, files: Sequence[ApplicationFile]) -> dict[int, str]:
-    """Return the provision of each attachment that is secret on another ground than the application, by its id."""
-    shared = secrecy.list_grounds(session, application)
-    return {
-        attachment.id: ground.provision
-        for attachment in files
-        for ground in reversed(secrecy.list_grounds_of(session, secrecy.FILES, attachment.file_version_id))
-        if ground not in shared
-    }
+    """Map attachment ids to the legal provision that makes each secret, where it is not the application's own."""
+    application_grounds = secrecy.list_grounds(session, application)
+    provisions: dict[int, str] = {}
+    for attachment in files:
+        for ground in secrecy.list_grounds_of(session, secrecy.FILES, attachment.file_version_id):
+            if ground not in application_grounds:
+                provisions.setdefault(attachment.id, ground.provision)
+    return provisions
 
 
 def is_from_post(attachment: ApplicationFile) -> bool:
@@ -50,7 +55,7 @@ def is_from_post(attachment: ApplicationFile) -> bool:
 
 
 def set_detached(session: Session, actor: Actor | None, *, application_id: int, file_id: int, detached: bool) -> None:
-    """Detach an attachment, or put it back; a second press changes nothing. The file stays in the register.
+    """Detach an attachment, or put it back; doing so twice changes nothing.
 
     Raises:
         NotFound: when the office handles no such attachment of this application.
@@ -76,35 +81,35 @@ def set_detached(session: Session, actor: Actor | None, *, application_id: int, 
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List the applications' readers of the rows. Subscribes to the register's ``exposures``.
+    """List who can read the rows through an application. Subscribes to the register's ``exposures``.
 
-    Only a file that the office took from post is offered for withdrawal. That is advised unless the application's
-    whole case is meant, whose readers stay the same.
+    The page offers to detach only a file that came by e-mail. It advises that unless the whole application is affected,
+    since its readers then stay the same.
     """
     file_ids = rows.get("file_version", ())
-    found = []
+    exposures = []
     for application in queries.list_applications_with(session, rows.get("application", ()), file_ids):
         access = application_queries.load_access(session, application)
         readers = f"{_name_readers(application, access)} kan fortfarande läsa den."
-        page = {"application_id": application.id}
+        url_values = {"application_id": application.id}
         attachments = [
             attachment
             for attachment in list_handled_attachments(session, access)
             if attachment.file_version_id in file_ids and not attachment.detachment
         ]
-        is_whole = application.id in rows.get("application", ())
+        is_whole_application = application.id in rows.get("application", ())
         for attachment in filter(is_from_post, attachments):
             withdrawal = Withdrawal(
                 f"attachment:{attachment.id}",
                 f"Koppla bort ”{attachment.title}” från ansökan",
-                not is_whole,
-                partial(set_detached, application_id=application.id, file_id=attachment.id, detached=True),
+                is_advised=not is_whole_application,
+                run=partial(set_detached, application_id=application.id, file_id=attachment.id, detached=True),
             )
-            what = f"Bilagan ”{attachment.title}” till ansökan {application.title}"
-            found.append(Exposure(what, readers, withdrawal, _PAGE, page))
-        if is_whole or not all(map(is_from_post, attachments)):
-            found.append(Exposure(f"Ansökan {application.title} med bilagor", readers, None, _PAGE, page))
-    return found
+            label = f"Bilagan ”{attachment.title}” till ansökan {application.title}"
+            exposures.append(Exposure(label, readers, withdrawal, _PAGE, url_values))
+        if is_whole_application or not all(map(is_from_post, attachments)):
+            exposures.append(Exposure(f"Ansökan {application.title} med bilagor", readers, None, _PAGE, url_values))
+    return exposures
 
 
 def _name_readers(application: Application, access: Access) -> str:

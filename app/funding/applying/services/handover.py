@@ -1,4 +1,7 @@
-"""The applications and initiatives of a contact who leaves."""
+"""Hand over a contact person's applications and initiatives to a successor when she leaves.
+
+The page *Någon slutar* lists everything that depends on a person. Each package describes its share as a ``Duty``.
+"""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -17,18 +20,20 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.panels import PanelLink
 
 
-def _find(session: Session, application_id: int, person_id: int) -> Collaborator | None:
+def _find_collaborator(session: Session, application_id: int, person_id: int) -> Collaborator | None:
     statement = select(Collaborator).filter_by(application_id=application_id, person_id=person_id)
     return session.scalar(statement.where(Collaborator.part != WriterPart.FORMER))
 
 
-class _Collaborators:
+class _CollaboratorSlot:
+    """Reads and sets a person's role (``part``) in the application ``row_id``. None means that she has no role."""
+
     def get(self, session: Session, row_id: int, person_id: int) -> str | None:
-        collaborator = _find(session, row_id, person_id)
+        collaborator = _find_collaborator(session, row_id, person_id)
         return collaborator.part.value if collaborator else None
 
     def put(self, session: Session, actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
-        collaborator = _find(session, row_id, person_id)
+        collaborator = _find_collaborator(session, row_id, person_id)
         if collaborator and part:
             collaborator.part = WriterPart(part)
         elif collaborator:
@@ -54,7 +59,7 @@ def list_duties() -> list[Duty]:
             lambda row: PanelLink(row.name or "Ansökan utan namn", f"/ansokningar/{row.row_id}/byt-kontakt"),
             Collaborator.person_id,
             "Den som tar över får ett meddelande. Öppna en rad för att bjuda in en ny kontakt.",
-            slot=_Collaborators(),
+            slot=_CollaboratorSlot(),
             subject=Application,
             top_part=WriterPart.SUBMIT,
             outcomes=(Outcome.WAIT, Outcome.KEEP),  # an application must keep somebody who can submit
