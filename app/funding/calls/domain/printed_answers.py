@@ -1,4 +1,7 @@
-"""Stored answers as the Word form prints them, and what a returned form would change (ADR 82). Pure."""
+"""Format an application's stored answers as the text that its Word form shows (ADR 82). Pure.
+
+``AnswerChange`` and ``NewAnswer`` describe the differences that are found when the form is uploaded again.
+"""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -25,7 +28,9 @@ def read_running_text(question: Field, answers: Answers) -> RichText:
 
 def list_chosen(question: Field, answers: Answers) -> list[str]:
     value = answers.get(question.name)
-    return value if isinstance(value, list) else [value] if value else []
+    if isinstance(value, list):
+        return value
+    return [value] if value else []
 
 
 def format_cell(question: Field, answers: Answers) -> str:
@@ -41,9 +46,9 @@ def format_cell(question: Field, answers: Answers) -> str:
 
 
 def list_printed_rows(question: Field, answers: Answers) -> list[PrintedRow]:
-    """List a table's rows. A cost has one for each year or phase."""
+    """List the rows of a question that is a table. A cost gets one row for each year or phase."""
     rows = answers.get(question.name) or ()
-    if isinstance(rows, Mapping):
+    if isinstance(rows, Mapping):  # amounts by year
         rows = [{"year": year, "ore": ore} for year, ore in rows.items()]
     elif question.name == "costs":
         rows = [row for cost in rows for row in _flatten_cost(cost, answers.get("periods", []))]
@@ -73,18 +78,21 @@ def describe_answer(question: Field, answers: Answers) -> str:
 
 
 def pick_values(name: str, answers: Answers) -> dict[str, Any]:
-    """Return all that is stored for one question, with None for what is empty."""
-    beside = "periods" if name == "costs" else name + BLOCKS_SUFFIX
-    return {key: None if answers.get(key) in ("", [], {}) else answers.get(key) for key in (name, beside)}
+    """Return a question's answer and its companion value, with None for an empty one.
+
+    The companion is the list of periods for the costs, and the formatting for any other answer.
+    """
+    companion = "periods" if name == "costs" else name + BLOCKS_SUFFIX
+    return {key: None if answers.get(key) in ("", [], {}) else answers.get(key) for key in (name, companion)}
 
 
 class NewAnswer(NamedTuple):
-    """What is saved for one question. ``replaced`` is a hash of the answer that it was shown against."""
+    """The values to save for the question ``name`` on the page ``key``."""
 
     key: str
     name: str
     values: Mapping[str, Any]
-    replaced: str
+    replaced: str  # a hash of the stored answer that the user was shown beside it
     is_disputed: bool  # it may have been changed in Klubba since the file was fetched
 
     @property
@@ -94,7 +102,7 @@ class NewAnswer(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class AnswerChange:
-    """One answer as it is and as the file has it."""
+    """One answer as it is stored (``before``) and as the file has it (``after``)."""
 
     answer: NewAnswer
     label: str

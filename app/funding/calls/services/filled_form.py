@@ -1,4 +1,9 @@
-"""The Word form with a draft's answers: handing it out, and reading it back (ADR 82)."""
+"""Download a draft application as a Word form with its answers, and import the edited file (ADR 82).
+
+The draft may be edited in Klubba meanwhile, so the import is a three-way merge. The download has a signed "stamp" with
+a hash of each answer. Only answers that differ from the stamp are imported. One that has also changed in Klubba is
+"disputed", and is saved only if the user ticks it.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +60,7 @@ def _list_pages(session: Session, application: Application, content: Content) ->
 
 
 def _render(session: Session, application: Application, pages: Sequence[Section], content: Content) -> Rendered:
-    """Render the form with the answers; from the delivered template if the office's own has no place for them."""
+    """Render the form with the answers. Use the default template if the office's own has no fields for them."""
     context = documents.build_filled_form_context(session, application.form, application.call, pages, content)
     lacks_answers = any(
         files.is_field_omitted(session, ANSOKNINGSBLANKETT, f"delar.fragor.{name}") for name in _ANSWER_FIELDS
@@ -65,7 +70,8 @@ def _render(session: Session, application: Application, pages: Sequence[Section]
 
 def render_filled_form(session: Session, application: Application) -> RenderedFile:
     """Render the form with the present answers, and stamp it with a hash of each."""
-    content, stamper = _load_content(session, application), _get_stamper()
+    content = _load_content(session, application)
+    stamper = _get_stamper()
     pages = _list_pages(session, application, content)
     rendered = _render(session, application, pages, content)
     texts = word_form.map_answer_texts(pages, read_blocks(rendered.content))
@@ -77,7 +83,7 @@ def render_filled_form(session: Session, application: Application) -> RenderedFi
 
 @dataclass(frozen=True, slots=True)
 class FormReading:
-    """What a file would change, and what it has that was skipped or guessed."""
+    """The changes that a file would make. ``left`` has notes on content that was skipped or guessed."""
 
     changes: Sequence[AnswerChange]
     left: Sequence[ImportNote]
@@ -85,7 +91,7 @@ class FormReading:
 
 
 def read_filled_form(session: Session, *, application_id: int, filename: str, content: bytes) -> FormReading:
-    """Return what a filled-in Word form would change, and save nothing.
+    """Return the changes that a filled-in Word form would make, without saving them.
 
     Only answers that were changed in the file are read. An empty box removes an answer only if the file was
     fetched with one there. The file is not kept: it may hold a personnummer (rule F4).
@@ -95,49 +101,58 @@ def read_filled_form(session: Session, *, application_id: int, filename: str, co
     """
     if files.validate_upload(filename, content) != domain.DOCX:
         raise DomainError("paper.not_word", field="file")
-    blocks, origin, stamper = read_blocks(content), read_file_origin(content), _get_stamper()
+    blocks = read_blocks(content)
+    origin = read_file_origin(content)
+    stamper = _get_stamper()
     application = application_queries.get_application_for_update(session, application_id)
     before = _load_content(session, application)
     pages = _list_pages(session, application, before)
-    texts = word_form.map_answer_texts(pages, blocks)
-    if origin.keywords.startswith(", ".join(ANSOKAN.about.keywords[:2])) or word_form.is_other_document(
-        pages, blocks, texts
-    ):
+    file_texts = word_form.map_answer_texts(pages, blocks)
+    is_printed_application = origin.keywords.startswith(", ".join(ANSOKAN.about.keywords[:2]))
+    if is_printed_application or word_form.is_other_document(pages, blocks, file_texts):
         raise DomainError("paper.other_document", field="file")
-    stamped_id, fetched = stamper.unpack(origin.stamp) or (application_id, None)
+    stamped_id, stamped_hashes = stamper.unpack(origin.stamp) or (application_id, None)
     if stamped_id != application_id:
         raise DomainError("paper.other_application", field="file")
-    present = word_form.map_answer_texts(pages, read_blocks(_render(session, application, pages, before).content))
-    wanted = {path for path, text in texts.items() if text != present.get(path, "")}
-    if fetched is None:
-        wanted = {path for path in wanted if texts[path]}
+
+    # The stored answers are rendered and read back, so that they can be compared with the file's as text.
+    stored_texts = word_form.map_answer_texts(pages, read_blocks(_render(session, application, pages, before).content))
+    changed = {path for path, text in file_texts.items() if text != stored_texts.get(path, "")}
+    if stamped_hashes is None:  # a blank form that has been filled in, or a download whose stamp is lost
+        changed = {path for path in changed if file_texts[path]}
         has_lost_stamp = documents.FILLED_INSTRUCTION in blocks
-        disputed = {path for path in wanted if has_lost_stamp and present.get(path)}
+        disputed = {path for path in changed if has_lost_stamp and stored_texts.get(path)}
     else:
-        wanted = {path for path in wanted if stamper.hash_text(texts[path]) != fetched.get(path)}
-        disputed = {path for path in wanted if stamper.hash_text(present.get(path, "")) != fetched.get(path)}
+        changed = {path for path in changed if stamper.hash_text(file_texts[path]) != stamped_hashes.get(path)}
+        disputed = {
+            path for path in changed if stamper.hash_text(stored_texts.get(path, "")) != stamped_hashes.get(path)
+        }
+
     blank = [
         *read_blocks(render_blank_form(session, application.form, application.call).rendered.content),
         *read_blocks(_render(session, application, pages, {}).content),
     ]
-    parsed = word_form.parse_filled_form(pages, blocks, blank=blank, before=before, wanted=wanted)
-    changes = list(_iter_changes(pages, before, parsed.content, wanted, disputed))
-    return FormReading(changes, parsed.left, is_stamped=fetched is not None)
+    parsed = word_form.parse_filled_form(pages, blocks, blank=blank, before=before, wanted=changed)
+    changes = list(_iter_changes(pages, before, parsed.content, changed, disputed))
+    return FormReading(changes, parsed.left, is_stamped=stamped_hashes is not None)
 
 
 def _iter_changes(
-    pages: Sequence[Section], before: Content, after: Content, wanted: Collection[str], disputed: Collection[str]
+    pages: Sequence[Section], before: Content, after: Content, changed: Collection[str], disputed: Collection[str]
 ) -> Iterator[AnswerChange]:
-    for page in (page for page in pages if page.key in after):
+    for page in pages:
+        if page.key not in after:
+            continue
         old, new = before.get(page.key, {}), after[page.key]
         for question in page.fields:
-            path, values = f"{page.key}.{question.name}", printed_answers.pick_values(question.name, new)
-            if path in wanted and values != printed_answers.pick_values(question.name, old):
+            path = f"{page.key}.{question.name}"
+            values = printed_answers.pick_values(question.name, new)
+            if path in changed and values != printed_answers.pick_values(question.name, old):
                 yield AnswerChange(
                     NewAnswer(page.key, question.name, values, _hash_answer(question.name, old), path in disputed),
-                    ": ".join(dict.fromkeys([page.title, question.label])),
-                    printed_answers.describe_answer(question, old),
-                    printed_answers.describe_answer(question, new),
+                    label=": ".join(dict.fromkeys([page.title, question.label])),
+                    before=printed_answers.describe_answer(question, old),
+                    after=printed_answers.describe_answer(question, new),
                 )
 
 
@@ -170,24 +185,32 @@ def import_filled_form(
 ) -> FormReading:
     """Read a form and save it at once, except for the answers that are disputed; those get a note."""
     reading = read_filled_form(session, application_id=application_id, filename=filename, content=content)
-    _save(session, actor, application_id, [each.answer for each in reading.changes if not each.answer.is_disputed])
-    why = "Svaret kan ha ändrats i Klubba efter att blanketten hämtades, och står kvar."
-    kept = [ImportNote(each.answer.key, each.label, why) for each in reading.changes if each.answer.is_disputed]
+    _save(
+        session, actor, application_id, [change.answer for change in reading.changes if not change.answer.is_disputed]
+    )
+    reason = "Svaret kan ha ändrats i Klubba efter att blanketten hämtades, och står kvar."
+    kept = [
+        ImportNote(change.answer.key, change.label, reason) for change in reading.changes if change.answer.is_disputed
+    ]
     return replace(reading, left=[*reading.left, *kept])
 
 
 def _save(session: Session, actor: Actor, application_id: int, answers: Sequence[NewAnswer]) -> None:
-    """Save answers, each only over the one that it was compared with. A second time changes nothing."""
+    """Save the answers, or refuse if a stored one has changed since it was compared. Saving twice changes nothing."""
     application = application_queries.get_application_for_update(session, application_id)
     before = _load_content(session, application)
     rows = application_queries.map_section_rows_by_key(session, application_id)
     answers = [
-        each for each in answers if each.values != printed_answers.pick_values(each.name, before.get(each.key, {}))
+        answer
+        for answer in answers
+        if answer.values != printed_answers.pick_values(answer.name, before.get(answer.key, {}))
     ]
-    if any(each.replaced != _hash_answer(each.name, before.get(each.key, {})) for each in answers):
+    if any(answer.replaced != _hash_answer(answer.name, before.get(answer.key, {})) for answer in answers):
         raise DomainError("paper.changed")
-    for key, of_page in groupby(answers, lambda each: each.key):
-        merged = {**before.get(key, {}), **{name: value for each in of_page for name, value in each.values.items()}}
+    for key, page_answers in groupby(answers, lambda answer: answer.key):
+        merged = dict(before.get(key, {}))
+        for answer in page_answers:
+            merged.update(answer.values)
         save_section(
             session,
             actor=actor,

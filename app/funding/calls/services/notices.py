@@ -1,4 +1,9 @@
-"""Who holds a call's earlier terms, and telling them of a change."""
+"""Notify applicants, and members that have given an opinion, when a call for applications (utlysning) changes.
+
+Each change stores the terms from before it as an ``EarlierCall`` for every affected application. The row is "unsettled"
+until the office sends the notice or waives it. A notice compares the oldest unsettled terms with today's, so several
+changes give one e-mail, and a change that is undone gives none.
+"""
 
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass
@@ -27,15 +32,15 @@ from app.kernel.text.swedish import format_day, join_words, pluralize
 
 @dataclass(frozen=True, slots=True)
 class Holders:
-    """Those who go by a call's terms, for the office to read."""
+    """The people whom a change to a call affects, as they are shown to the office."""
 
     summary: str
     emailed: list[str]
-    by_hand: list[str]
+    by_hand: list[str]  # they have no address, so the office must contact them
 
 
 def describe_holders(session: Session, applications: Iterable[Application]) -> Holders:
-    """Count and name those behind these applications, and the members that have given an opinion on them."""
+    """Count and name the contacts of these applications, and the members that have given an opinion on them."""
     drafts = 0
     sent = 0
     members: set[str] = set()
@@ -45,13 +50,9 @@ def describe_holders(session: Session, applications: Iterable[Application]) -> H
             drafts += 1
         else:
             sent += 1
-        nobody = notifications.Recipient("", "")
-        people += [
-            notifications.Recipient(
-                f"{person.name} ({application.title})" if person.name else application.title, person.email
-            )
-            for person in notifications.list_recipients(session, application) or [nobody]
-        ]
+        for person in notifications.list_recipients(session, application) or [notifications.Recipient("", "")]:
+            name = f"{person.name} ({application.title})" if person.name else application.title
+            people.append(notifications.Recipient(name, person.email))
         answered = reviewers.find_answered(session, application)
         members.update(answered.members)
         people += answered.people
@@ -61,7 +62,7 @@ def describe_holders(session: Session, applications: Iterable[Application]) -> H
         (len(members), "en medlem som har yttrat sig", "medlemmar som har yttrat sig"),
     )
     return Holders(
-        summary=join_words(pluralize(*count) for count in counts if count[0]),
+        summary=join_words(pluralize(count, singular, plural) for count, singular, plural in counts if count),
         emailed=list(dict.fromkeys(person.name for person in people if person.email)),
         by_hand=list(dict.fromkeys(person.name for person in people if not person.email)),
     )
@@ -77,12 +78,13 @@ def keep_earlier_terms(session: Session, call: Call, before: CallTerms) -> None:
     for application in list_holding_applications(session, call.id):
         if compare_with_call(application, before, today):
             earlier = EarlierCall(application=application, changed_on=today, **asdict(before))
+            # A draft that is too late both before and after the change needs no notice.
             earlier.is_settled = _has_lapsed(application, before, today) and _has_lapsed(application, call.terms, today)
             session.add(earlier)
     session.flush()
-    untold = map_untold(session, call.id)
+    unnotified = map_untold(session, call.id)
     for earlier in _list_unsettled(session, call.id):
-        earlier.is_settled = earlier.application not in untold  # the change was undone before anybody was told
+        earlier.is_settled = earlier.application not in unnotified  # the change was undone before a notice was sent
 
 
 def _has_lapsed(application: Application, terms: CallTerms, today: date) -> bool:
@@ -96,7 +98,7 @@ def _list_unsettled(session: Session, call_id: int | None) -> list[EarlierCall]:
 
 
 def map_untold(session: Session, call_id: int | None = None) -> dict[Application, CallChanges]:
-    """Map the applications of one call, or of all, to what their people have not been told."""
+    """Map the applications of one call, or of all, to the changes that their people have not been notified of."""
     changes: dict[Application, CallChanges] = {}
     for earlier in _list_unsettled(session, call_id):
         if earlier.application not in changes:
@@ -109,18 +111,18 @@ def compute_untold_version(session: Session, call_id: int) -> int:
 
 
 def settle_notices(session: Session, *, actor: Actor, call_id: int, tell: bool) -> int:
-    """Tell those who go by earlier terms, or record that it is not needed. Return the number of e-mails."""
+    """Send the outstanding notices if ``tell``, or else record that none is needed. Return the number of e-mails."""
     call = get_call(session, call_id)
-    untold = map_untold(session, call_id)
+    unnotified = map_untold(session, call_id)
     for earlier in _list_unsettled(session, call_id):
         earlier.is_settled = True
-    if not untold:
+    if not unnotified:
         return 0
     if not tell:
         record_audit(session, actor, call, "notice_waived", "angav att ingen e-post behövs om ändringen")
         return 0
     count = 0
-    for application, changes in untold.items():
+    for application, changes in unnotified.items():
         email = _render_notice(session, call, application, changes, to_reviewer=False)
         count += notifications.queue_emails(session, application, email)
         email = _render_notice(session, call, application, changes, to_reviewer=True)
@@ -148,7 +150,7 @@ def _render_notice(
 
 
 def move_application(session: Session, *, actor: Actor, call_id: int, application_id: int) -> Application:
-    """Move an application to the call that it was meant for, and tell its writers and those who gave an opinion.
+    """Move an application to the call that it was meant for, and notify its contacts and reviewers.
 
     It keeps its questions, and the criteria that it was sent under.
 
@@ -162,7 +164,7 @@ def move_application(session: Session, *, actor: Actor, call_id: int, applicatio
     if application not in queries.list_movable_applications(session, call_id):
         raise DomainError("application.not_pending")
     if application.call is None and application.submitted_at is not None:
-        application.criteria = ""
+        application.criteria = ""  # it was sent without a call, and so under no criteria
     application.call = call
     session.execute(delete(EarlierCall).filter_by(application_id=application.id))
     record_audit(session, actor, application, "change_call", f"flyttade ansökan till utlysningen {call.title}")
