@@ -1,7 +1,10 @@
-"""Reads what the forms of 0.1.0 to 0.3.0 posted about a group's meeting and its positions.
+"""Read the form submissions of releases 0.1.0 to 0.3.0 about a preparatory group's meeting and its positions.
 
-They had a stance and one total where today's has an amount for each year, the date among the
-meeting's fields, and texts in the notation. See docs/operations/old-data.md.
+A script, or a page left open over an upgrade, may still send them (docs/operations/old-data.md). They have a stance and
+one total where today's form has an amount for each year, the meeting's date among its fields, and plain texts.
+
+The fields of one application are a "part", prefixed ``roundN-``. Old parts are recognised by their fields and by their
+version token: a version number, then a space and a hash for each field that the page had.
 """
 
 from __future__ import annotations
@@ -43,7 +46,7 @@ _ROUND_FIELD = re.compile(r"round(\d{1,9})-")
 
 
 def is_old_meeting_post() -> bool:
-    """Tell whether the post to a meeting's page has anything that only an earlier form sent."""
+    """Return whether the submission to a meeting's page has anything that only an earlier form sent."""
     round_ids = _list_posted_round_ids()
     # Today's form would skip a part that has no version. Here it is refused with the reason.
     lacks_version = any(f"round{round_id}-version" not in request.form for round_id in round_ids)
@@ -73,19 +76,21 @@ def _has_amounts_by_year(round_id: int) -> bool:
 
 
 def _had_field(token: str, name: str) -> bool:
-    """Tell whether a version token comes from a page that had the field."""
+    """Return whether a version token comes from a page that had the field."""
     key = merging.serialize({name: ""})
     return any(pair.startswith(key) for pair in token.partition(" ")[2].split("."))
 
 
-def _get_number(token: str) -> str:
+def _get_version_number(token: str) -> str:
     return token.partition(" ")[0]
 
 
-def _keep_look(typed: str | None, stored: str) -> str:
+def _keep_formatting(typed: str | None, stored: str) -> str:
     """Return the stored text, with its formatting, if the same words were posted."""
     words = RichText.from_text(stored).words
-    return stored if clean_text(typed or "") in {clean_text(stored), clean_text(words)} else typed or ""
+    if clean_text(typed or "") in {clean_text(stored), clean_text(words)}:
+        return stored
+    return typed or ""
 
 
 class OldPositionForm(NumbersForm, EditForm):
@@ -125,6 +130,7 @@ class OldPositionForm(NumbersForm, EditForm):
 
     @classmethod
     def _read(cls, round_: Preparation, token: str, *, posted_prefix: str) -> Self:
+        """Build the form from the request, with today's field names and a version that can detect a conflict."""
         prefix = f"round{round_.id}-"
         names = {posted_prefix + name: prefix + name for name in _POSITION_FIELDS}
         posted = MultiDict({new: request.form[old] for old, new in names.items() if old in request.form})
@@ -133,7 +139,7 @@ class OldPositionForm(NumbersForm, EditForm):
         if _had_field(token, f"{posted_prefix}ore"):
             posted[f"{prefix}version"] = _rename_fields(token, names)
         elif token:
-            posted[f"{prefix}version"] = _get_number(token)
+            posted[f"{prefix}version"] = _get_version_number(token)
         elif round_.position or round_.position_text or round_.notes or round_.share != Share():
             raise DomainError("old_post.version_missing", name=round_.application.name, field_name=f"{prefix}version")
         else:  # there is nothing to overwrite
@@ -162,11 +168,11 @@ class OldPositionForm(NumbersForm, EditForm):
         return stance, self.ore.data if stance is Stance.GRANT_IN_PART else None
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Also refuse a new amount that says something else than the stance."""
+        """Also refuse a new amount that contradicts the stance."""
         is_valid = bool(super().validate(extra_validators))
         stance, ore = self.position
-        whole = self.round.application.applied_ore if stance is Stance.GRANT else None
-        if self.ore.data and self.ore.data not in {ore, whole, self.round.position_ore}:
+        full_grant = self.round.application.applied_ore if stance is Stance.GRANT else None
+        if self.ore.data and self.ore.data not in {ore, full_grant, self.round.position_ore}:
             self.ore.errors = [*self.ore.errors, domain.SENTENCES["old_post.amount_alone"]]
             return False
         return is_valid
@@ -183,8 +189,8 @@ class OldPositionForm(NumbersForm, EditForm):
             version=self.expected_version,
             stance=stance,
             ore=ore,
-            text=_keep_look(self.text.data, round_.position_text),
-            notes=_keep_look(self.notes.data, round_.notes),
+            text=_keep_formatting(self.text.data, round_.position_text),
+            notes=_keep_formatting(self.notes.data, round_.notes),
             share=round_.share if is_same else None,
         )
 
@@ -192,7 +198,7 @@ class OldPositionForm(NumbersForm, EditForm):
 def _rename_fields(token: str, names: Mapping[str, str]) -> str:
     """Return the token with its hashes under the new names."""
     hashes = merging.deserialize(token.partition(" ")[2], names) or {}
-    return f"{_get_number(token)} {merging.serialize({names[name]: value for name, value in hashes.items()})}"
+    return f"{_get_version_number(token)} {merging.serialize({names[name]: value for name, value in hashes.items()})}"
 
 
 def read_parts(columns: Sequence[Column]) -> list[OldPositionForm | PositionForm]:
@@ -236,7 +242,7 @@ class OldMeetingForm(GroupMeetingForm):
         if not token:
             raise DomainError("old_post.version_missing", name="mötet", field_name="version")
         if not _had_field(token, "held_on"):  # today's hashes are of other fields
-            posted["version"] = _get_number(token)
+            posted["version"] = _get_version_number(token)
         form = cls.for_meeting(meeting, seats, formdata=posted)
         form.meeting = meeting
         return form
@@ -248,7 +254,7 @@ class OldMeetingForm(GroupMeetingForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         values = super().service_kwargs
-        values["other_points"] = _keep_look(self.other_points.data, self.meeting.other_points)
+        values["other_points"] = _keep_formatting(self.other_points.data, self.meeting.other_points)
         for field in (self.present_lines, self.absent_lines):
             if field.raw_data:
                 values[field.name] = field.data or ""

@@ -1,4 +1,4 @@
-"""Forms of a group's summons and notes."""
+"""Forms for a preparatory group's summons (kallelse) and meeting notes."""
 
 from collections.abc import Sequence
 from typing import Self
@@ -30,13 +30,13 @@ class PlanForm(OccasionFields, forms.EditForm):
         stored = {f"heading{point.id}": point.heading for point in points}
         form = cls.with_fields(fields, obj=meeting, data=stored)
         form.starts_at.flags.optional = form.ends_at.flags.optional = False  # only a draft can do without
-        for name in stored.keys() - request.form.keys():  # a colleague may have added it
+        for name in stored.keys() - request.form.keys():  # a colleague may have added the point since
             form[name].validators = ()
         return form
 
 
 class AdditionsForm(forms.Form):
-    """What is added in the same press. Nothing in it can conflict with a colleague's changes."""
+    """New points, files and guests, submitted with ``PlanForm``. They cannot conflict with a colleague's changes."""
 
     new_points = forms.LongTextField("Nya punkter", plain="list", limit=5000, description="En punkt på varje rad.")
     guest_name = forms.TextField("Gästens namn")

@@ -1,6 +1,6 @@
-"""Saves what a form of 0.1.0 to 0.3.0 posts: all of it, or nothing.
+"""Save a submission from the preparatory groups' forms of releases 0.1.0 to 0.3.0, either whole or not at all.
 
-Today's page has no fields for such a post, so a refusal is an error page that hands the texts back.
+Today's page has no fields to show such a submission in, so a refusal is an error page that returns the typed texts.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from app.kernel.http.web import ViewResponse, redirect_to
 
 
 def save_position(round_: Preparation) -> ViewResponse:
-    """Save a post to the page that a position used to have."""
+    """Save a group's position that was posted to its separate page of those releases."""
     with _explaining_refusal(), db.transaction() as session:
         form = OldPositionForm.from_position_page(require_open_round(round_))
         with _saving(form, round_.application.name):
@@ -36,7 +36,7 @@ def save_position(round_: Preparation) -> ViewResponse:
 
 
 def save_meeting(meeting: GroupMeeting) -> ViewResponse:
-    """Save a meeting with its date and positions. ``do=report`` makes the report, and no proposals, as it did."""
+    """Save a meeting with its date and positions. As in those releases, ``do=report`` makes no proposals."""
     actor = require_actor()
     action = request.form.get("do", "")
     with _explaining_refusal(), db.transaction() as session:
@@ -69,7 +69,7 @@ def save_meeting(meeting: GroupMeeting) -> ViewResponse:
 
 @contextmanager
 def _saving(form: Form, name: str) -> Iterator[None]:
-    """Run the block for a valid form; raise its errors, or the block's, under the name of what it is about."""
+    """Validate the form and run the block. Raise the errors of either as one refusal, labelled with ``name``."""
     if not form.validate():
         raise _build_refusal(form, name)
     try:

@@ -1,4 +1,4 @@
-"""The office's pages for a group's summons and notes."""
+"""The office's pages for writing and sending a preparatory group's summons (kallelse) and meeting notes."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -49,13 +49,15 @@ def group_summons(meeting_id: int) -> ViewResponse:
     meeting = get_meeting_or_404(meeting_id)
     points = summons_queries.list_points(session, meeting_id)
     draft = summoning.draft_summons(session, meeting)
+    # The page returns this checksum, so that only the text and the recipients that were shown are sent.
     shown = str(editing.content_version([draft.fingerprint, draft.names]))
     form = PlanForm.for_meeting(meeting, points)
     additions = AdditionsForm.for_points(points)
     if form.is_submitted():
-        if all([form.validate(), additions.validate()]) and form.run_service(_save, meeting, points, form, additions):
+        is_valid = all([form.validate(), additions.validate()])  # both, so that all errors are shown
+        if is_valid and form.run_service(_save, meeting, points, form, additions):
             if request.form.get("do") == "send":
-                return _send(meeting, is_read=request.form.get("shown") == shown)
+                return _send(meeting, is_as_shown=request.form.get("shown") == shown)
             return flash_and_redirect("Kallelsen är sparad.", ".group_summons", meeting_id=meeting_id)
         form.general_errors += [message for _, message in additions.summary_errors]
         if any(upload.filename for _, upload in request.files.items(multi=True)):
@@ -84,6 +86,7 @@ def group_summons(meeting_id: int) -> ViewResponse:
 def _save(
     session: Session, meeting: GroupMeeting, points: Sequence[GroupPoint], form: PlanForm, additions: AdditionsForm
 ) -> None:
+    """Save the page's fields and additions, and then carry out the clicked button, which ``do`` names."""
     actor = require_actor()
     meeting_queries.lock_group_meeting(session, meeting.id)
     headings = {point: form[name].data for point in points if (name := f"heading{point.id}") in request.form}
@@ -95,10 +98,12 @@ def _save(
         occasion=form.to_dataclass(Occasion),
         headings=headings,
     )
-    if reason := additions.release_reason.data:
+    if reason := additions.release_reason.data:  # approves sending files that seem to hold sensitive data
         findings = recipients.list_findings(session, [file.file_version for point in points for file in point.files])
-        read = [finding for finding in findings if screening.finding_key(finding) in request.form.getlist("finding")]
-        approve_findings(session, actor=actor, findings=read, reason=reason)
+        shown_findings = [
+            finding for finding in findings if screening.finding_key(finding) in request.form.getlist("finding")
+        ]
+        approve_findings(session, actor=actor, findings=shown_findings, reason=reason)
     for point in points:
         for upload in filter(None, additions[f"files{point.id}"].data or ()):
             planning.add_file(session, actor=actor, point=point, filename=upload.filename, content=upload.read())
@@ -113,14 +118,14 @@ def _save(
         summoning.dismiss_former(session, meeting)
 
 
-def _send(meeting: GroupMeeting, *, is_read: bool) -> ViewResponse:
+def _send(meeting: GroupMeeting, *, is_as_shown: bool) -> ViewResponse:
     """Send in a transaction of its own, so that a refusal loses nothing that was typed or uploaded."""
     form = Form()
-    with db.reading_ahead() as reading:
+    with db.reading_ahead() as reading:  # scan the files before the write lock is taken
         recipients.list_findings(
             reading, [file.file_version for file in summons_queries.list_point_files(reading, meeting.id)]
         )
-    if not is_read:
+    if not is_as_shown:
         form.add_domain_error(DomainError("group.summons_changed"))
     elif count := form.run_for_result(summoning.send_summons, actor=require_actor(), meeting_id=meeting.id):
         flash(f"Kallelsen är diarieförd och skickas till {count} mottagare.", "success")

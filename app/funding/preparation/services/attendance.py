@@ -1,7 +1,8 @@
-"""Attendance at a group's meeting, and its members' regrets.
+"""Attendance at a preparatory group's meeting, and members' notices that they cannot come ("regrets").
 
-A regret is a line among the meeting's absent, as when the office unticks a member in advance. The office can therefore
-correct it, and a move to another day clears it.
+Attendance is stored as text, one attendee on each line of ``meeting.present`` and ``meeting.absent``. A regret is a
+line among the absent, as when the office unticks a member in advance. The office can therefore correct it, and moving
+the meeting to another day clears it.
 """
 
 from collections.abc import Collection, Sequence
@@ -36,14 +37,15 @@ class Respondent(NamedTuple):
 
 def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> AttendanceLines:
     """Return the lines of the seats and of the recorded attendance, with the names as they are now."""
-    names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
-    recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
-    unrecorded_names = [name for name in names if name not in recorded_lines]
-    present, absent = (
-        [line if line in names else _match_renamed_seat(line, unrecorded_names) for line in lines if line.strip()]
-        for lines in (meeting.present.splitlines(), meeting.absent.splitlines())
-    )
-    return AttendanceLines(names, present, absent)
+    seated = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
+    recorded = f"{meeting.present}\n{meeting.absent}".splitlines()
+    unrecorded = [line for line in seated if line not in recorded]
+
+    def read_lines(text: str) -> list[str]:
+        lines = [line for line in text.splitlines() if line.strip()]
+        return [line if line in seated else _match_renamed_seat(line, unrecorded) for line in lines]
+
+    return AttendanceLines(seated, read_lines(meeting.present), read_lines(meeting.absent))
 
 
 def _format_attendee(seat: SeatRow) -> str:
@@ -69,7 +71,7 @@ def takes_regrets(meeting: GroupMeeting) -> bool:
 def find_respondent(
     session: Session, meeting: GroupMeeting, *, person_id: int | None = None, addresses: Collection[str] = ()
 ) -> Respondent | None:
-    """Find a member by her id, or by an address in lower case. A shared mailbox answers for nobody."""
+    """Find a member by her id, or by an address in lower case. An address that several members share finds nobody."""
     if not takes_regrets(meeting):
         return None
     seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
@@ -82,7 +84,7 @@ def find_respondent(
 def record_reply(
     session: Session, *, actor: Actor | None, meeting_id: int, person_id: int | None, declines: bool
 ) -> None:
-    """Record or withdraw a member's regret. Twice changes nothing.
+    """Record or withdraw a member's regret. Doing so twice changes nothing.
 
     Raises:
         DomainError: ``group.no_reply``.

@@ -1,4 +1,4 @@
-"""The meetings and rounds of a group that is being closed."""
+"""List the coming meetings and open applications of a preparatory group, for the page that closes the group down."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""A group's meeting in people's calendars. Invitations and feeds share its UID (RFC 5546)."""
+"""Build the iCalendar events for a preparatory group's meeting, for e-mailed invitations and for calendar feeds.
+
+Both use the meeting's UID, so a calendar shows it once (RFC 5546).
+"""
 
 from datetime import date, datetime
 
@@ -17,7 +20,7 @@ from app.kernel.mail.outbox import OutboxMessage
 
 
 def _build_event(meeting: GroupMeeting, title: str, *, is_cancelled: bool, advice: str = "") -> Event:
-    """Calendars are shared, so the event has neither the points nor a personal link."""
+    """Build the event. It has neither the agenda nor a personal link, since calendars are often shared."""
     event = Event()
     event.add("uid", meeting.calendar_uid)
     event.add("sequence", meeting.calendar_sequence)
@@ -48,10 +51,14 @@ def add_invitation(
     event = _build_event(meeting, title, is_cancelled=is_cancelled, advice=advice)
     event.add("organizer", f"mailto:{meeting.calendar_organiser}", parameters={"CN": sender})
     if is_invited:
-        is_read = reads_mail_to(meeting.calendar_organiser) and not is_cancelled
-        rsvp = "TRUE" if is_read and find_respondent(session, meeting, addresses=[message.recipient]) else "FALSE"
+        # Ask for a reply only if it will reach Klubba's inbox.
+        takes_replies = reads_mail_to(meeting.calendar_organiser) and not is_cancelled
+        rsvp = "TRUE" if takes_replies and find_respondent(session, meeting, addresses=[message.recipient]) else "FALSE"
         event.add("attendee", f"mailto:{message.recipient}", parameters={"PARTSTAT": "NEEDS-ACTION", "RSVP": rsvp})
-    message.calendar_method = "CANCEL" if is_cancelled else "REQUEST" if is_invited else "PUBLISH"
+    if is_cancelled:
+        message.calendar_method = "CANCEL"
+    else:
+        message.calendar_method = "REQUEST" if is_invited else "PUBLISH"
     calendar = days.new_calendar("sammantraden", message.calendar_method)
     calendar.add_component(event)
     message.calendar = days.serialize_calendar(calendar)

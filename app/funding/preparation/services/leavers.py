@@ -1,4 +1,4 @@
-"""The opinions that only somebody who leaves could give."""
+"""List the open opinions that only one person can give, for the page on which the office records her leaving."""
 
 from app.association.organisation.services.duties import Duty
 from app.funding.preparation import queries

@@ -1,4 +1,4 @@
-"""Telling a group's people that what they were given has changed."""
+"""E-mail the members of a preparatory group when an application that they were asked about changes."""
 
 from collections.abc import Collection
 from dataclasses import dataclass, field
@@ -18,7 +18,7 @@ from app.kernel.mail.templating import Email, render_email
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """The members that have given an opinion in a round, and those who speak for them in the group today."""
+    """The member organisations that have given an opinion in a round, and their present representatives."""
 
     round: Preparation | None = None
     members: list[str] = field(default_factory=list)
@@ -34,7 +34,7 @@ def find_answered(session: Session, application: Application) -> Answered:
 
 
 def list_people(session: Session, round_: Preparation, opinions: Collection[Opinion]) -> list[Recipient]:
-    """List those who speak in the group today for the members behind these opinions."""
+    """List the people who represent these opinions' member organisations in the group today."""
     member_ids = {opinion.member_organisation_id for opinion in opinions}
     seats = seat_queries.list_seats_on(session, body_id=round_.body_id, day=clock.today()) if member_ids else ()
     return [
@@ -52,7 +52,7 @@ def _queue(session: Session, round_: Preparation, email: Email, people: list[Rec
 
 
 def tell_answered(session: Session, application: Application, email: Email) -> int:
-    """E-mail those who have given an opinion in the latest round; return to how many."""
+    """E-mail the members that have given an opinion in the latest round, and return the number of e-mails."""
     answered = find_answered(session, application)
     return _queue(session, answered.round, email, answered.people) if answered.round else 0
 
@@ -64,7 +64,7 @@ def tell_of_completion(session: Session, application: Application) -> None:
 
 
 def release_group(session: Session, round_: Preparation, sentence: str) -> None:
-    """Take an application off the group's coming meeting, and say why to those who were asked."""
+    """Take an application off the group's coming meeting, and e-mail ``sentence`` to those asked for an opinion."""
     meetings.leave_meeting(round_)
     if round_.meeting_only:
         return

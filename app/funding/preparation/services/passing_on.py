@@ -63,7 +63,10 @@ def pass_on(session: Session, *, actor: Actor, application_id: int, body_id: int
 
 
 def _drop_drafted_proposal(session: Session, round_: Preparation) -> None:
-    """Delete a proposal that only repeats the position. It would pass for the office's own, and beat the next one."""
+    """Delete a proposed ruling that only repeats the group's position.
+
+    It would be taken for the office's own proposal, and be kept instead of one from the next group's position.
+    """
     proposal = ruling_queries.find_proposal(session, round_.application_id)
     lines = ruling_queries.list_applied_lines(session, round_.application_id)
     drafted = normalise_ruling(handover.draft_ruling(session, round_), lines)

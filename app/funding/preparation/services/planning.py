@@ -1,4 +1,4 @@
-"""What a group's summons says: time and place, points, files and guests."""
+"""Edit the contents of a preparatory group's summons: time and place, agenda points, files and guests."""
 
 import hashlib
 import uuid
@@ -60,7 +60,10 @@ def save_plan(
 def add_points(
     session: Session, *, actor: Actor, meeting: GroupMeeting, headings: Iterable[str], seen: Collection[GroupPoint] = ()
 ) -> None:
-    """Add a point for each line. A repeated post finds them all among the points it has not seen, and adds nothing."""
+    """Add a point for each line. ``seen`` are the points that the submitted page showed.
+
+    If all the lines are already among the other points, the form was submitted twice, and nothing is added.
+    """
     stored = summons_queries.list_points(session, meeting.id)
     added = [_strip_list_mark(line) for line in map(str.strip, headings) if line]
     if Counter(added) <= Counter(point.heading for point in stored if point not in seen):
@@ -119,7 +122,7 @@ def add_file(session: Session, *, actor: Actor, point: GroupPoint, filename: str
 
 
 def remove_file(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
-    """Take a file off its point. No link opens it any more, but one that was sent stays in the register."""
+    """Take a file off its point, and so off the personal links. One that was sent stays in the register."""
     file = db.or_404(
         next((file for file in summons_queries.list_point_files(session, meeting.id) if file.id == row_id), None)
     )

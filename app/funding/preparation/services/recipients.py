@@ -1,4 +1,4 @@
-"""Who gets a group's summons and notes, and what their personal links open (rules O3, GDPR)."""
+"""List the recipients of a preparatory group's summons and notes, and check their personal links (rules O3, GDPR)."""
 
 from __future__ import annotations
 
@@ -29,11 +29,14 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 PATH = "/svara/grupp"  # the proxy does not log /svara/
-_LINK_TERM = timedelta(days=60)  # after the meeting, or after a later sending
+_LINK_TERM = timedelta(days=60)  # a link works this long after the meeting, or after a later sending
 
 
 def list_recipients(session: Session, meeting: GroupMeeting) -> list[Recipient]:
-    """List today's group, or the members, and the guests. Those who cannot be e-mailed have no address."""
+    """List the guests and today's group, or for a consultation the member organisations.
+
+    A recipient who may not be e-mailed gets an empty address.
+    """
     today = clock.today()
     if meeting.is_consultation:
         people = [
@@ -56,7 +59,7 @@ def map_names(people: Iterable[Recipient | GroupRecipient]) -> dict[str, str]:
 
 
 def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
-    """Return the names, by address, of those who hold a summons and may still be e-mailed."""
+    """Map address to name for the recipients of the latest summons who may still be e-mailed."""
     summons = summons_queries.find_summons(session, meeting.id)
     return map_names(
         row for row in (summons.recipients if summons else ()) if departure_queries.may_email(session, row.email)
@@ -64,7 +67,7 @@ def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
 
 
 def resolve_link(session: Session, token: str) -> GroupRecipient | None:
-    """Return the owner of a link, for as long as she would be summoned."""
+    """Return a link's recipient, unless it has expired, her account is closed or she would not be summoned today."""
     recipient = summons_queries.find_recipient(session, hash_token(token))
     if recipient is None:
         return None
@@ -77,6 +80,7 @@ def resolve_link(session: Session, token: str) -> GroupRecipient | None:
 
 
 def list_findings(session: Session, uploads: Iterable[FileVersion]) -> list[FileFinding]:
+    """List the possibly sensitive data in the files that nobody has approved for sending."""
     findings = screening.list_file_findings(session, {file.sha256: file.filename for file in uploads})
     return screening.list_unapproved_findings(session, findings)
 

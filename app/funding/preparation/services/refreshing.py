@@ -1,4 +1,4 @@
-"""Carry an application's changed facts over to its proposal and its agenda items."""
+"""Update an application's proposed ruling and agenda items when the office changes its registered facts."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -24,20 +24,27 @@ from app.meetings.agenda.services.annexes import attach_stored_files
 
 @contextmanager
 def refreshing_agendas(session: Session, actor: Actor, application: Application) -> Iterator[None]:
-    """Wrap a change of the facts. Generated text is replaced; text that a person has edited gets an addition."""
-    old_heading, old_text = application.heading, build_default_background(session, application)
+    """Wrap a change of the facts. Generated text is then replaced, and text that a person has edited is added to."""
+    old_heading = application.heading
+    old_text = build_default_background(session, application)
     old_file_ids = {paper.file_version_id for paper in list_application_papers(session, application)}
     old_facts = queries.build_matter(application), queries.list_applied_lines(session, application.id)
+
     yield
-    if old_facts != (queries.build_matter(application), queries.list_applied_lines(session, application.id)):
+
+    new_facts = queries.build_matter(application), queries.list_applied_lines(session, application.id)
+    if new_facts != old_facts:
         _refresh_proposal(session, actor, application)
-    text, papers = build_default_background(session, application), list_application_papers(session, application)
+    text = build_default_background(session, application)
+    papers = list_application_papers(session, application)
     added = [(paper.title, paper.file_version_id, "") for paper in papers if paper.file_version_id not in old_file_ids]
     for item in list_items_about_case(session, get_case_id(application)):
         if item.meeting.state not in AGENDA_OPEN:
             continue
         if text != old_text:
-            kept = () if item.background in ("", old_text) else (item.background, "Uppgifterna har därefter ändrats.")
+            texts = [text]
+            if item.background not in ("", old_text):
+                texts = [item.background, "Uppgifterna har därefter ändrats.", text]
             edit_item(
                 session,
                 actor=actor,
@@ -45,14 +52,14 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
                 item_id=item.id,
                 version=item.version_id,
                 heading=application.heading if item.heading == old_heading else item.heading,
-                background=join_texts([*kept, text], Notation.MARKED),
+                background=join_texts(texts, Notation.MARKED),
             )
         attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=added)
         briefs.renew_attached_brief(session, actor, application, item)
 
 
 def _refresh_proposal(session: Session, actor: Actor, application: Application) -> None:
-    """A full grant stays a full grant, and a partial one keeps its amounts. A sent item follows too."""
+    """Save the proposal again, and update its agenda item. A full grant stays full; a partial one keeps its amounts."""
     row = queries.find_proposal(session, application.id)
     if row is None or application.state not in proposals.PROPOSABLE:
         return

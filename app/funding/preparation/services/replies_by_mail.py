@@ -1,4 +1,4 @@
-"""A member's answer to a group's summons, by e-mail or from her calendar, can be recorded as her reply."""
+"""Let the office record an incoming e-mail or calendar response as a member's reply to a group's summons."""
 
 from __future__ import annotations
 
@@ -22,19 +22,20 @@ if TYPE_CHECKING:
 
 
 def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
-    """Offer both replies for the meeting whose case or calendar event the post belongs to."""
+    """Offer "cannot come" and "will come" for the meeting whose case or calendar event the e-mail belongs to."""
     event = post.letter.event
     if not actor.may(KEEP_GROUPS) or not (event or post.case_id):
         return []
     deeds = []
     for meeting in summons_queries.list_summoned_meetings(session, clock.today()):
-        is_meant = event.uid == meeting.calendar_uid if event else post.case_id == meeting.case_id
-        if is_meant and (respondent := find_respondent(session, meeting, addresses=post.addresses)):
+        is_match = event.uid == meeting.calendar_uid if event else post.case_id == meeting.case_id
+        if is_match and (respondent := find_respondent(session, meeting, addresses=post.addresses)):
             deeds += [_offer(post.letter, meeting, respondent, declines=declines) for declines in (True, False)]
     return deeds
 
 
 def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent, *, declines: bool) -> Deed:
+    """Build one of the two choices. It is preselected if the member's own calendar sent that answer for this time."""
     seat = respondent.seat
     words = f"{seat.name} {'kan inte komma' if declines else 'kommer'}"
 
@@ -44,8 +45,8 @@ def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent
 
     begins = datetime.combine(meeting.held_on, db.require(meeting.starts_at), clock.STOCKHOLM)
     answer = emails.DECLINED if declines else emails.ACCEPTED
-    is_calendars = letter.event is not None and (letter.event.start, letter.event.answer) == (begins, answer)
-    is_own = letter.sender.email.lower() == seat.email.lower()
+    matches_calendar = letter.event is not None and (letter.event.start, letter.event.answer) == (begins, answer)
+    is_from_member = letter.sender.email.lower() == seat.email.lower()
     withdraws = respondent.has_declined and not declines  # never preselected: the regret may be the later answer
     return Deed(
         key=f"group:{meeting.id}:{meeting.held_on}:{seat.person_id}:{answer.lower()}",
@@ -53,5 +54,5 @@ def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent
         help="Det anmälda förhindret återkallas." if withdraws else "",
         case_id=meeting.case_id,
         run=run,
-        is_stated=is_calendars and is_own and not withdraws,
+        is_stated=matches_calendar and is_from_member and not withdraws,
     )

@@ -1,6 +1,8 @@
-"""Sending a group's summons, cancellation and notes. Each is registered in the meeting's case (rule O2).
+"""Send a preparatory group's summons, cancellation and meeting notes, and register each in its case (rule O2).
 
-They name an application only by its number, since guests and recused members get them too (rule PREP).
+A fingerprint of the text and the files identifies a version. Sending an unchanged version again reaches only new
+recipients, while a changed one goes to everybody. An application is named only by its case number, since guests and
+recused members get these e-mails too (rule PREP).
 """
 
 from __future__ import annotations
@@ -51,7 +53,7 @@ _record_audit = audit_log.Recorder("group_meeting")
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """What would be sent now, and to whom."""
+    """The summons or the notes as they would be sent now. ``earlier`` is the latest sending of the same kind."""
 
     text: str
     names: dict[str, str]  # by address
@@ -65,7 +67,7 @@ class Draft:
 
     @property
     def newcomers(self) -> dict[str, str]:
-        """Those who have not got this version."""
+        """The names, by address, of the recipients who have not been sent this version."""
         reached = recipients.map_names(self.earlier.recipients) if self.earlier and self.is_sent else {}
         return {address: name for address, name in self.names.items() if address not in reached}
 
@@ -95,7 +97,7 @@ def draft_notes(session: Session, meeting: GroupMeeting) -> Draft:
 
 
 def is_update_due(session: Session, meeting: GroupMeeting) -> bool:
-    """Say whether a coming meeting has been summoned, and somebody lacks what now applies."""
+    """Return whether a coming meeting has been summoned, and some recipient lacks the present version."""
     is_coming = meeting.held_on >= clock.today() and not (meeting.is_cancelled or meeting.file_version_id)
     if not (meeting.calendar_sequence and is_coming) or summons_queries.find_sending(
         session, meeting.id, SendingKind.NOTES
@@ -105,7 +107,7 @@ def is_update_due(session: Session, meeting: GroupMeeting) -> bool:
 
 
 def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
-    """Send the summons to those who lack this version, and return to how many."""
+    """Send the summons to the recipients who lack this version, and return their number."""
     meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     if meeting.held_on < clock.today():
         raise DomainError("group.has_been")
@@ -117,7 +119,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     check_typed_text(session, draft.text.replace(meeting.digital_link, ""), field="", about=())
     require_review(session, draft.text, about=meeting)
     dismiss_former(session, meeting)
-    holders = recipients.map_holders(session, meeting)
+    already_summoned = recipients.map_holders(session, meeting)
     meeting.calendar_sequence += 1
     # The organiser stays, or calendars take an update for somebody else's meeting.
     meeting.calendar_organiser = (
@@ -136,7 +138,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
             "funding/preparation/email/summons.txt",
             group=meeting.name,
             day=meeting.held_on,
-            is_update=address in holders,
+            is_update=address in already_summoned,
             is_consultation=meeting.is_consultation,
             agenda=draft.text,
             declining=explain_declining(session, meeting, address),
@@ -149,7 +151,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
 
 
 def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
-    """Take a coming meeting out of the calendars of those who are no longer summoned."""
+    """Send a cancellation to the people who were summoned to a coming meeting but are not among its recipients now."""
     summons = summons_queries.find_summons(session, meeting.id)
     if summons is None or meeting.held_on < clock.today():
         return
@@ -165,7 +167,7 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
 
 
 def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
-    """Call a meeting off, and return how many are told. Its applications wait for another meeting."""
+    """Cancel a meeting, and return the number of people notified. Its applications wait for another meeting."""
     meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     rounds = queries.list_meeting_rounds(session, meeting.id)
     has_notes = meeting.file_version_id or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES)
@@ -178,12 +180,12 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     summons = summons_queries.find_summons(session, meeting.id)
     if summons is None or meeting.held_on < clock.today():
         return 0
-    holders = recipients.map_holders(session, meeting)
+    summoned = recipients.map_holders(session, meeting)
     meeting.calendar_sequence += 1
     email = _render_cancellation(summons)
     sending = _register_text(session, actor, meeting, SendingKind.CANCELLATION, "Inställt möte", email.text)
-    _queue(session, sending, email, holders, is_cancelled=True)
-    return len(holders)
+    _queue(session, sending, email, summoned, is_cancelled=True)
+    return len(summoned)
 
 
 def reinstate_meeting(session: Session, *, actor: Actor, meeting_id: int) -> None:
@@ -197,7 +199,7 @@ def is_too_early_for_notes(meeting: GroupMeeting) -> bool:
 
 
 def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: bool = False) -> int:
-    """Make the notes in Word, register them and send them to those who lack this version; return to how many."""
+    """Render, register and send the notes to the recipients who lack this version, and return their number."""
     meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     if is_too_early_for_notes(meeting):
         raise DomainError("group.notes_too_early")
@@ -221,7 +223,7 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
         )
         _queue(session, sending, email, {address: name})
     _record_audit(session, actor, meeting, "notes", f"skickade anteckningarna till {len(names)} mottagare")
-    if marks_duty and meeting.is_consultation:
+    if marks_duty and meeting.is_consultation:  # tick off the yearly consultation with the members
         day = meeting.held_on
         reference = f"Ärende {meeting.case_number}"
         calendar.mark_duty(
@@ -339,7 +341,7 @@ def _issue_link(sending: GroupSending, address: str, name: str) -> str:
 
 
 def _issue_application_links(session: Session, meeting: GroupMeeting, names: Mapping[str, str]) -> dict[str, str]:
-    """Return links to the meeting's applications, by address, for those who speak for a member. Guests get none."""
+    """Map addresses to personal links to the meeting's applications. Only members' representatives get one."""
     rounds = [round_ for round_ in queries.list_open_rounds(session) if round_.meeting_id == meeting.id]
     member_ids = {opinion.member_organisation_id for round_ in rounds for opinion in round_.opinions}
     return {

@@ -1,4 +1,4 @@
-"""An application that the board has decided on before its preparation was finished."""
+"""End the preparation of an application that the board has decided on before the preparation was finished."""
 
 from sqlalchemy.orm import Session
 
@@ -17,7 +17,7 @@ completion_overtaken: Hook[[Session, Actor | None, int, int], None] = Hook()
 
 
 def end_preparation(session: Session, actor: Actor | None, application: Application) -> None:
-    """Make the application ready for the board, and release those who were asked for more."""
+    """Make the application ready for the board, and withdraw any open request for completion or for opinions."""
     if completion := application_queries.find_open_completion_request(session, application.id):
         completion_overtaken(session, actor, application.id, completion.number)
     if application.state is ApplicationState.SUBMITTED:
