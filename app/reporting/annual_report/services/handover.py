@@ -1,4 +1,4 @@
-"""The årsredovisning that somebody who leaves has not signed."""
+"""List the annual reports that a person has yet to sign, for the page on which the office records her leaving."""
 
 from app.association.organisation.services.duties import Duty
 from app.kernel.core.panels import PanelLink
