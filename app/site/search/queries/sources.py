@@ -302,7 +302,7 @@ def _load_group_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]
         texts[point.meeting_id] += [point.heading, point.note]
     meetings = select(GroupMeeting).where(GroupMeeting.id.in_(ids)).options(joinedload(GroupMeeting.body))
     for meeting in session.scalars(meetings):
-        heading = f"{meeting.name} {format_day(meeting.held_on)}"
+        heading = f"{meeting.name} {format_day(meeting.held_on, 'EEEE d MMMM y')}"  # as on its page
         text = _join_texts(*texts[meeting.id], meeting.other_points, meeting.place)
         yield SearchDocument(meeting.id, heading, meeting.held_on, text=text)
 
