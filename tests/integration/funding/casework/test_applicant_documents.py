@@ -59,7 +59,10 @@ class TestTheDecision:
         assert "Väntar på underskrift" in agreement_page.words
         application_page = client.get(f"/ansokningar/{granted.id}")
         assert "Läs överenskommelsen" in application_page.words
-        assert 'class="tag tag-warning"' in application_page.text
+        assert url in application_page.tree.xpath("//a/@href")
+        assert application_page.tree.xpath("//*[@class='workspace-line']/*[@class='tag tag-done']/span/text()") == [
+            "Beviljad"
+        ]
         assert "Beviljat belopp 600 000 kr" in application_page.words
         assert "Läs beslutet" not in application_page.words
         letters.send_letter(db_session, actor=actor, application_id=granted.id)
