@@ -12,10 +12,12 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import User
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
-from app.kernel.database import db, erasure
+from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.records.erasure import services
 from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.passages import Passage
+from app.records.erasure.services.passages import blank_in_log
 from tests.support import people, releases, traces
 from tests.support.installations import empty_app, run
 
@@ -34,8 +36,8 @@ def assert_a_passage_leaves_the_log(session: Session) -> None:
     entries = session.scalars(select(AuditEntry)).all()
     expected = [entry.sentence for entry in entries]
     for passage in ("ärendet", "till"):
-        assert erasure.blank_passage_in_log(session, act, entries, passage) > 5
-        expected = [re.sub(passage, "(texten är gallrad)", text, flags=re.IGNORECASE) for text in expected]
+        assert blank_in_log(session, act, Passage(passage), entries) > 5
+        expected = [re.sub(rf"\b{passage}\b", "(texten är gallrad)", text, flags=re.IGNORECASE) for text in expected]
     assert [entry.sentence for entry in entries] == expected
     assert not session.scalars(select(AuditEntry.id).where(AuditEntry.sealed_sentence.contains("ärendet"))).all()
 

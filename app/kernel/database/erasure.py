@@ -1,7 +1,6 @@
 """Overwrite sealed rows under an erasure, so that the audit chain still verifies (ADR 58)."""
 
 import json
-import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
@@ -17,7 +16,6 @@ from app.kernel.database.audit_chain import AuditSeal
 from app.kernel.database.audit_log import AuditEntry, HasIdentity, StateChange
 from app.kernel.database.audit_text import AuditText, SaltedText, change_words, prepare_text, store_texts
 from app.kernel.database.erasure_log import ERASED_TEXT, NO_GROUND, ErasedRow, Erasure, PendingCleanup
-from app.kernel.text.sensitive import MASKED, mask_personal_numbers
 
 
 def overwrite(session: Session, erasure: Erasure, row: HasIdentity, **values: Any) -> None:
@@ -103,19 +101,6 @@ def _read_sealed_values(session: Session, table: Table, row_id: int) -> dict[str
 def blank_log_entry(session: Session, erasure: Erasure, entry: AuditEntry) -> None:
     """Erase an audit entry's text and details. Its time, person, action and subject stay."""
     _rewrite_entry(session, erasure, entry, ERASED_TEXT, {})
-
-
-def blank_passage_in_log(session: Session, erasure: Erasure, entries: Iterable[AuditEntry], passage: str) -> int:
-    """Blank a passage, in any case and spacing, in entries of any release. Return how many entries had it.
-
-    The passage is also found as the log has it, with its personnummer masked.
-    """
-    forms = {passage, mask_personal_numbers(passage)}
-    words = [form.split() for form in sorted(forms) if form.replace(MASKED, "").strip()]
-    if not words:
-        return 0
-    pattern = re.compile("|".join(r"\s+".join(map(re.escape, form)) for form in words), re.IGNORECASE)
-    return redact_log(session, erasure, entries, lambda text: pattern.sub(ERASED_TEXT, text))
 
 
 def redact_log(session: Session, erasure: Erasure, entries: Iterable[AuditEntry], redact: Callable[[str], str]) -> int:

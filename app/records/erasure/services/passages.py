@@ -133,7 +133,7 @@ def _blank_hits(session: Session, act: Erasure, passage: Passage, hits: Sequence
         columns_by_row[hit.ref].append(hit.column)
     log_ids = {ref.key for ref in columns_by_row if ref.table in _LOG_TABLES}
     entries = [find_row(session, Ref("audit_entry", key)) for key in sorted(log_ids)]
-    erasure.redact_log(session, act, entries, lambda text: passage.blank_json(text, ERASED_TEXT))
+    blank_in_log(session, act, passage, entries)
     # Files go last: one of an early release is made again from rows that have been blanked.
     for ref, columns in sorted(columns_by_row.items(), key=lambda pair: pair[0].table == FILE):
         if ref.table in _LOG_TABLES or (row := find_row(session, ref)) is None:
@@ -146,6 +146,11 @@ def _blank_hits(session: Session, act: Erasure, passage: Passage, hits: Sequence
         if meeting is not None:
             drop_draft_packets(session, act, meeting.key)
     session.flush()
+
+
+def blank_in_log(session: Session, act: Erasure, passage: Passage, entries: Sequence[Any]) -> int:
+    """Blank the passage in entries of the audit log, and return how many had it."""
+    return erasure.redact_log(session, act, entries, lambda text: passage.blank_json(text, ERASED_TEXT))
 
 
 def _blank_row(session: Session, act: Erasure, passage: Passage, row: Any, columns: Sequence[str]) -> None:

@@ -14,7 +14,9 @@ from app.kernel.database import audit_chain, audit_log, db, erasure
 from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.kernel.database.audit_text import AuditText
 from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.passages import Passage
 from app.records.erasure.services import record_act
+from app.records.erasure.services.passages import blank_in_log
 from tests.integration.kernel.database.test_audit_chain import Thing, list_findings
 from tests.support import tampering, traces
 
@@ -48,7 +50,7 @@ def seal(session) -> AuditEntry:
 
 def blank(session, entry, passage) -> int:
     act = record_act(session, None, "en text", Ground(GroundKind.DECISION, "§ 1"))
-    count = erasure.blank_passage_in_log(session, act, [entry], passage)
+    count = blank_in_log(session, act, Passage(passage), [entry])
     erasure.request_compaction(session)
     session.commit()
     return count
@@ -90,9 +92,10 @@ def test_passages_are_blanked_one_at_a_time(db_session, write):
 
     assert blank(db_session, entry, "Anna Qzberg") == 1
     assert entry.sentence == "lade till ärendet ”Klagomål från (texten är gallrad) i Lycksele”"
-    assert entry.details == {"item": 3, "replaced": [["Bakgrund", "(texten är gallrad) är sjukskriven"]]}
+    both_lines = "(texten är gallrad)\n(texten är gallrad) är sjukskriven"
+    assert entry.details == {"item": 3, "replaced": [["Bakgrund", both_lines]]}
     assert list_findings(db_session) == []
-    assert [blank(db_session, entry, passage) for passage in ("Lycksele", "Lycksele", " ")] == [1, 0, 0]
+    assert [blank(db_session, entry, passage) for passage in ("Lycksele", "Lycksele", "Klago")] == [1, 0, 0]
     traces.assert_erased("Qzberg", "Lycksele", *salts)
 
     erasure.blank_log_entry(db_session, record_act(db_session, None, "allt", Ground(GroundKind.DECISION, "§ 2")), entry)
