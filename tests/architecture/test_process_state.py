@@ -17,7 +17,7 @@ SHARED = {
         association/organisation/queries/__init__:_select_board
         association/register/routes/__init__:_build_tab_conditions association/register/queries:_build_is_bound
         association/register/queries:_build_is_followed kernel/jobs/worker:punctual_jobs
-        association/organisation/services/features:unless_hidden kernel/jobs/worker:throttle
+        kernel/jobs/worker:throttle
         decisions/notice_board/queries:_select_appeal_facts decisions/extracts/queries:_is_outdated
         decisions/notice_board/queries:_select_active_postings decisions/public_minutes/queries:_is_newest_version
         documents/files/services/rendering:_renderers documents/word/ooxml:_compile_xpath

@@ -1,8 +1,6 @@
 """Turning features on and off, and dismissing the first steps."""
 
-from collections.abc import Callable
 from collections.abc import Set as AbstractSet
-from functools import cache
 
 from sqlalchemy.orm import Session
 
@@ -11,7 +9,7 @@ from app.association.organisation.domain import BodyKind
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.services.members import add_body
 from app.kernel.core.actor import Actor
-from app.kernel.core.features import Feature, is_shown
+from app.kernel.core.features import Feature
 from app.kernel.database import audit_log
 
 _record_audit = audit_log.Recorder("association")
@@ -34,17 +32,6 @@ def choose_features(
             _record_audit(session, actor, association, "features", f"{verb} delen {label}")
     if group_name and Feature.APPLICATIONS in features:
         add_body(session, actor=actor, name=group_name, kind=BodyKind.PREPARATORY)
-
-
-@cache  # return the same wrapper each time, so that subscribing stays idempotent
-def unless_hidden(work: Callable[[Session], None]) -> Callable[[Session], None]:
-    """Wrap a periodic task so that it pauses while its feature is turned off."""
-
-    def run(session: Session) -> None:
-        if is_shown(work, queries.get_hidden_features(session)):
-            work(session)
-
-    return run
 
 
 def dismiss_first_steps(session: Session, *, actor: Actor) -> None:

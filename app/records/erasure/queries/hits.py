@@ -42,8 +42,6 @@ _MAX_NAMED = 4  # places and labels in the record of an erasure
 MAX_SHOWN = 60  # choices and other hits on one page, and so choices in one erasure
 _FEW_MATTERS = 3
 
-Owners = Mapping[Ref, Sequence[Ref]]
-
 
 @dataclass(frozen=True, slots=True)
 class Place:

@@ -12,7 +12,7 @@ from app.association.organisation import queries
 from app.association.organisation.queries import get_association
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
-from app.association.organisation.services.features import choose_features, unless_hidden
+from app.association.organisation.services.features import choose_features
 from app.association.reminders import services as reminders
 from app.kernel.core.actor import Role
 from app.kernel.core.features import FEATURES_BY_NAME, Feature, find_features
@@ -112,10 +112,9 @@ def test_reminders_pause_while_their_feature_is_off(db_session, world, monkeypat
     remind.__module__ = "app.funding.reports.notifications"
     monkeypatch.setattr(reminders, "awaited", Hook())
     reminders.awaited.subscribe(remind)
-    for features, count in (({Feature.MEETINGS}, 0), (set(Feature), 2)):
+    for features, count in (({Feature.MEETINGS}, 0), (set(Feature), 1)):
         choose_features(db_session, actor=None, features=features)
         reminders.list_awaited_states(db_session)
-        unless_hidden(remind)(db_session)
         assert len(calls) == count
 
 
