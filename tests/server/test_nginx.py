@@ -108,11 +108,11 @@ def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path
     token = re.search(r'name="csrf_token" value="([^"]+)"', page)[1]
     origin = f"https://{NAME}:{secure}"
     form = {"Content-Type": "application/x-www-form-urlencoded", "Cookie": cookie}
-    _, answer = send_request("POST", f"csrf_token={token}&email=a@b.example&password=x", **form, Origin=origin)
+    refused, answer = send_request("POST", f"csrf_token={token}&email=a@b.example&password=x", **form, Origin=origin)
 
     assert "Strict-Transport-Security" in first.headers
-    assert "för gammal" not in answer
-    assert "lösenord" in answer
+    assert refused.status == 422  # for the wrong password; a form whose origin is not accepted gets 400
+    assert 'type="password"' in answer
     redirect = http.client.HTTPConnection("127.0.0.1", plain)
     redirect.request("GET", "/protokoll", headers={"Host": NAME})
     assert redirect.getresponse().headers["Location"] == f"https://{NAME}/protokoll"

@@ -322,7 +322,8 @@ def test_signer_gets_the_link_and_the_office_can_cancel_the_request(db_session, 
     assert cancelled.status_code == again.status_code == 303
     assert "Du får en länk när tjänsten har tagit emot det." in early.words
     assert "Underteckna hos Signeringen" in signer.words
-    assert "Godkänn i Klubba" not in signer.words
+    assert signer.status_code == 200
+    assert not signer.tree.xpath("//form//input[@name='sha256']")  # both forms that sign in Klubba have this field
     assert "Väntar på underskrift" in listed.words
     assert "Återkallad" in office.get(f"{DAY}/justering").words
 

@@ -122,7 +122,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     assert "Skriv en e-postadress till Älvby kommun" in office.post(send, data=form).words
     assert "Välj minst en mottagare" in office.post(send, data={"message": "Hej"}).words
     form |= {f"address_m{member_id}": f"Registrator <r{member_id}@medlem.example>" for member_id in ids}
-    assert office.post(send, data=form).status_code == office.post(send, data=form).status_code
+    assert [office.post(send, data=form).status_code for _ in range(2)] == [303, 303]
     first = [email for email in outbox() if email.heading.startswith("Årsredovisning 2016,")]
     assert len(first) == 6
     assert f"{REPORT}/revisionsberattelse" in first[-1].body
