@@ -45,9 +45,9 @@ test-machines: dev  ## Run the state-machine tests of decisions and payments wit
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/funding/payments/machine -k every_page
 
-test-all: test-machines  ## Run the state machines and all three tiers, as a release requires; installs as test-slow does
+test-all: dev  ## Run the state machines and every test on both databases, as a release requires; resumes (parts="unit browser")
 	@sh scripts/system_packages.sh
-	$(PYTEST) --record-pass
+	PYTEST_WORKERS=$(PYTEST_WORKERS) $(BIN)/python -m scripts.full_run $(parts)
 
 test-system: dev  ## Run the slow and thorough tests that need another program; installs as test-slow does
 	@sh scripts/system_packages.sh
@@ -60,12 +60,12 @@ slow-list: dev  ## Time the tests on a quiet machine, and write tests/slow.txt a
 	$(PYTEST) --tier quick --slow-list /dev/null --junitxml .cache/durations.xml -o junit_family=xunit1
 	$(BIN)/python -m scripts.slow_list .cache/durations.xml
 
-sure: sure-static  ## Run the static checks, then all tests on both databases with coverage
+sure: sure-static  ## Run the static checks, then what remains of test-all, and check its coverage
 	@sh scripts/system_packages.sh
 	@$(MAKE) --no-print-directory lint-js
-	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
+	@$(MAKE) --no-print-directory test-all parts=
+	$(BIN)/coverage json --quiet -o .coverage.json
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
-	@$(MAKE) --no-print-directory test-machines
 
 sure-static: lint types  ## Run the static checks only
 

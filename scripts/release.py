@@ -17,7 +17,7 @@ from sqlalchemy import create_engine, text
 from app import __version__
 from app.config import ROOT
 from app.kernel.database.db import require
-from scripts import offered, tested_commit
+from scripts import full_run, offered
 from tests.support import postgres
 from tests.support.database import create_postgresql
 
@@ -33,7 +33,7 @@ def main(version: str) -> None:
     """Do everything that can fail before anything in the checkout changes."""
     status = ["git", "status", "--porcelain"]
     changed = subprocess.run(status, check=True, stdout=subprocess.PIPE, text=True).stdout
-    if reason := refusal(version, __version__, changed, is_tested=tested_commit.has_passed(ROOT)):
+    if reason := refusal(version, __version__, changed, is_tested=not full_run.list_remaining_parts(ROOT)):
         sys.exit(reason)
     number = following(offered.RELEASES)
     with tempfile.TemporaryDirectory(prefix="klubba-release-") as folder:
@@ -44,7 +44,7 @@ def main(version: str) -> None:
         pack(stored, offered.RELEASES / f"{number}.tar.xz")
     gather(ROOT, version, datetime.now(UTC).date())
     print(f"{version} is made, as number {number} in tests/releases. Read CHANGELOG.md, run")
-    print(f"make sure, then: git add -A && git commit -m 'Release {version}'")
+    print(f".venv/bin/pytest tests/releases, then: git add -A && git commit -m 'Release {version}'")
 
 
 def refusal(version: str, current: str, changed: str, *, is_tested: bool) -> str:
@@ -55,7 +55,7 @@ def refusal(version: str, current: str, changed: str, *, is_tested: bool) -> str
     if changed:
         return f"Commit or remove what is not committed, or it becomes part of it:\n{changed}"
     if not is_tested:
-        return "Run make test-all first. It must pass on this commit, with no test skipped."
+        return "Run make test-all first. The state machines and every test must pass on this commit."
     return "" if postgres.is_available() else f"{postgres.MISSING}: a release keeps its backup too."
 
 

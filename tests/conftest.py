@@ -36,7 +36,6 @@ from tests.support import (
     compiled,
     costs,
     database,
-    full_run,
     locked_readers,
     oidc_provider,
     people,
@@ -111,7 +110,7 @@ def _get_skip_reason(report: Any) -> str:
 
 def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
     """Let a run choose its tier, its order and its databases."""
-    for plugin in (programs, tiers, shuffle, costs, full_run):
+    for plugin in (programs, tiers, shuffle, costs):
         pluginmanager.register(plugin)
     parser.addoption(
         "--databases",

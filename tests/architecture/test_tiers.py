@@ -14,7 +14,7 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from app.config import ROOT
-from scripts import slow_list, tested_commit
+from scripts import slow_list
 from tests.support import postgres, processes, releases, tiers
 
 SUITE = """
@@ -76,7 +76,7 @@ def run_suite(folder: Path, *options: str, suite: str = SUITE) -> dict[str, str]
             "PATH": f"{machine}:{os.defpath}",
             "PYTHONPATH": str(ROOT),
             "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
-            "PYTEST_PLUGINS": "tests.support.programs,tests.support.tiers,tests.support.shuffle,tests.support.full_run",
+            "PYTEST_PLUGINS": "tests.support.programs,tests.support.tiers,tests.support.shuffle",
             postgres.RUN_DIRECTORY: str(machine),
         }
         arguments = [f"--slow-list={machine}/slow.txt", "--junitxml=report.xml", *options]
@@ -208,35 +208,3 @@ def test_the_slow_list_names_functions_as_the_tiers_look_them_up(tmp_path):
     run_suite(tmp_path, "-k", "listed or plain", "-o", "junit_family=xunit1")
 
     assert slow_list.read_durations(tmp_path / "report.xml").keys() == {LISTED, "test_suite.py::test_plain"}
-
-
-@pytest.mark.slow
-def test_only_a_whole_run_on_a_clean_commit_counts_for_a_release(tmp_path):
-    passing = "def test_one(): pass\ndef test_two(): pass\n"
-    skipping = "import pytest\n@pytest.mark.tesseract\ndef test_one(): pytest.skip('missing')\n"
-
-    def commit(suite):
-        (tmp_path / "test_suite.py").write_text(suite)
-        git = "git init -q && git add . && git -c user.name=Test -c user.email=test@example.org commit -qm next"
-        subprocess.run(["sh", "-ec", git], cwd=tmp_path, check=True)
-
-    def counts(suite, *options):
-        run_suite(tmp_path, "--record-pass", *options, suite=suite)
-        return tested_commit.has_passed(tmp_path)
-
-    (tmp_path / ".gitignore").write_text(".*cache\n__pycache__\nreport.xml\n")
-    commit(skipping)
-    assert not counts(skipping)
-    assert not counts(passing)  # not committed
-    commit(passing)
-    assert not counts(passing, "-k", "one")
-    assert counts(passing)
-    commit("def test_one(): assert False\n")
-    assert not tested_commit.has_passed(tmp_path)
-    assert not counts("def test_one(): assert False\n")
-
-
-def test_a_pass_is_recorded_only_after_both_state_machines():
-    plan = subprocess.run(["make", "--dry-run", "test-all"], cwd=ROOT, capture_output=True, text=True, check=True)
-
-    assert re.findall(r"MACHINE_RUNS|--record-pass", plan.stdout) == ["MACHINE_RUNS", "MACHINE_RUNS", "--record-pass"]

@@ -60,9 +60,8 @@ class TestTheDecision:
         application_page = client.get(f"/ansokningar/{granted.id}")
         assert "Läs överenskommelsen" in application_page.words
         assert url in application_page.tree.xpath("//a/@href")
-        assert application_page.tree.xpath("//*[@class='workspace-line']/*[@class='tag tag-done']/span/text()") == [
-            "Beviljad"
-        ]
+        status = application_page.tree.xpath("//*[@class='workspace-line']/*[@class='tag tag-done']/span/text()")
+        assert status == ["Beviljad"]
         assert "Beviljat belopp 600 000 kr" in application_page.words
         assert "Läs beslutet" not in application_page.words
         letters.send_letter(db_session, actor=actor, application_id=granted.id)
