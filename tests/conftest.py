@@ -36,6 +36,7 @@ from tests.support import (
     compiled,
     costs,
     database,
+    failures,
     locked_readers,
     oidc_provider,
     people,
@@ -110,7 +111,7 @@ def _get_skip_reason(report: Any) -> str:
 
 def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
     """Let a run choose its tier, its order and its databases."""
-    for plugin in (programs, tiers, shuffle, costs):
+    for plugin in (programs, tiers, shuffle, costs, failures):
         pluginmanager.register(plugin)
     parser.addoption(
         "--databases",
