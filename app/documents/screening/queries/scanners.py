@@ -35,6 +35,8 @@ from app.kernel.text.word_styles import Styles, W
 _MAX_PAGES = 500
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
 _OFFICE_TYPES = (domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP)
+_CALENDAR = "text/calendar"
+_FOLDED_LINE = re.compile(r"\r?\n[ \t]")
 _NOTE_SUBTYPES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
 _TEXT_TAGS = {"p", "si", "is", "v"}  # "p": Word, PowerPoint, OpenDocument; the rest: Excel
 _COMMENT_TAGS = {"comment", "threadedComment", "cm", "annotation"}
@@ -216,6 +218,14 @@ def _scan_plain_text(content: bytes) -> Iterator[Found]:
     yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
 
 
+def _scan_calendar(content: bytes) -> Iterator[Found]:
+    """Scan an invitation or a reply to one (RFC 5545). An encoded value, such as an embedded file, is not read."""
+    text = _FOLDED_LINE.sub("", domain.decode_text(content) or content.decode("cp1252", "replace"))
+    yield from _scan_text(text.replace("\\n", "\n"))
+    if not text.startswith("BEGIN:VCALENDAR") or ";ENCODING=" in text.upper():
+        yield Found(SensitiveKind.UNREAD, "", "")
+
+
 def _scan_email(content: bytes) -> Iterator[Found]:
     """Scan the text and each attachment, which is named by its number, since a name may be sensitive."""
     try:
@@ -228,6 +238,8 @@ def _scan_email(content: bytes) -> Iterator[Found]:
         yield Found(SensitiveKind.UNREAD, "", "krypterat")
     for number, file in enumerate(message.files, start=1):
         media_type = domain.detect_incoming_type(file.filename, file.content)
+        if file.filename.lower().endswith(".ics"):
+            media_type = _CALENDAR
         # A message among the files is one that could not be read.
         for found in list_found(file.content, "" if media_type in emails.MEDIA_TYPES else media_type):
             yield found._replace(place=", ".join(filter(None, (name_attachment(number), found.place))))
@@ -235,6 +247,7 @@ def _scan_email(content: bytes) -> Iterator[Found]:
 
 _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Found]]] = {
     PDF: _scan_pdf,
+    _CALENDAR: _scan_calendar,
     **{media_type: partial(_scan_old_office, media_type) for media_type in domain.CURRENT_FORMATS},
     **dict.fromkeys(emails.MEDIA_TYPES, _scan_email),
     **{media_type: partial(_scan_office, media_type) for media_type in _OFFICE_TYPES},

@@ -14,6 +14,7 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.documents.screening import domain
 from app.documents.screening.models import FileScan
+from app.documents.screening.queries.scanners import list_found
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock
 from app.kernel.text.sensitive import SensitiveKind
@@ -97,6 +98,23 @@ def test_an_ordinary_message_asks_nothing_more(db_session, office, receive):
 
     assert (is_mark_unfolded(page), list_headings(page), values.pop("provision")) == (False, [], "")
     assert office.post(path, data=values).status_code == 303  # as a page of 1.0.0 posts it
+
+
+@pytest.mark.parametrize(
+    ("line", "kinds"),
+    [
+        ("COMMENT:Jag kommer.", []),
+        (f"COMMENT:Gäller\\n{NUMBER[:4]}\r\n {NUMBER[4:]}", [SensitiveKind.PERSONAL_NUMBER]),
+        ("ATTACH;ENCODING=BASE64;VALUE=BINARY:NjQwODIzLTMyMzQ=", [SensitiveKind.UNREAD]),
+    ],
+)
+def test_a_reply_from_a_calendar_is_read_as_text(line, kinds):
+    event = f"BEGIN:VEVENT\r\nUID:1@klubba.example\r\nDTSTART:20170224T080000Z\r\n{line}\r\nEND:VEVENT"
+    reply = f"BEGIN:VCALENDAR\r\nMETHOD:REPLY\r\n{event}\r\nEND:VCALENDAR\r\n"
+
+    findings = list_found(build_eml(files={"invite.ics": reply.encode()}), "message/rfc822")
+
+    assert [finding.kind for finding in findings] == kinds
 
 
 @pytest.mark.parametrize("is_new_case", [True, False])
