@@ -9,7 +9,7 @@ from typing import Any
 from PIL import Image, ImageDraw
 
 from app.association.organisation import queries as organisation
-from app.devtools.demo import earlier_years, frozen_on, year_drafts
+from app.devtools.demo import earlier_years, frozen_on, office_day, year_drafts
 from app.devtools.demo.people import Cast
 from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
@@ -127,15 +127,16 @@ def _describe_initiatives(document: YearDocument, document_args: dict[str, Any])
 
 def _adopt_at_meeting(player: Player, document_args: dict[str, Any]) -> None:
     """Adopt the annual report at a meeting whose minutes then become final."""
+    attested_on = office_day(_SIGNED_ON - timedelta(days=2))
     with frozen_on(ADOPTED_ON - timedelta(days=11)):
         meeting = player.plan(ADOPTED_ON)
         adopting.place_on_agenda(meeting_id=meeting.id, **document_args)
         player.summon(meeting)
     with frozen_on(ADOPTED_ON, 8):
-        player.open(meeting)
+        player.open(meeting, attested_on)
     with frozen_on(ADOPTED_ON, 14):
         player.close(meeting)
-    player.finish(meeting, attested_on=_SIGNED_ON - timedelta(days=2))
+    player.finish(meeting, attested_on=attested_on)
 
 
 def _play_audit_and_discharge(player: Player, document_args: dict[str, Any]) -> None:

@@ -66,11 +66,13 @@ class Player:
             reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
             summoning.cancel_meeting(**self.cast.on(meeting), reason=reason)
             return
+        is_signed = _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED)
+        signed_on = office_day(day + timedelta(days=demo.signed_after)) if is_signed else None
         # On the way to each state: so many days after the meeting, at an hour, this is done.
         stages: list[tuple[MeetingState, int, int, Callable[[Meeting], object]]] = [
             (_S.DRAFTING, -20, 10, partial(self._write_agenda, demo)),
             (_S.SUMMONED, -10, 13, self.summon),
-            (_S.IN_SESSION, 0, 12 if demo.is_presidium else 8, self.open),
+            (_S.IN_SESSION, 0, 12 if demo.is_presidium else 8, partial(self.open, signed_on=signed_on)),
             (_S.MINUTES_DRAFTING, 0, 13, partial(self._decide, demo)),
             (_S.FROZEN, 3, 9, self.freeze),
             (_S.ATTESTED, demo.signed_after, 10, self.attest),
@@ -86,7 +88,7 @@ class Player:
         if demo.upto is _S.FROZEN:  # only the secretary has signed
             with frozen_on(day + timedelta(days=4), 10):
                 self.sign(self.version(meeting), self.cast.director.person_id)
-        if _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED):
+        if is_signed:
             for key in demo.applications if sends_decisions else ():
                 self.desk.play_after_decision(key, day + timedelta(days=demo.signed_after + 2))
             self.mark_emails_sent()
@@ -175,11 +177,11 @@ class Player:
             update(OutboxMessage).where(OutboxMessage.sent_at.is_(None)).values(sent_at=clock.now(), attempts=1)
         )
 
-    def open(self, meeting: Meeting) -> None:
-        """Open the meeting, and set its chair, secretary and attester."""
+    def open(self, meeting: Meeting, signed_on: date | None = None) -> None:
+        """Open the meeting, and appoint its chair, secretary and attester. ``signed_on`` is the day they will sign."""
         session.open_meeting(**self.cast.on(meeting))
-        attestation_on = office_day(meeting.held_on + timedelta(days=7), later=True)
-        attestation_time = time(13)
+        attestation_on = signed_on or office_day(meeting.held_on + timedelta(days=7), later=True)
+        attestation_time = time(11)
         if meeting.held_on == self.today and not self.is_detailed:  # a visitor signs at once
             attestation_on = self.today
             attestation_time = ENDS
