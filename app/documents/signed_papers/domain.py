@@ -1,4 +1,4 @@
-"""What a comparison of a paper with its locked text can show, and how that is worded."""
+"""The outcomes of comparing a signed document's scan with its locked text, and their Swedish descriptions."""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -30,8 +30,9 @@ class Comparison:
 
 
 def describe_outcome(outcome: Outcome, paragraphs: tuple[int, ...] = (), confirmed_by: str = "") -> str:
-    """Say what was compared, and no more."""
-    where = f" i {'§' if len(paragraphs) == 1 else '§§'} {', '.join(map(str, paragraphs))}" if paragraphs else ""
+    """Describe an outcome in Swedish, without claiming more than the comparison can show."""
+    sign = "§" if len(paragraphs) == 1 else "§§"
+    where = f" i {sign} {', '.join(map(str, paragraphs))}" if paragraphs else ""
     confirmation = f" {confirmed_by} har läst dem och registrerat underskriften ändå." if confirmed_by else ""
     return {
         Outcome.SAME: "Klubba har jämfört orden på papperet med den låsta texten och fann ingen skillnad i dem. "

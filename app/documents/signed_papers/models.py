@@ -1,4 +1,4 @@
-"""What the comparison of each registered scan showed."""
+"""The stored results of comparing a signed document's scan with its locked text."""
 
 from datetime import datetime
 from typing import Any
@@ -15,7 +15,7 @@ from app.kernel.database.db import Base, enum_check
 
 
 class PaperCheck(Base):
-    """A scan without a row was not compared. The differing words are not kept, since both files are."""
+    """The result at upload. A scan without a row was not compared. The two files are kept, so their words are not."""
 
     __tablename__ = "paper_check"
     __table_args__ = (

@@ -1,4 +1,7 @@
-"""What may be said about a registered scan."""
+"""Look up how registered scans of signed documents compared with their locked texts.
+
+A scan has a ``PaperCheck`` from its upload, and also a ``PaperRecheck`` if the worker had to finish the comparison.
+"""
 
 from collections.abc import Collection, Sequence
 
@@ -14,7 +17,7 @@ from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str]:
-    """Map each scan to a sentence on what was compared. For one that has been replaced, it is of the newest file."""
+    """Map each scan to a Swedish sentence about its comparison. A replaced scan is described by its newest version."""
     unchecked = describe_outcome(Outcome.NOT_COMPARED)
     checks = _map_latest_checks(session, scan_ids)
     return {scan_id: unchecked if check is None else check.sentence for scan_id, check in checks.items()}
@@ -24,7 +27,7 @@ def describe_confirmed_differences(session: Session, scan_ids: Collection[int]) 
     """List a sentence for each scan that differs from the locked text, and that a person has accepted."""
     sentences = []
     for latest in _map_latest_checks(session, scan_ids).values():
-        # The worker's finding is unconfirmed until it is settled. A difference at the upload is always confirmed.
+        # Until the office has accepted the worker's result, only the result at upload is confirmed.
         check = latest.check if isinstance(latest, PaperRecheck) and not latest.settled_by else latest
         if check and check.outcome is Outcome.DIFFERS:
             sentences.append(check.sentence)
@@ -32,6 +35,7 @@ def describe_confirmed_differences(session: Session, scan_ids: Collection[int]) 
 
 
 def _map_latest_checks(session: Session, scan_ids: Collection[int]) -> dict[int, PaperRecheck | PaperCheck | None]:
+    """Map each scan to the last comparison of its newest version. The rows are ordered so that the newest one wins."""
     if not scan_ids:
         return {}
     version = aliased(FileVersion)

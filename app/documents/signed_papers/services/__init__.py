@@ -1,4 +1,8 @@
-"""Compare a scan with the locked text, and keep the outcome."""
+"""Check an uploaded scan of a signed document against the locked text, and record the outcome.
+
+A view calls ``compare_upload`` outside any transaction, since OCR is slow, and passes the result on to ``accept_scan``.
+A scan that differs is refused until the uploader confirms the differences.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,7 @@ from app.kernel.database import audit_log
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
-_CONFIRMATION = "accepts_differences"  # its value names the two files, so it holds for no other
+_CONFIRMATION = "accepts_differences"  # a form field; it posts ``CheckedScan.key``, so it holds only for those files
 _READING_SECONDS = 40  # a person waits, and a proxy often gives up after 60
 _CONVERSION_SECONDS = 12
 
@@ -39,7 +43,7 @@ class Upload(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class CheckedScan:
-    """A comparison, the two files that it is of, and whether a person has accepted its differences."""
+    """A comparison, the checksums of its two files, and whether the uploader has accepted its differences."""
 
     comparison: Comparison
     locked_sha256: str
@@ -98,7 +102,7 @@ def check_scan(docx: bytes, filename: str, content: bytes, *, seconds: float | N
 
 
 def _read_upload(filename: str, content: bytes, seconds: float | None) -> list[PaperPage]:
-    """A file that is no scan gives no pages; the service that stores it says what is wrong."""
+    """Read an upload's pages. An invalid file gives none, and is refused by the service that stores it."""
     try:
         media_type = files.validate_upload(filename, content)
         if media_type in CONVERTED_PICTURES:
@@ -113,7 +117,7 @@ def _read_upload(filename: str, content: bytes, seconds: float | None) -> list[P
 def accept_scan(
     session: Session, *, actor: Actor | None, scan: FileVersion, locked: FileVersion, check: CheckedScan | None
 ) -> None:
-    """Keep what was compared. Every scan of a signed paper passes here; without ``check`` nothing is claimed of it.
+    """Record a scan's comparison, and queue a recheck if it is unfinished. Without ``check``, nothing is recorded.
 
     Raises:
         DomainError: on ``file``, if it differs and nobody has confirmed that, or if other files were compared.

@@ -1,4 +1,8 @@
-"""The words of a locked Word file, with what a comparison must know about where each stands."""
+"""Read a locked Word file as a list of words, to compare with a scan of its signed printout.
+
+Each word knows its paragraph, § and table row. The headers and footers are read separately, since they recur on every
+printed page. The functions that split and normalise words are also used for the scan.
+"""
 
 import re
 import unicodedata
@@ -6,9 +10,8 @@ import zipfile
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from functools import reduce
 from io import BytesIO
-from operator import or_
+from typing import NamedTuple
 
 from app.documents.word.ooxml import PARAGRAPH, Element, find, find_text, parse_part, qname
 from app.kernel.text.word_runs import read_typed, read_typed_paragraph
@@ -23,6 +26,7 @@ _PRINTED = (
     "[not(ancestor::w:txbxContent or ancestor::w:del)]"
 )
 _COMPUTED = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:footnoteReference"
+_STYLE_REFERENCE = ".//w:instrText[contains(., 'STYLEREF')] | .//w:fldSimple[contains(@w:instr, 'STYLEREF')]"
 _SIGNATURES = re.compile(r"(?i)underskrift|namnteckning|namnförtydligande|signatur")
 _LAYOUT = re.compile(r"[\s•◦▪■●○·\ue000-\uf8ff]|_{2,}|\.{4,}")  # spaces, bullets, lines to write on, leaders
 _START = "Inledningen"
@@ -32,9 +36,9 @@ _START = "Inledningen"
 class Block:
     """A paragraph of the locked text."""
 
-    place: str
-    paragraph: int | None  # its §
-    row: int | None  # tells a table's rows apart
+    place: str  # "§ 54", or a heading
+    paragraph: int | None  # its § number
+    row: int | None  # a serial number for its table row
     is_computed: bool  # the word processor prints more or other words here: contents, a chart
     is_for_signing: bool  # its row has room for a signature
     has_bullet: bool
@@ -42,7 +46,7 @@ class Block:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class LockedWord:
-    key: str
+    key: str  # without case, accents and punctuation
     text: str  # as written, with what follows it up to the next word
     block: Block
     is_label: bool = False  # of a list item or a heading: "att", "3." or "2.1"
@@ -51,24 +55,29 @@ class LockedWord:
 @dataclass(frozen=True, slots=True)
 class LockedText:
     words: list[LockedWord]
-    margin_keys: Counter[str]  # what any page may begin or end with
-    margin_signs: Counter[str]
+    margin_keys: Counter[str]  # the words that any page's header and footer may have
+    margin_punctuation: Counter[str]
     headings: set[str]  # of the §§, as ``join_letters`` gives them
 
 
-def spell(text: str) -> str:
-    """Return the letters, figures and signs of a text, without what only lays it out."""
+class WordParts(NamedTuple):
+    leading: str  # punctuation
+    word: str
+    trailing: str
+
+
+def strip_layout(text: str) -> str:
+    """Return the text in lower case, without spaces, bullets, leaders and lines to write on."""
     return _LAYOUT.sub("", text.casefold()).replace("\u2010", "-")
 
 
-def list_signs(text: str) -> str:
-    return _WORD.sub("", spell(text))
+def extract_punctuation(text: str) -> str:
+    return _WORD.sub("", strip_layout(text))
 
 
-def split_signs(text: str) -> tuple[str, str, str]:
-    """Return the signs before a word, the word, and the signs after it."""
+def split_punctuation(text: str) -> WordParts:
     match = _WORD.search(text)
-    return (text[: match.start()], match[0], text[match.end() :]) if match else ("", "", "")
+    return WordParts(text[: match.start()], match[0], text[match.end() :]) if match else WordParts("", "", "")
 
 
 def normalise(text: str) -> str:
@@ -76,7 +85,7 @@ def normalise(text: str) -> str:
 
 
 def split_words(text: str) -> Iterator[tuple[str, str]]:
-    """Yield each word or number without case and accents, and as it is written."""
+    """Yield the key and the written text of each word or number. The text runs up to the next word."""
     text = normalise(text)
     matches = list(_WORD.finditer(text))
     starts = [0, *(match.start() for match in matches[1:]), len(text)]
@@ -90,39 +99,45 @@ def join_letters(text: str) -> str:
 
 
 def read_locked_text(docx: bytes) -> LockedText | None:
-    """Return None for what is no Word file, such as an erased one."""
+    """Read a Word file. Return None for other content, such as that of an erased file."""
     if not zipfile.is_zipfile(BytesIO(docx)):
         return None
     with zipfile.ZipFile(BytesIO(docx)) as archive:
         names = archive.namelist()
-        body = parse_part(archive.read(next(name for name in names if re.fullmatch(r"word/document\d*\.xml", name))))
-        headers, footers = (
-            [parse_part(archive.read(name)) for name in names if name.startswith(f"word/{kind}")]
-            for kind in ("head", "foot")
-        )
-        styles, numbering = (
-            parse_part(archive.read(name) if name in names else b"<none/>")
-            for name in ("word/styles.xml", "word/numbering.xml")
-        )
-    margins = [*headers, *footers]
+        body_name = next(name for name in names if re.fullmatch(r"word/document\d*\.xml", name))
+        body = parse_part(archive.read(body_name))
+        headers = [parse_part(archive.read(name)) for name in names if name.startswith("word/head")]
+        footers = [parse_part(archive.read(name)) for name in names if name.startswith("word/foot")]
+        styles = Styles(_parse_optional_part(archive, "word/styles.xml"))
+        numbering = Numbering(_parse_optional_part(archive, "word/numbering.xml"))
+
+    # A table's heading row is printed again on later pages, and so is a heading that a STYLEREF field quotes.
     repeated = find(body, ".//w:tr[w:trPr/w:tblHeader]//w:p")
-    if any(
-        find(margin, ".//w:instrText[contains(., 'STYLEREF')] | .//w:fldSimple[contains(@w:instr, 'STYLEREF')]")
-        for margin in margins
-    ):
+    if any(find(margin, _STYLE_REFERENCE) for margin in (*headers, *footers)):
         repeated += [paragraph for paragraph in body.iter(PARAGRAPH) if _is_heading(paragraph)]
-    keys, signs = Counter[str](), Counter[str]()
-    for alternatives in ([*map(_read_margin, headers)], [*map(_read_margin, footers)]):
-        keys += reduce(or_, (Counter(key for key, _ in split_words(text)) for text in alternatives), Counter())
-        signs += reduce(or_, (Counter(list_signs(normalise(text))) for text in alternatives), Counter())
-    again = normalise(" ".join(map(_read, repeated)))
-    keys.update(key for key, _ in split_words(again))
-    signs.update(list_signs(again))
+    repeated_text = normalise(" ".join(map(_read, repeated)))
+
+    margin_keys, margin_punctuation = Counter[str](), Counter[str]()
+    for alternatives in (headers, footers):
+        # A page has one header and one footer, so take the highest count among the alternatives.
+        keys, punctuation = Counter[str](), Counter[str]()
+        for text in map(_read_margin, alternatives):
+            keys |= Counter(key for key, _ in split_words(text))
+            punctuation |= Counter(extract_punctuation(normalise(text)))
+        margin_keys += keys
+        margin_punctuation += punctuation
+    margin_keys.update(key for key, _ in split_words(repeated_text))
+    margin_punctuation.update(extract_punctuation(repeated_text))
+
     headings = set()
     for paragraph in body.iter(PARAGRAPH):
         if paragraph not in repeated and _PARAGRAPH_NUMBER.match(text := _read(paragraph)):
             headings.add(join_letters(text))
-    return LockedText(_list_words(body, Styles(styles), Numbering(numbering)), keys, signs, headings - {""})
+    return LockedText(_list_words(body, styles, numbering), margin_keys, margin_punctuation, headings - {""})
+
+
+def _parse_optional_part(archive: zipfile.ZipFile, name: str) -> Element:
+    return parse_part(archive.read(name) if name in archive.namelist() else b"<none/>")
 
 
 def _read_margin(margin: Element) -> str:
@@ -132,37 +147,42 @@ def _read_margin(margin: Element) -> str:
 
 
 def _list_words(body: Element, styles: Styles, numbering: Numbering) -> list[LockedWord]:
-    found: list[LockedWord] = []
+    words: list[LockedWord] = []
     heading = ""
     place = _START
-    number = None
-    rows: dict[Element, tuple[int, bool]] = {}
+    paragraph_number = None
+    rows: dict[Element, tuple[int, bool]] = {}  # each table row's serial number, and whether it is for signing
     for paragraph in find(body, ".//w:p[not(ancestor::w:txbxContent)]"):
         text = " ".join(_read(paragraph).split())
         is_computed = bool(find(paragraph, _COMPUTED))
         match = _PARAGRAPH_NUMBER.match(text)
         if match and not is_computed and (_is_heading(paragraph) or match[0] == text):
-            number = int(match[1])
-            place = f"§ {number}"
-        elif text and number is None and _is_heading(paragraph):
+            paragraph_number = int(match[1])
+            place = f"§ {paragraph_number}"
+        elif text and paragraph_number is None and _is_heading(paragraph):
             place = text
-        heading = text if _is_heading(paragraph) else heading
+        if _is_heading(paragraph):
+            heading = text
         row = next(paragraph.iterancestors(qname("w:tr")), None)
         if row is not None and row not in rows:
             rows[row] = len(rows), _is_for_signing(row, heading)
         row_number, is_for_signing = (None, False) if row is None else rows[row]
-        chain = styles.list_chain(find_text(paragraph, "w:pPr/w:pStyle/@w:val"))
-        label = numbering.count_paragraph([paragraph, *chain])
-        block = Block(place, number, row_number, is_computed, is_for_signing or "___" in text, label == "-")
-        found += [LockedWord(key, written, block, is_label=True) for key, written in split_words(f"{label} ")]
-        words = list(split_words(f"{text} ")) or ([("", "")] if is_computed else [])
-        if not words and spell(text) and found:  # such as a dash in a cell
-            found[-1] = replace(found[-1], text=f"{found[-1].text}{normalise(text)} ")
-        found += [LockedWord(key, written, block) for key, written in words]
-    return found
+        style_chain = styles.list_chain(find_text(paragraph, "w:pPr/w:pStyle/@w:val"))
+        label = numbering.count_paragraph([paragraph, *style_chain])
+        is_for_signing = is_for_signing or "___" in text
+        block = Block(place, paragraph_number, row_number, is_computed, is_for_signing, has_bullet=label == "-")
+        words += [LockedWord(key, written, block, is_label=True) for key, written in split_words(f"{label} ")]
+        pieces = list(split_words(f"{text} "))
+        if not pieces and is_computed:  # an empty word keeps the place of a chart or a field
+            pieces = [("", "")]
+        elif not pieces and strip_layout(text) and words:  # only punctuation, such as a dash in a cell
+            words[-1] = replace(words[-1], text=f"{words[-1].text}{normalise(text)} ")
+        words += [LockedWord(key, written, block) for key, written in pieces]
+    return words
 
 
 def _is_for_signing(row: Element, heading: str) -> bool:
+    """Return whether a row has an empty cell, in a table whose heading or first row mentions signatures."""
     if not find(row, "./w:tc[not(normalize-space())]"):
         return False
     return bool(_SIGNATURES.search(" ".join([heading, *map(_read, find(row, "../w:tr[1]//w:p"))])))

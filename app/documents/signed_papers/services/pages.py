@@ -1,9 +1,12 @@
-"""The paper's pages, without their headers and footers and in the order of the locked text."""
+"""Prepare a scan's pages for comparison: separate their headers and footers, and put them in the locked text's order.
+
+A scan may have its pages in any order, and may hold several copies of the document, each with one signature.
+"""
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
 from difflib import SequenceMatcher, get_close_matches
 from statistics import fmean, median
 
@@ -11,155 +14,206 @@ from app.documents.pdf.ocr import Line
 from app.documents.pdf.paper_text import PaperPage
 from app.documents.signed_papers.services.locked_text import (
     LockedText,
+    extract_punctuation,
     join_letters,
-    list_signs,
     normalise,
     split_words,
 )
 from app.documents.word.marks import CODE_LABEL
 
 _MAX_MARGIN_LINES = 14
-_LEGIBLE = 75  # confidence
 _CODE = re.compile(rf"(?<={CODE_LABEL} ).{{7,12}}$")
-_MIN_HITS = 3  # runs of three words that show which page it is
-_MIN_HIT_SHARE = 0.15
-_MIN_OWN_SHARE = 0.6  # of the words of a page that is too short to have such runs
-_SURE = 88  # Tesseract's confidence in a word
-_SURE_OF_FIGURE = 75  # no dictionary raises it for a figure
-_CLEAR_PAGE = 88  # its mean on a page
+_MIN_UNIQUE_TRIGRAMS = 3  # to locate a page
+_MIN_KNOWN_TRIGRAM_SHARE = 0.15
+_MIN_SHORT_PAGE_SHARE = 0.6  # of its words must match, to locate a page without trigrams
+_MIN_LONG_WORD = 4  # letters; OCR of shorter words is too noisy to judge a page or a line by
+# Tesseract's confidence, from 0 to 100.
+_LEGIBLE_WORD = 75
+_SURE_WORD = 88
+_SURE_NUMBER = 75  # lower, since no dictionary raises it for a number
+_LEGIBLE_PAGE = 88  # the mean of its long words
 E_SIGNING = re.compile(
     r"(?i)\b(?:e-?)?sign(?:er|ed|ing|atur)|bank-?id|transa[ck]tion|verifi[ck]at|envelope|do[ck]ument.?(?:id|key|nyckel)"
     r"|(?:elektronisk|digital)\w* under(?:skri|teckn)|under(?:skri|teckn)\w* (?:elektroniskt|digitalt)"
 )
-_SERVICE_SIGNS = (
+_RECEIPT_TOPICS = (
     re.compile(r"(?i)\b(?:e-?)?sign(?:er|ed|ing|atur)|under(?:skri|teckn)"),
     re.compile(r"(?i)bank-?id|freja|e-legitimation|\beidas\b|\bpades\b|\bsha-?\d|\bip[- ]?ad+ress"),
     re.compile(r"(?i)transa[ck]tion|verifi[ck]at|envelope|do[ck]ument.?(?:id|key|nyckel)|audit trail"),
 )
-_DECIDING = re.compile(r"(?i)§\s*\d|\bbeslut(?:ar|ade|at)\b|\bbevilja|\d\s*(?:[tm]?kr|kronor)\b")
+_DECISION_WORDING = re.compile(r"(?i)§\s*\d|\bbeslut(?:ar|ade|at)\b|\bbevilja|\d\s*(?:[tm]?kr|kronor)\b")
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class PaperWord:
-    key: str
-    text: str
+    """A word of the scan."""
+
+    key: str  # without case, accents and punctuation
+    text: str  # as it was read, with the punctuation and space around it
     confidence: float
     page: "Page"
     starts_line: bool
 
     @property
     def is_sure(self) -> bool:
-        return self.confidence >= (_SURE_OF_FIGURE if self.key.isdecimal() else _SURE)
+        return self.confidence >= (_SURE_NUMBER if self.key.isdecimal() else _SURE_WORD)
 
 
 class Page:
-    """``words`` are the body's. ``spare`` are those of the lines that were taken for a header or a footer."""
+    """A scanned page, divided into the body's ``words`` and the header's and footer's ``margin_words``."""
 
     def __init__(self, number: int, page: PaperPage, locked: LockedText, stamps: set[str]) -> None:
         self.number = number
-        self.is_exact = page.is_exact
-        lines = [line for line in page.lines or () if line and _get_shape(line) not in stamps]
+        self.is_exact = page.is_exact  # read from a text layer, not by OCR
+        lines = [line for line in page.lines or () if line and _mask_numbers(line) not in stamps]
         self.is_stamped = len(lines) < sum(map(bool, page.lines or ()))
         start = self._count_margin_lines(lines, locked)
         end = len(lines) - self._count_margin_lines(lines[start:][::-1], locked)
-        self.words = self._split(*lines[start:end])
-        self.spare = self._split(*lines[:start], *lines[end:])
-        long_words = [word.confidence for word in self.words if len(word.key) > 3]  # noqa: PLR2004
-        self.is_clear = self.is_exact or (bool(long_words) and fmean(long_words) >= _CLEAR_PAGE)
+        self.words = self._split_words(*lines[start:end])
+        self.margin_words = self._split_words(*lines[:start], *lines[end:])
+        confidences = [word.confidence for word in self.words if len(word.key) >= _MIN_LONG_WORD]
+        self.is_legible = self.is_exact or (bool(confidences) and fmean(confidences) >= _LEGIBLE_PAGE)
 
-    def _split(self, *lines: Line) -> list[PaperWord]:
-        """A sign that stands alone goes with the word before it, or with the next if it begins the line."""
+    def _split_words(self, *lines: Line) -> list[PaperWord]:
+        """Split lines into words. Lone punctuation joins the word before it, or the next one if it begins a line."""
         words: list[PaperWord] = []
-        signs = ""
+        pending = ""  # text that belongs to no word yet
         for line in lines:
-            first = len(words)
-            for word in line:
-                signs += f"{normalise(word.text)} "
-                pieces = list(split_words(signs))
+            line_start = len(words)
+            for token in line:
+                pending += f"{normalise(token.text)} "
+                pieces = list(split_words(pending))
                 for key, text in pieces:
-                    words.append(PaperWord(key, text, word.confidence, self, starts_line=len(words) == first))
-                if not pieces and len(words) > first:
-                    words[-1] = replace(words[-1], text=words[-1].text + signs)
-                signs = "" if len(words) > first else signs
-            if signs and words:
-                words[-1] = replace(words[-1], text=words[-1].text + signs)
-                signs = ""
+                    words.append(PaperWord(key, text, token.confidence, self, starts_line=len(words) == line_start))
+                if len(words) > line_start:
+                    if not pieces:
+                        words[-1] = replace(words[-1], text=words[-1].text + pending)
+                    pending = ""
+            if pending and words:  # the line had only punctuation
+                words[-1] = replace(words[-1], text=words[-1].text + pending)
+                pending = ""
         return words
 
     def _count_margin_lines(self, lines: Sequence[Line], locked: LockedText) -> int:
-        body = (index for index, line in enumerate(lines[:_MAX_MARGIN_LINES]) if not self._is_margin(line, locked))
-        return next(body, min(len(lines), _MAX_MARGIN_LINES))
+        count = 0
+        while count < min(len(lines), _MAX_MARGIN_LINES) and self._is_margin(lines[count], locked):
+            count += 1
+        return count
 
     def _is_margin(self, line: Line, locked: LockedText) -> bool:
-        """Say whether a line has only the words of a header or footer, numbers, and scribbles such as initials."""
-        if self.is_exact and not self._split(line):  # such as a dash for an answer
-            return set(list_signs(normalise("".join(word.text for word in line)))) <= locked.margin_signs.keys()
+        """Return whether a line has only the words of a header or footer, numbers, and scribbles such as initials."""
+        if self.is_exact and not self._split_words(line):  # only punctuation, such as a dash for an answer
+            punctuation = extract_punctuation(normalise("".join(word.text for word in line)))
+            return set(punctuation) <= locked.margin_punctuation.keys()
         text = " ".join(word.text for word in line)
-        if re.match(r"\W*\d", text) and get_close_matches(join_letters(text), locked.headings, 1, 0.85):
-            return False  # Tesseract doubts the word after a § number, even when it reads it correctly
+        if re.match(r"\W*\d", text) and get_close_matches(join_letters(text), locked.headings, n=1, cutoff=0.85):
+            return False  # a § heading, whose first word Tesseract gives a low confidence even when it is right
         if not self.is_exact and (code := _CODE.search(text)):
-            line = line[: -len(code[0].split())]  # it is easily misread, and is compared separately
-        shortest = 1 if self.is_exact else 4
-        words = (word for word in self._split(line) if len(word.key) >= shortest and word.confidence >= _LEGIBLE)
-        unknown = (word.key for word in words if word.key.isalpha() and word.key not in locked.margin_keys)
-        return all(not self.is_exact and get_close_matches(key, locked.margin_keys, 1, 0.8) for key in unknown)
+            line = line[: -len(code[0].split())]  # the check code is easily misread, and is compared separately
+        unknown_keys = [
+            word.key
+            for word in self._split_words(line)
+            if word.confidence >= _LEGIBLE_WORD and word.key.isalpha() and word.key not in locked.margin_keys
+        ]
+        if self.is_exact:
+            return not unknown_keys
+        long_keys = [key for key in unknown_keys if len(key) >= _MIN_LONG_WORD]
+        return all(get_close_matches(key, locked.margin_keys, n=1, cutoff=0.8) for key in long_keys)
 
 
-def is_from_signing_service(page: Page) -> bool:
-    """It takes two of: signing, a means of identification, a reference. A §, a decision or an amount rules it out."""
+def is_signing_receipt(page: Page) -> bool:
+    """Return whether this is a signing service's receipt page.
+
+    It must mention two of: signing, a means of identification, a reference. A §, a decision or an amount rules it out.
+    """
     text = "".join(word.text for word in page.words)
-    return sum(bool(sign.search(text)) for sign in _SERVICE_SIGNS) > 1 and not _DECIDING.search(text)
+    return sum(bool(topic.search(text)) for topic in _RECEIPT_TOPICS) > 1 and not _DECISION_WORDING.search(text)
 
 
-def _get_shape(line: Line) -> str:
+def _mask_numbers(line: Line) -> str:
     return re.sub(r"\d+", "0", " ".join(word.text for word in line))
 
 
 def list_pages(paper: Sequence[PaperPage], locked: LockedText) -> list[Page]:
-    """A line that a signing service has stamped on every page is no part of the text. Any other line is."""
-    texts = [page.lines for page in paper if page.is_exact and page.lines]
-    shapes = [{_get_shape(line) for line in lines if len(line) > 1} for lines in texts]
-    stamps = set.intersection(*shapes) if len(shapes) > 1 else set()
-    known = {word.key for word in locked.words}
-    stamps = {stamp for stamp in stamps if any(key.isalpha() and key not in known for key, _ in split_words(stamp))}
-    stamps = {stamp for stamp in stamps if not _DECIDING.search(stamp)}
-    stamps = stamps if any(map(E_SIGNING.search, stamps)) else set()
+    """List the pages that could be read, without the lines that a signing service has stamped on them."""
+    stamps = _find_stamps(paper, locked)
     return [Page(number, page, locked, stamps) for number, page in enumerate(paper, 1) if page.lines is not None]
 
 
+def _find_stamps(paper: Sequence[PaperPage], locked: LockedText) -> set[str]:
+    """Return the lines, with their numbers masked, that an e-signing service has added to every page."""
+    text_layers = [page.lines for page in paper if page.is_exact and page.lines]
+    lines_by_page = [{_mask_numbers(line) for line in lines if len(line) > 1} for lines in text_layers]
+    repeated_lines = set.intersection(*lines_by_page) if len(lines_by_page) > 1 else set()
+    locked_keys = {word.key for word in locked.words}
+    stamps = set()
+    for line in repeated_lines:
+        has_new_word = any(key.isalpha() and key not in locked_keys for key, _ in split_words(line))
+        if has_new_word and not _DECISION_WORDING.search(line):
+            stamps.add(line)
+    return stamps if any(map(E_SIGNING.search, stamps)) else set()
+
+
+@dataclass(slots=True)
+class _Copy:
+    """The pages of one copy of the document."""
+
+    covered: set[int] = field(default_factory=set)  # the positions in the locked text that its pages have
+    middles: dict[Page, float] = field(default_factory=dict)  # each page's median position
+
+
 def sort_into_copies(pages: Sequence[Page], locked: LockedText) -> list[list[Page]]:
-    """Order the pages that belong to the text. One that comes again, as when each signs her own, begins a new copy."""
-    runs = list(_iter_runs([word.key for word in locked.words]))
-    counts = Counter(runs)
-    positions = {run: index for index, run in enumerate(runs) if counts[run] == 1}
-    found: dict[Page, set[int]] = {}
+    """Group the pages that belong to the locked text into copies of the document, each in reading order.
+
+    Each page is located by word trigrams that are unique in the locked text. A page with too few of them is searched
+    for among the words that no located page covers. A page joins the first copy that lacks most of its text, so a
+    repeated page starts a new copy.
+    """
+    positions_by_page = _locate_by_trigrams(pages, locked)
+    if not positions_by_page:
+        return []
+    covered: set[int] = set()
+    for positions in positions_by_page.values():
+        covered.update(range(min(positions), max(positions) + 3))  # to the end of the last trigram
+    uncovered_keys = [None if index in covered else word.key for index, word in enumerate(locked.words)]
+    copies: list[_Copy] = []
     for page in pages:
-        own = list(_iter_runs([word.key for word in page.words]))
-        hits = {positions[run] for run in own if run in positions}
-        if len(hits) >= _MIN_HITS and sum(run in counts for run in own) >= _MIN_HIT_SHARE * len(own):
-            found[page] = hits
-    taken = {index for hits in found.values() for index in range(min(hits), max(hits) + 3)}
-    rest = [None if index in taken else word.key for index, word in enumerate(locked.words)]
-    copies: list[tuple[set[int], list[tuple[float, Page]]]] = []
-    for page in pages:
-        hits = found.get(page) or (_find_short_page(page, rest) if found else set())
-        if not hits:
+        positions = positions_by_page.get(page) or _locate_short_page(page, uncovered_keys)
+        if not positions:
             continue
-        copy = next((copy for copy in copies if len(copy[0] & hits) < len(hits) / 2), None)
+        copy = next((copy for copy in copies if len(copy.covered & positions) < len(positions) / 2), None)
         if copy is None:
-            copies.append(copy := (set(), []))
-        copy[0].update(hits)
-        copy[1].append((median(hits), page))
-    return [[page for _, page in sorted(placed, key=lambda pair: pair[0])] for _, placed in copies]
+            copy = _Copy()
+            copies.append(copy)
+        copy.covered.update(positions)
+        copy.middles[page] = median(positions)
+    return [sorted(copy.middles, key=copy.middles.__getitem__) for copy in copies]
 
 
-def _find_short_page(page: Page, rest: Sequence[str | None]) -> set[int]:
-    """Look for a page among the words that no other page has."""
+def _locate_by_trigrams(pages: Sequence[Page], locked: LockedText) -> dict[Page, set[int]]:
+    """Map each page that can be located to the positions of its unique trigrams in the locked text."""
+    locked_trigrams = _list_trigrams([word.key for word in locked.words])
+    counts = Counter(locked_trigrams)
+    unique_positions = {trigram: index for index, trigram in enumerate(locked_trigrams) if counts[trigram] == 1}
+    positions_by_page = {}
+    for page in pages:
+        trigrams = _list_trigrams([word.key for word in page.words])
+        positions = {unique_positions[trigram] for trigram in trigrams if trigram in unique_positions}
+        known_count = sum(trigram in counts for trigram in trigrams)
+        if len(positions) >= _MIN_UNIQUE_TRIGRAMS and known_count >= _MIN_KNOWN_TRIGRAM_SHARE * len(trigrams):
+            positions_by_page[page] = positions
+    return positions_by_page
+
+
+def _locate_short_page(page: Page, uncovered_keys: Sequence[str | None]) -> set[int]:
+    """Return the positions of a page's words among those that no other page has; none if too few match."""
     keys: list[str | None] = [word.key for word in page.words]
-    blocks = SequenceMatcher(None, rest, keys, autojunk=False).get_matching_blocks()
-    hits = {index for start, _, size in blocks if size >= min(2, len(keys)) for index in range(start, start + size)}
-    return hits if len(hits) >= _MIN_OWN_SHARE * len(keys) else set()
+    positions: set[int] = set()
+    for start, _, size in SequenceMatcher(None, uncovered_keys, keys, autojunk=False).get_matching_blocks():
+        if size >= min(2, len(keys)):
+            positions.update(range(start, start + size))
+    return positions if len(positions) >= _MIN_SHORT_PAGE_SHARE * len(keys) else set()
 
 
-def _iter_runs(keys: Sequence[str]) -> Iterator[tuple[str, str, str]]:
-    return zip(keys, keys[1:], keys[2:], strict=False)
+def _list_trigrams(keys: Sequence[str]) -> list[tuple[str, str, str]]:
+    return list(zip(keys, keys[1:], keys[2:], strict=False))

@@ -1,4 +1,8 @@
-"""The worker finishes a comparison that the upload had no time for, and the office settles its result."""
+"""Finish the comparison of a scan in the worker, when the upload ran out of time.
+
+If the scan differs from the locked text, or cannot be read, the office gets a task and settles it by accepting the
+scan.
+"""
 
 from datetime import timedelta
 
@@ -34,11 +38,11 @@ def _finish_comparison(lease: Lease) -> None:
     if not check.is_finished:
         raise RetryableError("signed_paper.unfinished")
     with _QUEUE.locked(lease) as (_, recheck):
-        confirmed = recheck.differences
+        confirmed_at_upload = recheck.differences
         store_comparison(recheck, check.comparison)
         recheck.state = JobState.DONE
         recheck.finished_at = clock.now()
-        if confirmed and recheck.differences == confirmed:  # the uploader has answered for these already
+        if confirmed_at_upload and recheck.differences == confirmed_at_upload:  # nothing new to ask about
             recheck.settled_by = recheck.check.confirmed_by
             recheck.differences = []
 
