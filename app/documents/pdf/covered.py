@@ -1,11 +1,11 @@
-"""Finds the words of a PDF that can be copied but not seen.
+"""Find the words of a PDF that can be copied but not seen, as after a failed redaction.
 
-A page is rendered three times: as it is, without its text, and with only its text. The last gives the
-letters' pixels. Where the first two look alike at such a pixel, the letter makes no difference to the
-page, whether it lies under a box, a stroke or a picture, or has its background's colour.
+A page is rendered three times: as it is, without its text, and with only its text. The last gives the letters' pixels.
+Where the first two look alike at such a pixel, the letter makes no difference to the page, whether it lies under a box,
+a stroke or a picture, or has its background's colour.
 
-A scan's text layer never makes a difference, so it is judged by the picture: a word is covered where the
-page is evenly dark, or blank although the scan beneath is not.
+A scan's text layer is always invisible, so there the picture is judged instead: a word is covered where the page is
+evenly dark, or blank although the scanned image beneath is not.
 """
 
 import ctypes
@@ -58,7 +58,10 @@ def read_uncovered_text(page: Any, text_page: Any) -> str:
     covered = find_covered_characters(page, text_page)
     if not covered:
         return str(text_page.get_text_range())
-    text = "".join(COVERED_MARK if index in covered else sign for index, sign in enumerate(read_characters(text_page)))
+    text = "".join(
+        COVERED_MARK if index in covered else character for index, character in enumerate(read_characters(text_page))
+    )
+    # PDFium returns UTF-16 code units, so the round trip joins surrogate pairs.
     return join_marks(text).replace("\x00", "").encode("utf-16", "surrogatepass").decode("utf-16", "replace")
 
 
@@ -73,18 +76,19 @@ def find_covered_characters(page: Any, text_page: Any) -> set[int]:
     shown = _render(page, rules, grayscale=True)
     background = _render(page, rules + texts, grayscale=True)
     letters = _render(page, graphics, draw_annots=False, fill_color=(0, 0, 0, 0)).getchannel("A")
-    ink = _mask_above(letters, WHITE // 2)
-    differs = _mask_above(ImageChops.difference(shown, background), MAX_SAME)
-    is_light = _mask_above(ImageChops.lighter(shown, background), MAX_DARK)
-    unseen = ImageChops.subtract(ink, ImageChops.darker(differs, is_light))
+    ink = _threshold(letters, WHITE // 2)
+    differs = _threshold(ImageChops.difference(shown, background), MAX_SAME)
+    is_light = _threshold(ImageChops.lighter(shown, background), MAX_DARK)
+    visible = ImageChops.darker(differs, is_light)  # on masks, "darker" is a logical and
+    unseen = ImageChops.subtract(ink, visible)
 
     # A scanner makes its text invisible, or puts it beneath the picture.
-    is_beneath = is_picture(page) and 2 * _count(unseen) >= _count(ink)
+    is_beneath = is_picture(page) and 2 * _count_pixels(unseen) >= _count_pixels(ink)
     modes = {raw.FPDFTextObj_GetTextRenderMode(text.raw) for text in texts}
     covered: list[_Word] = []
     if is_beneath or raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes:
         scan = _render(page, [part for part in objects if not _is_large_image(part, page)], draw_annots=False)
-        covered += [word for word in _iter_words(page, text_page, shown) if _is_blotted(word, shown, scan)]
+        covered += [word for word in _iter_words(page, text_page, shown) if _is_covered_in_scan(word, shown, scan)]
     if not is_beneath and unseen.getbbox():
         covered += [word for word in _iter_words(page, text_page, shown) if _is_unseen(word, ink, unseen)]
     return {index for word in covered for index in word.indexes}
@@ -104,14 +108,17 @@ def _is_plain(page: Any) -> bool:
             texts.append(part.get_bounds())
         elif not (part.level or _is_rule(part)):
             graphics.append(part.get_bounds())
-    return len(graphics) <= _MAX_COMPARED and not any(
-        left < other[2] and other[0] < right and bottom < other[3] and other[1] < top
-        for left, bottom, right, top in graphics
-        for other in texts
-    )
+    return len(graphics) <= _MAX_COMPARED and not any(_overlap(graphic, text) for graphic in graphics for text in texts)
+
+
+def _overlap(bounds: Sequence[float], other: Sequence[float]) -> bool:
+    left, bottom, right, top = bounds
+    other_left, other_bottom, other_right, other_top = other
+    return left < other_right and other_left < right and bottom < other_top and other_bottom < top
 
 
 def _is_rule(part: Any) -> bool:
+    """Return whether an object is a thin horizontal line, such as an underline or a strike-through."""
     left, bottom, right, top = part.get_bounds()
     # Within a form the bounds have another scale.
     is_thin = top - bottom < _MAX_RULE_WIDTH < right - left
@@ -135,11 +142,11 @@ def _render(page: Any, without: Sequence[Any], **options: Any) -> Image.Image:
     return image
 
 
-def _mask_above(image: Image.Image, limit: int) -> Image.Image:
+def _threshold(image: Image.Image, limit: int) -> Image.Image:
     return image.point(lambda value: WHITE if value > limit else 0)
 
 
-def _count(mask: Image.Image) -> int:
+def _count_pixels(mask: Image.Image) -> int:
     return mask.histogram()[WHITE]
 
 
@@ -148,31 +155,32 @@ def _iter_words(page: Any, text_page: Any, image: Image.Image) -> Iterator[_Word
     converter = pypdfium2.PdfPosConv(page, (0, 0, *image.size, 0))
     for match in re.finditer(r"\S+", read_characters(text_page)):
         letters = []
-        for index, sign in enumerate(match[0], match.start()):
+        for index, character in enumerate(match[0], match.start()):
             bounds = text_page.get_charbox(index)
             corners = converter.to_bitmap(*bounds[:2]), converter.to_bitmap(*bounds[2:])
             (left, right), (top, bottom) = map(sorted, zip(*corners, strict=True))
-            if has_words(sign) and 0 <= left < right <= image.width and 0 <= top < bottom <= image.height:
+            if has_words(character) and 0 <= left < right <= image.width and 0 <= top < bottom <= image.height:
                 letters.append((left, top, right, bottom))
         yield _Word(range(*match.span()), letters)
 
 
 def _is_unseen(word: _Word, ink: Image.Image, unseen: Image.Image) -> bool:
     """Whether much of the word is lost, or some whole letters, such as the end of a personnummer."""
-    lost = [_count(unseen.crop(box)) for box in word.letters]
+    lost = [_count_pixels(unseen.crop(box)) for box in word.letters]
     if not any(lost):
         return False
-    drawn = [_count(ink.crop(box)) for box in word.letters]
+    drawn = [_count_pixels(ink.crop(box)) for box in word.letters]
     lost_letters = sum(part > whole * _NEARLY_ALL for part, whole in zip(lost, drawn, strict=True))
     min_share = _MIN_SHARE_OF_WORD if len(drawn) >= _MIN_LETTERS else _NEARLY_ALL  # a signature may cross a short one
     return lost_letters >= _MIN_LETTERS or sum(lost) > sum(drawn) * min_share
 
 
-def _is_blotted(word: _Word, shown: Image.Image, scan: Image.Image) -> bool:
-    blotted = 0
+def _is_covered_in_scan(word: _Word, shown: Image.Image, scan: Image.Image) -> bool:
+    """Return whether enough of a word's letters are blacked out, or painted over with an even colour."""
+    covered_letters = 0
     for box in word.letters:
         pixels = shown.crop(box).tobytes()
         scanned = scan.crop(box).convert("L").tobytes()
         is_blanked = max(pixels) - min(pixels) <= MAX_SAME and max(scanned) - min(scanned) > MAX_DARK
-        blotted += is_blanked or max(pixels) <= MAX_DARK
-    return blotted >= max(_MIN_LETTERS, len(word.letters) * _MIN_SHARE_OF_WORD)
+        covered_letters += is_blanked or max(pixels) <= MAX_DARK
+    return covered_letters >= max(_MIN_LETTERS, len(word.letters) * _MIN_SHARE_OF_WORD)

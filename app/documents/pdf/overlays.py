@@ -1,6 +1,7 @@
-"""Tells which Office files must be converted to PDF to see whether any text is covered.
+"""Decide whether an Office file may have covered text, such as a name under a black box.
 
-A file does not say which words lie under a shape. That depends on how its pages are laid out.
+The file itself does not say which words lie under a shape, since that depends on the page layout. This cheap check
+looks for shapes and suspect colours, so that only such files are converted to PDF and examined by ``covered``.
 """
 
 import re
@@ -13,7 +14,7 @@ from app.kernel.text.word_styles import W
 
 
 def may_cover_text(content: bytes) -> bool:
-    """Whether the file has a shape or picture in front of its text, or colours that its reader cannot judge."""
+    """Return whether the file has a shape or picture in front of its text, or colours that may hide text."""
     try:
         with open_archive(content) as archive:
             for name in archive.namelist():
@@ -25,7 +26,7 @@ def may_cover_text(content: bytes) -> bool:
     return False
 
 
-def _in_document(body: etree._Element) -> bool:
+def _word_has_overlay(body: etree._Element) -> bool:
     for anchor in body.iter("{*}anchor"):
         if anchor.find("{*}wrapNone") is not None and anchor.get("behindDoc") not in {"1", "true"}:
             return True
@@ -37,16 +38,16 @@ def _in_document(body: etree._Element) -> bool:
     return any("position:absolute" in style and "z-index:-" not in style for style in older_shapes)
 
 
-def _in_sheet(drawing: etree._Element) -> bool:
+def _sheet_has_overlay(drawing: etree._Element) -> bool:
     return next(drawing.iter("{*}sp", "{*}pic", "{*}cxnSp"), None) is not None
 
 
-def _in_slide(slide: etree._Element) -> bool:
+def _slide_has_overlay(slide: etree._Element) -> bool:
     paths = (".//{*}pic", ".//{*}highlight", ".//{*}solidFill", ".//{*}fillRef")
     return any(slide.find(path) is not None for path in paths)
 
 
-def _in_open_document(root: etree._Element) -> bool:
+def _odf_has_overlay(root: etree._Element) -> bool:
     for properties in root.iter("{*}text-properties", "{*}paragraph-properties", "{*}table-cell-properties"):
         fill = properties.get("{urn:oasis:names:tc:opendocument:xmlns:xsl-fo-compatible:1.0}background-color", "")
         if is_illegible(BLACK, parse_brightness(fill.removeprefix("#"))):
@@ -55,8 +56,8 @@ def _in_open_document(root: etree._Element) -> bool:
 
 
 _CHECKS = {
-    r"word/document\d*\.xml": _in_document,
-    r"xl/drawings/[^/]+\.xml": _in_sheet,
-    r"ppt/slides/[^/]+\.xml": _in_slide,
-    r"content\.xml": _in_open_document,
+    r"word/document\d*\.xml": _word_has_overlay,
+    r"xl/drawings/[^/]+\.xml": _sheet_has_overlay,
+    r"ppt/slides/[^/]+\.xml": _slide_has_overlay,
+    r"content\.xml": _odf_has_overlay,
 }

@@ -1,4 +1,9 @@
-"""Read the page numbers of a table of contents from LibreOffice's layout (ADR 46)."""
+"""Find the page numbers for a report's table of contents (ADR 46).
+
+Only a word processor knows on which page a heading lands. So the caller renders a probe, a copy of the report with
+markers around each page reference. LibreOffice converts it to PDF, and the numbers are read from between the markers.
+Results are cached by the probe's checksum.
+"""
 
 import hashlib
 import logging
@@ -13,26 +18,28 @@ from app.kernel.core.app_state import get_state
 log = logging.getLogger(__name__)
 
 _TIMEOUT = 30  # seconds; a person is waiting
-_MAX_REMEMBERED = 64
-_PROBED_NUMBER = re.compile(r"\s*(\w+)\s*".join(r"\s*".join(map(re.escape, mark)) for mark in PROBE_MARKS))
+_MAX_CACHED = 64
+# The PDF's text may have white space between any two characters of a marker.
+_OPENING, _CLOSING = (r"\s*".join(map(re.escape, marker)) for marker in PROBE_MARKS)
+_PROBED_NUMBER = re.compile(rf"{_OPENING}\s*(\w+)\s*{_CLOSING}")
 _LOCK = Lock()  # some reports are public, so a process converts one at a time
 
 
 def read_page_numbers(probe: bytes) -> list[str]:
     """Return the numbers that a Word file prints between ``PROBE_MARKS``; none if it cannot be converted now."""
-    remembered = get_state("page_numbers", dict[bytes, list[str]])
+    cache = get_state("page_numbers", dict[bytes, list[str]])
     key = hashlib.sha256(probe).digest()
-    if (numbers := remembered.get(key)) is not None:
+    if (numbers := cache.get(key)) is not None:
         return numbers
     if not _LOCK.acquire(timeout=_TIMEOUT):
         return []
     try:
-        if key not in remembered:
+        if key not in cache:
             pdf = libreoffice.to_pdf(probe, suffix=".docx", timeout=_TIMEOUT)
-            if len(remembered) >= _MAX_REMEMBERED:
-                remembered.clear()
-            remembered[key] = _PROBED_NUMBER.findall(read_pdf_text(pdf))
-        return remembered[key]
+            if len(cache) >= _MAX_CACHED:
+                cache.clear()
+            cache[key] = _PROBED_NUMBER.findall(read_pdf_text(pdf))
+        return cache[key]
     except libreoffice.ConversionError as error:
         log.warning("En rapport fick inga sidnummer i innehållsförteckningen (%s).", error.code)
         return []

@@ -1,4 +1,8 @@
-"""Read the words of a scan or a photo, from its text layer or with Tesseract."""
+"""Read the words of a scanned or photographed document, for comparison with its original.
+
+A PDF page with real text is read from its text layer. Any other page is rendered, cleaned of shadows, straightened and
+read by OCR with Tesseract.
+"""
 
 from __future__ import annotations
 
@@ -78,13 +82,15 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
             for index in range(min(len(document), _MAX_PAGES)):
                 with closing(document[index]) as page, closing(page.get_textpage()) as text_page:
                     text = _SOFT_HYPHEN.sub("-", text_page.get_text_range()).strip()
-                    is_stamp = is_scan(page, text)
-                    is_exact = not is_stamp and not is_picture(page)
+                    is_image_only = is_scan(page, text)
+                    is_exact = not is_image_only and not is_picture(page)
                     struck = list_struck_passages(page, text_page) if is_exact else []
                 confidence = 100 if is_exact else _LAYER_CONFIDENCE
                 lines = [[Word(word, confidence) for word in line.split()] for line in text.splitlines()]
-                pages.append(PaperPage(None if is_stamp else lines, is_exact, struck))
-            return pages + [PaperPage(None, is_exact=True)] * (len(document) > _MAX_PAGES)
+                pages.append(PaperPage(None if is_image_only else lines, is_exact, struck))
+            if len(document) > _MAX_PAGES:
+                pages.append(PaperPage(None, is_exact=True))  # stands for the rest; marked exact, so OCR skips it
+            return pages
     except PdfiumError:
         return [PaperPage(None, is_exact=True)]
 
@@ -114,18 +120,18 @@ def _open_picture(content: bytes) -> Image | None:
 
 def _recognise(image: Image, deadline: float) -> list[Line]:
     """Read a page, and read it again the right way up if that gives nonsense."""
-    image = _whiten(image)
+    image = _remove_background(image)
     lines = ocr.read_lines(_encode(_straighten(image)), timeout=deadline - time.monotonic())
     confidences = [word.confidence for line in lines for word in line]
     if not confidences or fmean(confidences) >= _MIN_UPRIGHT_CONFIDENCE:
         return lines
-    if turn := ocr.find_rotation(_encode(image), timeout=deadline - time.monotonic()):
-        upright = _straighten(image.rotate(-turn, expand=True))
+    if rotation := ocr.find_rotation(_encode(image), timeout=deadline - time.monotonic()):
+        upright = _straighten(image.rotate(-rotation, expand=True))
         return ocr.read_lines(_encode(upright), timeout=deadline - time.monotonic())
     return lines
 
 
-def _whiten(image: Image) -> Image:
+def _remove_background(image: Image) -> Image:
     """Remove shadows, grey paper and the grain of a scanner."""
     from PIL import ImageChops, ImageFilter, ImageOps  # noqa: PLC0415
 
@@ -136,13 +142,14 @@ def _whiten(image: Image) -> Image:
 
 
 def _straighten(image: Image) -> Image:
+    """Try each small rotation on a reduced copy, and apply the one that makes the lines of text most level."""
     from PIL import Image  # noqa: PLC0415
 
-    skew = max(_SKEWS, key=partial(_measure_stripes, image.reduce(min(4, *image.size))))
+    skew = max(_SKEWS, key=partial(_measure_row_contrast, image.reduce(min(4, *image.size))))
     return image.rotate(skew, Image.Resampling.BICUBIC, fillcolor=255) if skew else image
 
 
-def _measure_stripes(image: Image, angle: float) -> float:
+def _measure_row_contrast(image: Image, angle: float) -> float:
     """Return how sharply the rows of pixels alternate, which they do most when the lines are level."""
     from PIL import Image  # noqa: PLC0415
 

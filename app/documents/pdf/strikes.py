@@ -1,8 +1,12 @@
-"""Finds the words of a PDF's page that a level line is drawn through."""
+"""Find struck-through text on a PDF page.
+
+A PDF has no attribute for strike-through, only a thin horizontal path (a rule) drawn over the text. Characters count as
+struck if a rule passes near their vertical middle and they fill more than half of its length.
+"""
 
 from bisect import bisect_left
 from itertools import groupby
-from typing import Any
+from typing import Any, NamedTuple
 
 import pypdfium2
 
@@ -12,26 +16,62 @@ _REACH = 12  # points; no character further from a rule is struck by it
 _MIN_COVERED = 0.5  # of a rule's length; a chart's grid and a table's border run mostly beside words
 
 
+class _Rule(NamedTuple):
+    left: float
+    right: float
+    y: float
+
+
+class _Character(NamedTuple):
+    y: float  # of its middle; first, so that characters sort by it
+    height: float
+    left: float
+    right: float
+    position: int  # in the page's text
+
+
 def list_struck_passages(page: Any, text_page: Any) -> list[str]:
     """Return each run of struck characters on a PDFium page, in the file's order."""
-    bounds = (path.get_bounds() for path in page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_PATH], max_depth=1))
-    rules = [(left, right, (low + high) / 2) for left, low, right, high in bounds if high - low < _MAX_RULE_HEIGHT]
+    rules = _list_rules(page)
     if not rules:
         return []
     text = [chr(pypdfium2.raw.FPDFText_GetUnicode(text_page.raw, index)) for index in range(text_page.count_chars())]
-    boxes = ((index, text_page.get_charbox(index, loose=True)) for index, sign in enumerate(text) if sign.strip())
-    places = sorted(((low + high) / 2, high - low, left, right, index) for index, (left, low, right, high) in boxes)
-    middles = [place[0] for place in places]
+    characters = []
+    for position, character in enumerate(text):
+        if character.strip():
+            left, bottom, right, top = text_page.get_charbox(position, loose=True)
+            characters.append(_Character((bottom + top) / 2, top - bottom, left, right, position))
+    characters.sort()
     struck: set[int] = set()
-    for start, end, level in rules:
-        near = places[bisect_left(middles, level - _REACH) : bisect_left(middles, level + _REACH)]
-        widths = {
-            index: right - left
-            for middle, height, left, right, index in near
-            if abs(level - middle) < height * _MAX_SHIFT and start < (left + right) / 2 < end
-        }
-        if sum(widths.values()) > (end - start) * _MIN_COVERED:
-            struck.update(widths)
-    runs = groupby(range(len(text)), lambda index: index in struck or not text[index].strip())
-    passages = ("".join(text[index] for index in run) for is_struck, run in runs if is_struck)
-    return ["".join(filter(str.isprintable, " ".join(passage.split()))) for passage in passages if passage.strip()]
+    for rule in rules:
+        struck |= _find_struck_positions(rule, characters)
+
+    passages = []
+    # White space does not end a passage.
+    for is_struck, positions in groupby(range(len(text)), lambda index: index in struck or not text[index].strip()):
+        words = "".join(text[position] for position in positions).split()
+        if is_struck and words:
+            passages.append("".join(filter(str.isprintable, " ".join(words))))
+    return passages
+
+
+def _list_rules(page: Any) -> list[_Rule]:
+    rules = []
+    for path in page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_PATH], max_depth=1):
+        left, bottom, right, top = path.get_bounds()
+        if top - bottom < _MAX_RULE_HEIGHT:
+            rules.append(_Rule(left, right, (bottom + top) / 2))
+    return rules
+
+
+def _find_struck_positions(rule: _Rule, characters: list[_Character]) -> set[int]:
+    first = bisect_left(characters, rule.y - _REACH, key=lambda character: character.y)
+    end = bisect_left(characters, rule.y + _REACH, key=lambda character: character.y)
+    crossed = []
+    for character in characters[first:end]:
+        is_level = abs(rule.y - character.y) < character.height * _MAX_SHIFT
+        if is_level and rule.left < (character.left + character.right) / 2 < rule.right:
+            crossed.append(character)
+    if sum(character.right - character.left for character in crossed) > (rule.right - rule.left) * _MIN_COVERED:
+        return {character.position for character in crossed}
+    return set()
