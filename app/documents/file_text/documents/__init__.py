@@ -1,4 +1,8 @@
-"""Reads an uploaded annex as a person sees it: tables keep their columns, and what is struck or hidden is left out."""
+"""Read an uploaded annex (PDF, Word, Excel, text or e-mail) into paragraphs and tables, to show it on a web page.
+
+The result is what a reader of the file would see: tables keep their columns, and hidden text is left out. A file that
+cannot be read reliably in its own format gives None, and the caller reads its PDF copy instead.
+"""
 
 import re
 from collections import Counter
@@ -28,7 +32,7 @@ def read_file(content: bytes, media_type: str) -> FileText | None:
 
 
 def has_all_words(content: bytes, *, of: bytes) -> bool:
-    """Say whether a Word file prints every word and number in the body of another, and as many times."""
+    """Return whether a Word file has every word and number in the body of another, and as many times."""
     return _count_words(of) <= _count_words(content)
 
 
@@ -43,10 +47,7 @@ def _read(content: bytes, media_type: str) -> FileText | None:
     if media_type == files.PDF:
         return read_pdf(content)
     if media_type in {files.DOCX, files.XLSX}:
-        text = (
-            None if is_long_document(content) else (_read_word if media_type == files.DOCX else _read_workbook)(content)
-        )
-        return text and replace(text, may_be_covered=may_cover_text(content))
+        return _read_office_file(content, media_type)
     if media_type == files.CSV and len(content) <= MAX_CHARACTERS:
         return _read_workbook(content)
     if media_type in {files.TXT, files.CSV}:
@@ -54,6 +55,13 @@ def _read(content: bytes, media_type: str) -> FileText | None:
     if media_type in emails.MEDIA_TYPES:
         return _read_plain_text(emails.read_message(content).full_text)
     return None
+
+
+def _read_office_file(content: bytes, media_type: str) -> FileText | None:
+    if is_long_document(content):
+        return None
+    text = _read_word(content) if media_type == files.DOCX else _read_workbook(content)
+    return None if text is None else replace(text, may_be_covered=may_cover_text(content))
 
 
 def _read_word(content: bytes) -> FileText | None:
@@ -89,15 +97,20 @@ def _iter_word_blocks(blocks: Iterable[word_reader.Block], *, in_cell: bool = Fa
             if filled := tuple(row for row in rows if any(cell.blocks for cell in row)):
                 yield Block(rows=filled)
         elif block.text.strip() or block.struck or block.label not in {"", "-"}:
-            label = "•" if block.label == "-" else block.label
-            text = f"{label} {block.text.strip()}".rstrip() if label else block.text.rstrip().lstrip(" \n")
-            if block.struck:
-                text = f"{text} [överstruket: {' … '.join(block.struck)}]".lstrip()
-            yield Block(text, is_heading=block.heading and not in_cell)
+            yield Block(_format_paragraph(block), is_heading=block.heading and not in_cell)
+
+
+def _format_paragraph(paragraph: word_reader.Paragraph) -> str:
+    """Return a paragraph's text, with its list label before it and its struck words in brackets after it."""
+    label = "•" if paragraph.label == "-" else paragraph.label
+    text = f"{label} {paragraph.text.strip()}".rstrip() if label else paragraph.text.rstrip().lstrip(" \n")
+    if paragraph.struck:
+        text = f"{text} [överstruket: {' … '.join(paragraph.struck)}]".lstrip()
+    return text
 
 
 def _iter_word_cells(row: tuple[word_reader.Cell, ...]) -> Iterator[Cell]:
-    if row and row[0].column:
+    if row and row[0].column:  # the row begins further right than the table
         yield Cell(span=row[0].column)
     for cell in row:
         yield Cell(() if cell.continues_above else tuple(_iter_word_blocks(cell.blocks, in_cell=True)), cell.span)
@@ -105,12 +118,16 @@ def _iter_word_cells(row: tuple[word_reader.Cell, ...]) -> Iterator[Cell]:
 
 def _iter_sheet(sheet: FileSheet) -> Iterator[Block]:
     rows = [row for row in _iter_sheet_rows(sheet) if any(row)]
-    filled = sorted({index for row in rows for index, text in enumerate(row) if text})
+    filled_columns = sorted({index for row in rows for index, text in enumerate(row) if text})
     if sheet.name and (rows or sheet.text_boxes):
         yield Block(f"Bladet {sheet.name}", is_heading=True)
     if rows:
-        yield Block(rows=tuple(tuple(build_cell(row[i] if i < len(row) else "") for i in filled) for row in rows))
+        yield Block(rows=tuple(_pick_cells(row, filled_columns) for row in rows))
     yield from map(Block, sheet.text_boxes)
+
+
+def _pick_cells(row: list[str], columns: list[int]) -> tuple[Cell, ...]:
+    return tuple(build_cell(row[column] if column < len(row) else "") for column in columns)
 
 
 def _iter_sheet_rows(sheet: FileSheet) -> Iterator[list[str]]:
@@ -124,7 +141,7 @@ def _iter_sheet_rows(sheet: FileSheet) -> Iterator[list[str]]:
 
 
 def _display(cell: SheetCell) -> str:
-    """Raise for a format that is not understood, so that the PDF copy is read instead."""
+    """Return a cell as Excel shows it. An unknown format raises ValueError, so that the PDF copy is read instead."""
     if cell.hidden or cell.struck or set(cell.number_format) == {";"}:  # such a format shows nothing
         return ""
     is_number = isinstance(cell.value, int | float) and not isinstance(cell.value, bool)

@@ -1,4 +1,8 @@
-"""The words of a PDF's pages, each with its place."""
+"""Read a PDF's words with their positions, and pass them to ``layout`` to be grouped into paragraphs and tables.
+
+Struck characters are left out, covered words are replaced with a marker, and raised or lowered characters are set
+apart, so that a footnote number does not join an amount. A scanned page becomes a placeholder for its OCR text.
+"""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -52,42 +56,48 @@ def _iter_pages(pdf: Any, covered_pages: list[int]) -> Iterator[Block]:
 def _iter_words(page: Any, text_page: Any, covered: set[int]) -> Iterator[Piece]:
     """Yield the words within the page, in the file's own order, without the characters that are struck through."""
     rotation = page.get_rotation()
-    sheet = _place(page.get_cropbox(), rotation)
+    crop_box = _to_piece(page.get_cropbox(), rotation)
     paths = page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_PATH], max_depth=1)
-    shapes = (_place(path.get_bounds(), rotation) for path in paths)
-    rules = [shape for shape in shapes if shape.height < _MAX_RULE_HEIGHT]
-    before = None
+    shapes = (_to_piece(path.get_bounds(), rotation) for path in paths)
+    rules = [shape for shape in shapes if shape.height < _MAX_RULE_HEIGHT]  # thin horizontal lines
+    previous = None
 
     def locate(index: int, text: str = "") -> Piece:
-        return _place(text_page.get_charbox(index, loose=True), rotation)._replace(text=text)
+        return _to_piece(text_page.get_charbox(index, loose=True), rotation)._replace(text=text)
 
     for match in _WORD.finditer(read_characters(text_page)):
         first, last = locate(match.start()), locate(match.end() - 1)
-        word = max(first, last, key=lambda end: end.height)._replace(
-            left=first.left, right=max(first.right, last.right)
-        )
-        if not (word.height > 0 and word.overlaps(sheet) and sheet.top < word.middle < sheet.bottom):
+        tallest = last if last.height > first.height else first
+        word = tallest._replace(left=first.left, right=max(first.right, last.right))
+        is_on_page = word.height > 0 and word.overlaps(crop_box) and crop_box.top < word.middle < crop_box.bottom
+        if not is_on_page:
             continue
         text = match[0]
         crossing = [rule for rule in rules if word.top < rule.middle < word.bottom and word.overlaps(rule)]
         if match.start() in covered:
             text = COVERED_MARK
-        elif crossing or any(map(str.isdigit, text)):
-            if before and word.is_mark_after(before):
-                word = word._replace(top=before.top, bottom=before.bottom)
+        elif crossing or any(map(str.isdigit, text)):  # only these words need a look at each character
+            if previous and word.is_superscript_of(previous):
+                word = word._replace(top=previous.top, bottom=previous.bottom)
             characters = [locate(index, character) for index, character in enumerate(text, match.start())]
-            text = _spell([each for each in characters if not any(map(each.is_struck_by, crossing))], word)
-        before = word
+            unstruck = [character for character in characters if not any(map(character.is_struck_by, crossing))]
+            text = _join_characters(unstruck, word)
+        previous = word
+        # PDFium returns UTF-16 code units, so the round trip joins surrogate pairs.
         yield word._replace(text=text.translate(_PLAIN).encode("utf-16", "surrogatepass").decode("utf-16", "replace"))
 
 
-def _spell(characters: Sequence[Piece], word: Piece) -> str:
-    runs = ((shift, "".join(each.text for each in run)) for shift, run in groupby(characters, word.measure_shift))
-    return "".join(set_apart(text, lowered=shift > 0) if shift else text for shift, text in runs)
+def _join_characters(characters: Sequence[Piece], word: Piece) -> str:
+    """Join a word's characters, setting apart those that are raised or lowered."""
+    joined = ""
+    for shift, run in groupby(characters, word.measure_shift):
+        text = "".join(character.text for character in run)
+        joined += set_apart(text, lowered=shift > 0) if shift else text
+    return joined
 
 
-def _place(box: Box, rotation: int) -> Piece:
-    """Turn a box as the page is shown."""
+def _to_piece(box: Box, rotation: int) -> Piece:
+    """Convert a PDFium box to coordinates that grow downwards, on the page as it is rotated for display."""
     left, top, right, bottom = box[0], -box[3], box[2], -box[1]
     for _ in range(rotation // 90):
         left, top, right, bottom = -bottom, left, -top, right

@@ -1,4 +1,8 @@
-"""The text of an uploaded annex as blocks for a page, and what is said about it. Pure."""
+"""The text of an uploaded annex, as paragraphs and tables for a web page. Pure.
+
+The text is cut at a size limit, and comes with a Swedish notice about its origin and its omissions. Scanned pages are
+placeholders, which are filled in once the worker has read them by OCR.
+"""
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -38,7 +42,7 @@ class Block(NamedTuple):
 
     @property
     def size(self) -> int:
-        """Its characters; a cell counts as a word, also an empty one."""
+        """The number of characters, plus ten for each table cell."""
         return len(self.text) + sum(measure_row(row) for row in self.rows)
 
 
@@ -58,7 +62,7 @@ class Passage(NamedTuple):
 
 
 class ScannedText(NamedTuple):
-    """What the search has read of a file's scanned pages so far; ``problem`` is in Swedish."""
+    """The OCR text of a file's scanned pages, as far as it has been read; ``problem`` is in Swedish."""
 
     passages: tuple[Passage, ...] = ()
     is_finished: bool = False
@@ -67,13 +71,13 @@ class ScannedText(NamedTuple):
 
 @dataclass(frozen=True, slots=True, eq=False)
 class FileText:
-    """What a file shows. ``problem`` says in Swedish why it has no text."""
+    """A file's visible text. ``problem`` says in Swedish why it has none."""
 
     blocks: tuple[Block, ...] = ()
     is_cut: bool = False
     has_scans: bool = False
     problem: str = ""
-    may_be_covered: bool = False  # by shapes, which only its PDF copy can tell
+    may_be_covered: bool = False  # it has shapes that may cover text; only its PDF copy shows whether they do
     has_covered_words: bool = False  # of a PDF; they are left out
     has_tracked_changes: bool = False
 
@@ -89,7 +93,7 @@ class FileText:
         return [] if all(block.is_remark for block in blocks) else blocks
 
     def describe(self, scanned: ScannedText) -> str:
-        """Say where the text comes from and what it lacks, or why there is none."""
+        """Return the Swedish notice on where the text comes from and what it lacks, or why there is none."""
         is_waiting = self.has_scans and not scanned.is_finished
         if not self.fill_in(scanned):
             reason = self.problem or scanned.problem
@@ -118,23 +122,24 @@ NOT_READ_YET = "Bilagans text är inte inläst ännu."
 
 def collect(source: Iterable[Block], *, is_cut: bool = False) -> FileText:
     """Take blocks up to the limit. A table is cut between two rows, and a paragraph between two lines."""
-    blocks, left = [], MAX_CHARACTERS
+    blocks, room = [], MAX_CHARACTERS
     for block in source:
-        if block.size > left:
-            rows = tuple(_take_rows(block.rows, left))
-            text = block.text[:left].rpartition("\n")[0]
-            blocks += [block._replace(text=text, rows=rows)] if text or rows else []
+        if block.size > room:
+            rows = tuple(_take_rows(block.rows, room))
+            text = block.text[:room].rpartition("\n")[0]
+            if text or rows:
+                blocks.append(block._replace(text=text, rows=rows))
             is_cut = True
             break
         blocks.append(block)
-        left -= block.size
+        room -= block.size
     return FileText(tuple(blocks), is_cut, any(block.scanned_page for block in blocks))
 
 
-def _take_rows(rows: Sequence[tuple[Cell, ...]], left: int) -> Iterator[tuple[Cell, ...]]:
+def _take_rows(rows: Sequence[tuple[Cell, ...]], room: int) -> Iterator[tuple[Cell, ...]]:
     for row in rows:
-        left -= measure_row(row)
-        if left < 0:
+        room -= measure_row(row)
+        if room < 0:
             return
         yield row
 
