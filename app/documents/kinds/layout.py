@@ -1,7 +1,7 @@
-"""Fields that only arrange what a meeting's document already says.
+"""Add layout fields to the template context of minutes and summonses, such as whether the attendance fits on the cover.
 
-They are computed when the document is rendered and never stored, so the data of earlier releases
-gets them too, and published minutes get them from the masked text.
+The keys are Swedish, since they are the field names in Word templates. The fields are computed at each rendering and
+never stored, so documents stored by earlier releases get them too, and published minutes get them from the masked text.
 """
 
 from collections.abc import Mapping
@@ -18,7 +18,7 @@ _ATTENDANCE = {
 }
 _SUMMONED = {"ledamoter": "Ledamöter", "ersattare": "Ersättare", "ovriga": "Övriga", "for_kannedom": "För kännedom"}
 _MANY_PARAGRAPHS = 10
-_LINES_ON_COVER = 24  # of people and signatures, that leave room for a letterhead
+_LINES_ON_COVER = 24  # the most lines of people and signatures that fit below a letterhead
 _LINES_PER_SIGNATURE = 2
 _LONG_AGENDA = 800  # characters of background
 
@@ -33,22 +33,22 @@ def describe_person(person: Mapping[str, Any]) -> str:
 
 def complete_minutes(context: Mapping[str, Value]) -> Mapping[str, Value]:
     """Add the layout fields of minutes, extracts and single §§."""
-    lists = {
-        name: [{"uppgifter": describe_person(person), **person} for person in people]
-        for name, people in _label_first(context, _ATTENDANCE).items()
-    }
-    lines = sum(map(len, lists.values())) + _LINES_PER_SIGNATURE * len(as_items(context.get("underskrifter")))
+    attendance = {}
+    cover_lines = _LINES_PER_SIGNATURE * len(as_items(context.get("underskrifter")))
+    for name, people in _label_first(context, _ATTENDANCE).items():
+        attendance[name] = [{"uppgifter": describe_person(person), **person} for person in people]
+        cover_lines += len(people)
     return {
         **context,
-        **lists,
+        **attendance,
         **_mark_secret_paragraphs(context),
         "manga_paragrafer": len(as_items(context.get("paragrafer"))) >= _MANY_PARAGRAPHS,
-        "kort_forsattsblad": lines <= _LINES_ON_COVER,
+        "kort_forsattsblad": cover_lines <= _LINES_ON_COVER,
     }
 
 
 def _mark_secret_paragraphs(context: Mapping[str, Value]) -> Mapping[str, Value]:
-    """Give each secret § its ground. The marks are stored beside the §§, whose data is compared and published."""
+    """Copy each confidential §'s legal ground, which is stored in a separate list, into the § itself."""
     grounds = {as_text(mark.get("nummer")): mark.get("grund") for mark in as_items(context.get("sekretess"))}
     if not grounds:
         return {}
@@ -58,25 +58,25 @@ def _mark_secret_paragraphs(context: Mapping[str, Value]) -> Mapping[str, Value]
 
 def complete_summons(context: Mapping[str, Value]) -> Mapping[str, Value]:
     """Add the layout fields of a summons."""
-    blocks = (
-        block
-        for item in as_items(context.get("arenden"))
-        for block in (*as_items(item.get("bakgrund")), *as_items(item.get("punkter")), *as_items(item.get("att")))
-    )
-    length = sum(len(as_text(text)) for block in blocks for text in block.values())
-    secret = join_words(as_text(item.get("nr")) for item in as_items(context.get("arenden")) if item.get("sekretess"))
+    items = as_items(context.get("arenden"))
+    agenda_length = 0
+    for item in items:
+        for block in (*as_items(item.get("bakgrund")), *as_items(item.get("punkter")), *as_items(item.get("att"))):
+            agenda_length += sum(len(as_text(text)) for text in block.values())
+    secret_numbers = join_words(as_text(item.get("nr")) for item in items if item.get("sekretess"))
     return {
         **context,
         **_label_first(context, _SUMMONED),
-        "langa_arenden": length > _LONG_AGENDA,
-        "sekretess": secret and f"Ärende {secret}",
+        "langa_arenden": agenda_length > _LONG_AGENDA,
+        "sekretess": f"Ärende {secret_numbers}" if secret_numbers else "",
     }
 
 
 def _label_first(context: Mapping[str, Value], labels: Mapping[str, str]) -> dict[str, list[dict[str, Value]]]:
     """Return the lists of people, each with its label on the first row."""
-    return {
-        name: [{**person, "etikett": "" if index else label} for index, person in enumerate(as_items(context[name]))]
-        for name, label in labels.items()
-        if name in context
-    }
+    lists: dict[str, list[dict[str, Value]]] = {}
+    for name, label in labels.items():
+        if name in context:
+            people = as_items(context[name])
+            lists[name] = [{**person, "etikett": label if index == 0 else ""} for index, person in enumerate(people)]
+    return lists

@@ -1,6 +1,7 @@
-"""The line on every page that says what a document is (ADR 80).
+"""Print a status line on every page of a Word document: draft, printout, or locked with a check code (ADR 80).
 
-``add_placeholders`` prepares a template once, and ``fill_placeholder`` costs one replacement for each part.
+The line is called the mark. ``add_placeholders`` puts a placeholder for it into a template's headers or footers once.
+Each rendering then only has to replace that, with ``fill_placeholder``.
 """
 
 import hashlib
@@ -31,8 +32,8 @@ _PLACEHOLDER = "<!--klubba mark-->"
 _XMLNS = " ".join(f'xmlns:{prefix}="{ooxml.NAMESPACES[prefix]}"' for prefix in ("w", "r"))
 _SHOWN = '<w:noProof/><w:vanish w:val="0"/>'
 _FONT = '<w:rFonts w:ascii="Arial" w:hAnsi="Arial"/>'
-_DRAFT_LOOK = f'{_FONT}<w:b/>{_SHOWN}<w:color w:val="A4161A"/><w:sz w:val="22"/>'
-_PLAIN_LOOK = f'{_FONT}{_SHOWN}<w:color w:val="000000"/><w:sz w:val="16"/>'
+_DRAFT_FORMAT = f'{_FONT}<w:b/>{_SHOWN}<w:color w:val="A4161A"/><w:sz w:val="22"/>'
+_PLAIN_FORMAT = f'{_FONT}{_SHOWN}<w:color w:val="000000"/><w:sz w:val="16"/>'
 _WHITE = '<w:shd w:val="clear" w:color="auto" w:fill="FFFFFF"/>'  # legible on a letterhead's coloured band
 _LINE = '<w:spacing w:before="0" w:after="0" w:line="240" w:lineRule="exact"/><w:ind w:left="0" w:right="0"/>'
 # 6 mm from the edge, where printers print. A frame takes no room from the text.
@@ -48,7 +49,7 @@ _IS_ON = "[not(@w:val = '0' or @w:val = 'false' or @w:val = 'off')]"
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    """What every page says. A draft also loses its lines to sign on."""
+    """The status line's text. A draft is also printed without its signature lines."""
 
     text: str
     is_draft: bool = False
@@ -91,13 +92,18 @@ def read_code(docx: bytes) -> str | None:
             margins = [archive.read(name) for name in archive.namelist() if re.search(r"(head|foot)er[^/]*$", name)]
     except zipfile.BadZipFile:
         return None
-    runs = (run for xml in margins for run in xml.split(_PLAIN_LOOK.encode())[1:])
-    return next((match[1].decode() for run in runs if (match := _CODE.search(run.partition(b"</w:r>")[0]))), None)
+    for xml in margins:
+        # Look only in runs with the mark's formatting, since a template's own text may resemble a code.
+        for following_xml in xml.split(_PLAIN_FORMAT.encode())[1:]:
+            run = following_xml.partition(b"</w:r>")[0]
+            if match := _CODE.search(run):
+                return match[1].decode()
+    return None
 
 
 def fill_placeholder(xml: bytes, mark: Mark) -> bytes:
-    look = _DRAFT_LOOK if mark.is_draft else _PLAIN_LOOK
-    run = f"<w:r><w:rPr>{look}{_WHITE}</w:rPr><w:t>{escape(mark.text)}</w:t></w:r>"
+    run_format = _DRAFT_FORMAT if mark.is_draft else _PLAIN_FORMAT
+    run = f"<w:r><w:rPr>{run_format}{_WHITE}</w:rPr><w:t>{escape(mark.text)}</w:t></w:r>"
     return xml.replace(_PLACEHOLDER.encode(), run.encode())
 
 
@@ -140,22 +146,24 @@ def _add_missing_margins(parts: Parts, main: str, body: Element, side: str) -> P
     for section in _list_sections(body):
         defined |= {reference.get(qname("w:type"), "default") for reference in find(section, f"./w:{side}Reference")}
         used = {"default": True, "first": bool(find(section, f"./w:titlePg{_IS_ON}")), "even": has_even_pages}
-        for page in [page for page, is_used in used.items() if is_used and page not in defined]:
-            defined.add(page)
-            rel_id = _add_part(blobs, types, main, side, page)
+        for page_type, is_used in used.items():
+            if not is_used or page_type in defined:
+                continue
+            defined.add(page_type)
+            rel_id = _add_part(blobs, types, main, side, page_type)
             # LibreOffice 25.2 drops a footer that precedes its header.
             index = 0 if side == "header" else len(find(section, "./w:headerReference | ./w:footerReference"))
-            section.insert(index, _make_element(f'<w:{side}Reference w:type="{page}" r:id="{rel_id}"/>'))
+            section.insert(index, _make_element(f'<w:{side}Reference w:type="{page_type}" r:id="{rel_id}"/>'))
             blobs[main] = etree.tostring(body)
     return Parts(blobs, types)
 
 
-def _add_part(blobs: dict[str, bytes], types: dict[str, str], main: str, side: str, page: str) -> str:
+def _add_part(blobs: dict[str, bytes], types: dict[str, str], main: str, side: str, page_type: str) -> str:
     """Add an empty header or footer to the package, and return the id of its relationship."""
     tag, content_type, relation = (
         ("hdr", CT.WML_HEADER, RT.HEADER) if side == "header" else ("ftr", CT.WML_FOOTER, RT.FOOTER)
     )
-    stem = f"{side}-klubba-{page}"
+    stem = f"{side}-klubba-{page_type}"
     while (name := f"{main.rpartition('/')[0]}/{stem}.xml") in blobs:
         stem += "x"
     blobs[name] = f"<w:{tag} {_XMLNS}/>".encode()
@@ -173,7 +181,9 @@ def _insert_placeholder(root: Element, side: str) -> None:
     paragraph = _make_element(f'<w:p><w:pPr>{frame}{_LINE}<w:jc w:val="right"/></w:pPr>{_PLACEHOLDER}</w:p>')
     # A frame hangs on the paragraph after it, so that one must not be a table or a line that may be left out.
     is_anchored = bool(find(root, "./*[1][self::w:p]")) and "{{" not in ooxml.paragraph_text(root[0])
-    root[0:0] = [paragraph] if is_anchored or not frame else [paragraph, _make_element(_ANCHOR)]
+    if frame and not is_anchored:
+        root.insert(0, _make_element(_ANCHOR))
+    root.insert(0, paragraph)
 
 
 def _make_element(xml: str) -> Element:

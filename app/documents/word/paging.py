@@ -1,11 +1,11 @@
-"""Break the pages of minutes so that each page shows its §.
+"""Divide rendered minutes into Word sections, so that each page's header shows the number of its §.
 
-Every § lies in a section whose header names it, so no estimate can leave a page without a number.
-A long § has a section of its own. Short ones share one, and each is kept together, which a word
-processor takes as a wish. A STYLEREF field would need no page
-breaks, but LibreOffice 7.4 does not compute it, and Word takes the § that begins on the page.
+A long § gets a section of its own. Consecutive short §§ share one, whose header shows their range, and each of them is
+marked to be kept on one page. Lengths are only estimated, but a wrong estimate cannot leave a page without a number. A
+STYLEREF field would need no sections, but LibreOffice 7.4 does not compute it, and Word takes the § that begins on the
+page.
 
-This applies to a template that has the style ``RUNNING_HEAD``.
+The module edits the rendered XML as text. It applies only to a template that has the style ``RUNNING_HEAD``.
 """
 
 import re
@@ -21,9 +21,10 @@ from app.documents.word.vocabulary import TEXT_TAG, RenderState, TemplateStyles,
 
 RUNNING_HEAD = "Paragraf i sidhuvud"
 
-_SURE_SHARE = 0.75  # of the height between the margins; a letterhead and the signers' boxes take some
+_USABLE_SHARE = 0.75  # of the height between the margins; a letterhead and the signers' boxes take some
 _LINE_HEIGHT, _PARAGRAPH_GAP = 14, 160  # twips: for each half point of the font, and between paragraphs
-_CHARACTER_WIDTH = 0.9  # digits
+_DEFAULT_HEIGHT = 13_900  # twips
+_CHARACTER_WIDTH = 0.9  # of a digit's width
 _UNFILLED_LINE = 0.7  # of a paragraph's last line; headings and lists leave most of theirs
 _CONTENT_TYPES = "[Content_Types].xml"
 
@@ -45,85 +46,115 @@ class RunningHead(NamedTuple):
 
 
 class _Paragraph(NamedTuple):
-    number: str
+    """One § of the minutes, which is many Word paragraphs."""
+
+    number: str  # as printed: "§ 5"
     xml: str
-    serial: Value
+    serial: Value  # 5
+
+
+class _Body(NamedTuple):
+    """The §§, and the XML before and after them."""
+
+    before: str
+    items: list[_Paragraph]
+    after: str
+
+
+class _Section(NamedTuple):
+    numbers: str  # for its header; empty for the front page
+    xml: str
 
 
 def break_pages(state: RenderState) -> dict[str, RunningHead]:
-    """Lay out the §§ in ``state.out``, and return the headers that they need, by relationship id."""
+    """Rewrite ``state.out`` in sections, and return the headers that they need, by relationship id."""
     style = state.look.style_xml(RUNNING_HEAD)
-    divided = _divide(state) if style else None
-    if divided is None:
+    body = _split_body(state) if style else None
+    if body is None:
         return {}
-    before, paragraphs, after = divided
-    section = _SECTION.findall(after)[0]
+    template_properties = _SECTION.findall(body.after)[0]
+    sections = _group_into_sections(body, state.look, _measure_page(template_properties) * _USABLE_SHARE)
     heads: dict[str, RunningHead] = {}
-    sections = _group(before, paragraphs, state.look, _measure_page(section) * _SURE_SHARE)
     state.out = []
-    for index, (number, xml) in enumerate(sections):
-        properties = _ONLY_AT_START.sub("", section) if index else section
-        if number:
-            head = f"<w:p><w:pPr>{style}</w:pPr><w:r>{TEXT_TAG}{escape(number)}</w:t></w:r></w:p>"
+    for index, section in enumerate(sections):
+        properties = template_properties if index == 0 else _ONLY_AT_START.sub("", template_properties)
+        if section.numbers:
+            # Point the section at its own copies of the template's headers.
+            head_xml = f"<w:p><w:pPr>{style}</w:pPr><w:r>{TEXT_TAG}{escape(section.numbers)}</w:t></w:r></w:p>"
             prefix = f"paragraf{index}"
-            heads |= {prefix + old: RunningHead(old, head) for _, old in _LATER_HEADER.findall(properties)}
+            for _, template_id in _LATER_HEADER.findall(properties):
+                heads[prefix + template_id] = RunningHead(template_id, head_xml)
             properties = _LATER_HEADER.sub(rf"\1{prefix}\2", properties)
-        is_last = index == len(sections) - 1
-        state.out.append(xml + after.replace(section, properties) if is_last else _end_section(xml, properties))
+        if index < len(sections) - 1:
+            state.out.append(_end_section(section.xml, properties))
+        else:
+            state.out.append(section.xml + body.after.replace(template_properties, properties))
     return heads
 
 
-def _divide(state: RenderState) -> tuple[str, list[_Paragraph], str] | None:
-    """Return the §§ and what surrounds them; None if the template has them in a table or has sections after them."""
-    mark = state.look.style_xml("Paragrafnummer", "rStyle")
-    spans = [(start, end, "".join(state.out[start:end]), item) for start, end, item in state.paragraph_spans]
-    spans = [span for span in spans if mark in span[2]]
+def _split_body(state: RenderState) -> _Body | None:
+    """Find the §§. Return None if they are scattered or in a table, or if the template has sections after them."""
+    number_style = state.look.style_xml("Paragrafnummer", "rStyle")
+    paragraphs = []
+    spans = []
+    for start, end, item in state.paragraph_spans:
+        xml = "".join(state.out[start:end])
+        if number_style in xml:  # a table of contents repeats the §§ without this style
+            paragraphs.append(_Paragraph(as_text(item.get("nummer")), xml, item.get("tal")))
+            spans.append(range(start, end))
     if not spans:
         return None
-    before, after = "".join(state.out[: spans[0][0]]), "".join(state.out[spans[-1][1] :])
-    paragraphs = [_Paragraph(as_text(item.get("nummer")), xml, item.get("tal")) for _, _, xml, item in spans]
-    is_one_run = sum(end - start for start, end, _, _ in spans) == spans[-1][1] - spans[0][0]
-    is_enclosed = any(before.count(f"<w:{tag}>") > before.count(f"</w:{tag}>") for tag in ("tbl", "p", "sdt"))
-    if not is_one_run or is_enclosed or (paragraphs[0].xml + after).count("</w:sectPr>") != 1:
+    before = "".join(state.out[: spans[0].start])
+    after = "".join(state.out[spans[-1].stop :])
+    is_contiguous = sum(map(len, spans)) == spans[-1].stop - spans[0].start
+    if not is_contiguous or _has_open_element(before) or (paragraphs[0].xml + after).count("</w:sectPr>") != 1:
         return None
-    return before, paragraphs, after
+    return _Body(before, paragraphs, after)
 
 
-def _group(before: str, paragraphs: Sequence[_Paragraph], look: TemplateStyles, room: float) -> list[tuple[str, str]]:
-    """Return each section's § numbers, or "" for a front page, and its XML."""
-    runs: list[tuple[bool, list[_Paragraph]]] = []
-    for paragraph in paragraphs:
-        is_long = len(paragraphs) == 1 or not _fits(paragraph.xml, look, room)
-        if is_long or not runs or runs[-1][0]:
-            runs.append((is_long, []))
-        runs[-1][1].append(paragraph if is_long else paragraph._replace(xml=_keep_together(paragraph.xml)))
-    sections = [(_name_run(run), "".join(paragraph.xml for paragraph in run)) for _, run in runs]
-    front, opening = _split_front(before)
-    if _PAGE_BREAK in paragraphs[0].xml.partition("</w:p>")[0]:
+def _has_open_element(xml: str) -> bool:
+    """Return whether the XML ends inside a table, a paragraph or a content control."""
+    return any(xml.count(f"<w:{tag}>") > xml.count(f"</w:{tag}>") for tag in ("tbl", "p", "sdt"))
+
+
+def _group_into_sections(body: _Body, styles: TemplateStyles, page_height: float) -> list[_Section]:
+    groups: list[list[_Paragraph]] = []
+    follows_short = False
+    for paragraph in body.items:
+        is_short = len(body.items) > 1 and _fits(paragraph.xml, styles, page_height)
+        if not (is_short and follows_short):
+            groups.append([])
+        groups[-1].append(paragraph._replace(xml=_keep_together(paragraph.xml)) if is_short else paragraph)
+        follows_short = is_short
+    sections = [_Section(_format_numbers(group), "".join(paragraph.xml for paragraph in group)) for group in groups]
+
+    front, opening = _split_front(body.before)
+    if _PAGE_BREAK in body.items[0].xml.partition("</w:p>")[0]:  # the first § begins a page of its own
         front, opening = front + opening, ""
-    sections[0] = (sections[0][0], opening + sections[0][1])
-    return [("", front), *sections] if front else sections
+    sections[0] = sections[0]._replace(xml=opening + sections[0].xml)
+    return [_Section("", front), *sections] if front else sections
 
 
-def _name_run(run: Sequence[_Paragraph]) -> str:
+def _format_numbers(paragraphs: Sequence[_Paragraph]) -> str:
     """Return "§ 5" or "§§ 5–9", or each number if an extract leaves some out."""
-    first, last = run[0], run[-1]
-    has_gap = isinstance(first.serial, int) and last.serial != first.serial + len(run) - 1
+    first, last = paragraphs[0], paragraphs[-1]
+    has_gap = isinstance(first.serial, int) and last.serial != first.serial + len(paragraphs) - 1
     if first is last or has_gap:
-        return ", ".join(paragraph.number for paragraph in run)
+        return ", ".join(paragraph.number for paragraph in paragraphs)
     return f"{first.number.replace('§', '§§', 1)}–{last.number.removeprefix('§').strip()}"
 
 
 def _split_front(xml: str) -> tuple[str, str]:
-    """Divide what stands before the §§ at its last paragraph that is only a page break, which a section replaces.
+    """Split the XML before the §§ into a front page and an opening, at its last paragraph that is only a page break.
 
-    Without one, as in an extract, there is no front page, and the first § begins right below the attendance.
+    That paragraph is dropped, since a section break replaces it. Without one, as in an extract, there is no front page,
+    and the first § begins right below the attendance.
     """
     head, page_break, tail = xml.rpartition(_PAGE_BREAK)
     rest_of_paragraph, _, opening = tail.partition("</w:p>")
     front = head.rpartition("<w:p>")[0]
-    is_enclosed = any(front.count(f"<w:{tag}>") > front.count(f"</w:{tag}>") for tag in ("tbl", "p", "sdt"))
-    if not page_break or not front.endswith(("</w:p>", "</w:tbl>")) or is_enclosed or "<w:r>" in rest_of_paragraph:
+    is_at_top_level = front.endswith(("</w:p>", "</w:tbl>")) and not _has_open_element(front)
+    if not page_break or not is_at_top_level or "<w:r>" in rest_of_paragraph:
         return "", xml
     return front, opening
 
@@ -131,26 +162,28 @@ def _split_front(xml: str) -> tuple[str, str]:
 def _measure_page(section: str) -> int:
     """Return the height between the margins in twips, or that of the delivered templates."""
     heights = [int(height) for match in _HEIGHTS.findall(section) for height in match if height]
-    return heights[0] - sum(heights[1:]) if heights[2:] else 13_900
+    if len(heights) < 3:  # noqa: PLR2004 -- the page and its two margins
+        return _DEFAULT_HEIGHT
+    page_height, *margins = heights
+    return page_height - sum(margins)
 
 
-def _fits(xml: str, look: TemplateStyles, room: float) -> bool:
-    """Tell whether a § can be kept on one page. Word processors disagree on keeping tables."""
+def _fits(xml: str, styles: TemplateStyles, page_height: float) -> bool:
+    """Estimate whether a § fits on one page. Word processors disagree on keeping tables, so those never fit."""
     if "<w:tbl>" in xml or "<w:drawing>" in xml:
         return False
-    size = look.size("body text")
-    per_line = look.width / (text_width.get_digit_width(look.font, size) * _CHARACTER_WIDTH)
+    size = styles.size("body text")
+    per_line = styles.width / (text_width.get_digit_width(styles.font, size) * _CHARACTER_WIDTH)
     blocks = xml.count("</w:p>")
     lines = sum(map(len, _TEXT.findall(xml))) / per_line + _UNFILLED_LINE * blocks + xml.count("<w:br/>")
-    return lines * size * _LINE_HEIGHT + blocks * _PARAGRAPH_GAP <= room
+    return lines * size * _LINE_HEIGHT + blocks * _PARAGRAPH_GAP <= page_height
 
 
 def _keep_together(xml: str) -> str:
     """Keep each paragraph whole and with the next one, but not the last with the next §."""
     head, start, last = _KEEPS.sub("", xml).rpartition("<w:p>")
-    return _add_properties(head, "<w:keepNext/><w:keepLines/>") + _add_properties(
-        start + last, '<w:keepNext w:val="0"/><w:keepLines/>'
-    )
+    head = _add_properties(head, "<w:keepNext/><w:keepLines/>")
+    return head + _add_properties(start + last, '<w:keepNext w:val="0"/><w:keepLines/>')
 
 
 def _add_properties(xml: str, properties: str) -> str:
@@ -166,7 +199,7 @@ def _add_properties(xml: str, properties: str) -> str:
 
 
 def _end_section(xml: str, properties: str) -> str:
-    """Put a section's properties in its last paragraph. One of its own could be all there is on a page."""
+    """Put a section's properties in its last paragraph. An extra paragraph for them could make an empty page."""
     last = xml.rpartition("<w:p>")[2]
     if not last.endswith("</w:p>") or last.count("</w:p>") > 1 or "</w:pPr>" not in last:
         xml += _EMPTY_PARAGRAPH

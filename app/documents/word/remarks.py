@@ -25,7 +25,7 @@ def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Rema
     Word keeps replies and the resolved state in a separate part, which names a comment by its last paragraph.
     """
     extended = parse_part(archive, "word/commentsExtended.xml").iter(f"{_W15}commentEx")
-    extras = {extra.get(f"{_W15}paraId"): dict(extra.items()) for extra in extended}
+    extensions = {extension.get(f"{_W15}paraId"): dict(extension.items()) for extension in extended}
     marked = _map_marked_words(body)
     threads: dict[str, list[Remark]] = {}
     by_paragraph: dict[str | bytes | None, list[Remark]] = {}
@@ -35,12 +35,12 @@ def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Rema
             continue
         comment_id = comment.get(f"{W}id", "")
         paragraph_id = list(comment.iter(f"{W}p"))[-1].get(f"{_W14}paraId", "")
-        extra = extras.get(paragraph_id, {})
+        extension = extensions.get(paragraph_id, {})
         author = clean_line(comment.get(f"{W}author", ""))
-        if thread := by_paragraph.get(extra.get(f"{_W15}paraIdParent")):
+        if thread := by_paragraph.get(extension.get(f"{_W15}paraIdParent")):
             thread.append(replace(thread[0], author=author, text=text, replies_to=thread[0].author))
         else:
-            is_resolved = extra.get(f"{_W15}done") in {"1", "true", "on"}
+            is_resolved = extension.get(f"{_W15}done") in {"1", "true", "on"}
             thread = [Remark(author, text, marked.get(comment_id, ()), is_resolved=is_resolved)]
             threads[comment_id] = thread
         by_paragraph[paragraph_id] = thread
@@ -48,6 +48,7 @@ def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Rema
 
 
 def _map_marked_words(body: Element) -> dict[str, tuple[str, ...]]:
+    """Map each comment's id to the text that it is about. Deleted text counts only if nothing else is left."""
     ranges: dict[str, list[Element]] = defaultdict(list)
     open_ids: set[str] = set()
     for element in body.iter(f"{W}commentRangeStart", f"{W}commentRangeEnd", f"{W}p", f"{W}r"):
@@ -59,11 +60,11 @@ def _map_marked_words(body: Element) -> dict[str, tuple[str, ...]]:
         else:
             for comment_id in open_ids:
                 ranges[comment_id].append(element)
-            open_ids = {each for each in open_ids if len(ranges[each]) < _MAX_MARKED_PIECES}
+            open_ids = {comment_id for comment_id in open_ids if len(ranges[comment_id]) < _MAX_MARKED_PIECES}
     marked = {}
     for comment_id, pieces in ranges.items():
         remaining = [piece for piece in pieces if next(piece.iterancestors(f"{W}del"), None) is None]
-        marked[comment_id] = tuple((_join(remaining) or _join(pieces)).splitlines())
+        marked[comment_id] = tuple((_join_text(remaining) or _join_text(pieces)).splitlines())
     return marked
 
 
@@ -77,14 +78,14 @@ def read_footnotes(archive: zipfile.ZipFile) -> dict[tuple[str, str], str]:
     return notes
 
 
-def _read_text(holder: Element) -> str:
+def _read_text(container: Element) -> str:
     pieces: list[Element] = []
-    for paragraph in holder.iter(f"{W}p"):
+    for paragraph in container.iter(f"{W}p"):
         pieces += [paragraph, *iter_runs(paragraph)]
-    return _join(pieces)
+    return _join_text(pieces)
 
 
-def _join(pieces: list[Element]) -> str:
+def _join_text(pieces: list[Element]) -> str:
     texts = []
     for piece in pieces:
         if piece.tag == f"{W}p":

@@ -1,4 +1,9 @@
-"""Read a Word file that has come back: its lines with tracked changes accepted, and its comments."""
+"""Read a Word file that a reviewer has edited and uploaded again: its lines, tracked changes, comments and footnotes.
+
+``word_reader`` returns plain text. To keep track of where comments, notes and changes belong, a marker is inserted into
+the XML at each of them before reading, and is taken out of the resulting lines. A file with tracked changes is read
+twice: with the changes accepted, and with them rejected.
+"""
 
 import re
 import zipfile
@@ -23,17 +28,17 @@ from app.kernel.text.word_lines import Line, Remark
 from app.kernel.text.word_runs import PICTURE, read_run
 from app.kernel.text.word_styles import W
 
-# The reader returns plain text, so comments, notes and authors travel in it between private characters.
-_MARK = re.compile("\ue0fd([a-z]+) ([\\w%.~/-]*)\ue0fe")
-_OPPOSITES = {"ins": "del", "del": "ins", "moveTo": "del", "moveFrom": "ins"}
-_MAX_MARK_LENGTH = 255
+# A kind and a value between two private-use characters.
+_MARKER = re.compile("\ue0fd([a-z]+) ([\\w%.~/-]*)\ue0fe")
+_OPPOSITE_CHANGES = {"ins": "del", "del": "ins", "moveTo": "del", "moveFrom": "ins"}
+_MAX_MARKER_LENGTH = 255
 _LAYOUT_COLUMNS = 2  # a label and its text
 _DAMAGE = (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError)
 
 
 @dataclass(frozen=True, slots=True)
 class ReturnedFile:
-    """The first line names what the body holds besides text, and has the comments that stand at no line."""
+    """A returned file's lines. An extra first line lists unread content, and has the comments that have no place."""
 
     origin: Origin
     lines: Sequence[Line]
@@ -71,10 +76,10 @@ def _read(archive: zipfile.ZipFile) -> ReturnedFile:
     return ReturnedFile(read_origin(archive), lines, _list_lines(earlier, {}, {}) if earlier else ())
 
 
-def _build_mark(kind: str, value: str) -> Element:
-    """Return a run of its own, so that the mark is not read as raised text or in a symbol font."""
+def _build_marker(kind: str, value: str) -> Element:
+    """Return a run of its own, so that the marker is not read as raised text or in a symbol font."""
     run = etree.Element(f"{W}r")
-    etree.SubElement(run, f"{W}t").text = f"\ue0fd{kind} {quote(clean_line(value[:_MAX_MARK_LENGTH]))}\ue0fe"
+    etree.SubElement(run, f"{W}t").text = f"\ue0fd{kind} {quote(clean_line(value[:_MAX_MARKER_LENGTH]))}\ue0fe"
     return run
 
 
@@ -82,7 +87,7 @@ def _mark_authors(root: Element) -> None:
     for run in list(root.iter(f"{W}r")):
         insertion = next(run.iterancestors(f"{W}ins", f"{W}moveTo", f"{W}ruby"), None)
         if insertion is not None and insertion.get(f"{W}author") and read_run(run).strip(f"{PICTURE}\n"):
-            run.addnext(_build_mark("author", insertion.get(f"{W}author", "")))
+            run.addnext(_build_marker("author", insertion.get(f"{W}author", "")))
 
 
 def _mark_references(root: Element) -> None:
@@ -90,16 +95,16 @@ def _mark_references(root: Element) -> None:
     for kind in ("footnote", "endnote"):
         for run in root.findall(f".//{W}r"):
             for reference in run.iterchildren(f"{W}{kind}Reference"):
-                run.addnext(_build_mark(kind, reference.get(f"{W}id", "")))
+                run.addnext(_build_marker(kind, reference.get(f"{W}id", "")))
     for reference in list(root.iter(f"{W}commentReference")):
         paragraph = next(reference.iterancestors(f"{W}p"), None)
         if paragraph is not None:
-            paragraph.append(_build_mark("comment", reference.get(f"{W}id", "")))
+            paragraph.append(_build_marker("comment", reference.get(f"{W}id", "")))
 
 
 def _reject_changes(root: Element) -> None:
-    for element in list(root.iter(*(W + name for name in _OPPOSITES))):
-        element.tag = W + _OPPOSITES[etree.QName(element).localname]
+    for element in list(root.iter(*(W + name for name in _OPPOSITE_CHANGES))):
+        element.tag = W + _OPPOSITE_CHANGES[etree.QName(element).localname]
     _mark_authors(root)  # of the deletions, which are now insertions
 
 
@@ -109,22 +114,25 @@ def _list_lines(
     unplaced = dict(threads)
     remarks: dict[int, list[Remark]] = defaultdict(list)  # by line
     footnotes: dict[int, list[str]] = defaultdict(list)
-    others = [each for each in document.unread if not each.startswith(word_reader.NOTES_LABEL)]
-    lines = [Line(" ".join([f"{unread.HEADING}:", *(others or ["inget."])]))]
+    unread_parts = [part for part in document.unread if not part.startswith(word_reader.NOTES_LABEL)]
+    lines = [Line(" ".join([f"{unread.HEADING}:", *(unread_parts or ["inget."])]))]
     for line in _iter_lines(document.body):
-        marks = [(kind, unquote(value)) for kind, value in _MARK.findall(line.text)]
-        text = clean_inline(flatten_breaks(_MARK.sub("", line.text))).strip(" ")
+        markers = [(kind, unquote(value)) for kind, value in _MARKER.findall(line.text)]
+        text = clean_inline(flatten_breaks(_MARKER.sub("", line.text))).strip(" ")
         if text.strip():
-            authors = tuple(value for kind, value in marks if kind == "author" and value)
+            authors = tuple(value for kind, value in markers if kind == "author" and value)
             lines.append(replace(line, text=text, authors=authors))
-        for kind, value in marks:
+        for kind, value in markers:
             if kind == "comment":
                 remarks[len(lines) - 1] += unplaced.pop(value, ())
             elif (kind, value) in notes:
                 footnotes[len(lines) - 1].append(notes[kind, value])
     for thread in unplaced.values():
         remarks[0] += thread
-    return [replace(line, remarks=tuple(remarks[at]), footnotes=tuple(footnotes[at])) for at, line in enumerate(lines)]
+    return [
+        replace(line, remarks=tuple(remarks[index]), footnotes=tuple(footnotes[index]))
+        for index, line in enumerate(lines)
+    ]
 
 
 def _iter_lines(blocks: Sequence[word_reader.Block]) -> Iterator[Line]:
@@ -139,7 +147,9 @@ def _iter_lines(blocks: Sequence[word_reader.Block]) -> Iterator[Line]:
 
 def _iter_row(row: Sequence[word_reader.Cell]) -> Iterator[Line]:
     """Yield a row as one line, unless it only lays out running text."""
-    cells = [[each for each in word_reader.iter_paragraphs(cell.blocks) if each.text.strip()] for cell in row]
+    cells = [
+        [paragraph for paragraph in word_reader.iter_paragraphs(cell.blocks) if paragraph.text.strip()] for cell in row
+    ]
     if any(len(cell) > 1 for cell in cells) and _is_layout(cells):
         for cell in row:
             yield from _iter_lines(cell.blocks)
@@ -148,11 +158,11 @@ def _iter_row(row: Sequence[word_reader.Cell]) -> Iterator[Line]:
 
 
 def _is_layout(cells: Sequence[Sequence[word_reader.Paragraph]]) -> bool:
-    """Tell a template's frame around the §§ from a table in their text."""
+    """Return whether a row only lays out text, as a template's frame around the §§ does, and holds no table data."""
     if all(cell[0].style.startswith("tabell") for cell in cells if cell):
         return False
     has_heading = any(paragraph.heading or paragraph.text.startswith("§") for cell in cells for paragraph in cell)
-    has_amount = any(is_amount(_MARK.sub("", cell[0].text)) for cell in cells[1:] if cell)
+    has_amount = any(is_amount(_MARKER.sub("", cell[0].text)) for cell in cells[1:] if cell)
     return has_heading or (sum(map(bool, cells)) <= _LAYOUT_COLUMNS and not has_amount)
 
 

@@ -1,6 +1,7 @@
-"""Take the lines to sign on out of a template, for a draft. docs/reference/mallar.md lists what is looked for.
+"""Remove the signature lines from a Word template, so that a draft cannot be signed by mistake.
 
-Nothing else is lost: a row that also prints another field keeps that field.
+A table that is only for signing is replaced with a notice. In other tables the signing rows are removed, or only
+cleared if they also print another field. docs/reference/mallar.md lists what counts as a signature line.
 """
 
 import re
@@ -38,15 +39,15 @@ def remove_signature_lines(parts: Parts) -> Parts:
 
 def _clear_table(table: Element) -> None:
     rows = find(table, "./w:tr")
-    signing = [row for row in rows if _is_for_signing(row)]
-    if not signing:
+    signing_rows = [row for row in rows if _is_for_signing(row)]
+    if not signing_rows:
         return
-    if not any(_prints_more(row) or (row not in signing and _has_sentence(row)) for row in rows):
+    if not any(_has_other_content(row) or (row not in signing_rows and _has_sentence(row)) for row in rows):
         table.addprevious(_make_paragraph(NOTICE if find(table, "ancestor::w:body") else ""))
         ooxml.remove(table)
         return
-    for row in signing:
-        if _prints_more(row) or find(row, ".//w:vMerge"):
+    for row in signing_rows:
+        if _has_other_content(row) or find(row, ".//w:vMerge"):
             _clear_row(row)
         else:
             ooxml.remove(row)
@@ -56,14 +57,14 @@ def _is_for_signing(row: Element) -> bool:
     return any(_IN_TABLE.search(paragraph_text(paragraph)) for paragraph in row.iter(ooxml.PARAGRAPH))
 
 
-def _prints_more(row: Element) -> bool:
-    """Say whether a row has a page number, a picture, or a field that is not about a signer."""
+def _has_other_content(row: Element) -> bool:
+    """Return whether a row has a page number, a picture, or a field that is not about a signer."""
     paths = (path for paragraph in row.iter(ooxml.PARAGRAPH) for path in ooxml.field_paths(paragraph))
     return bool(find(row, _OBJECTS)) or any(not path.startswith(_SIGNER_PATHS) for path in paths)
 
 
 def _has_sentence(row: Element) -> bool:
-    """Tell the office's own wording from a label such as "Ort och datum"."""
+    """Return whether a row has more text than a label such as "Ort och datum"."""
     return any(len(paragraph_text(paragraph).split()) > 5 for paragraph in row.iter(ooxml.PARAGRAPH))  # noqa: PLR2004
 
 
@@ -84,8 +85,8 @@ def _erase(paragraph: Element, pattern: re.Pattern[str]) -> None:
         return
     characters = enumerate(text)
     for element in ooxml.text_elements(paragraph):
-        own = islice(characters, len(element.text or ""))
-        element.text = "".join(character for index, character in own if index not in erased)
+        element_characters = islice(characters, len(element.text or ""))
+        element.text = "".join(character for index, character in element_characters if index not in erased)
     for border in find(paragraph, "./w:pPr/w:pBdr"):
         ooxml.remove(border)
 

@@ -1,7 +1,7 @@
-"""What a Word file says of its own origin: its core properties, and a stamp that Klubba adds to one that may come back.
+"""Stamp a Word file that is sent out for editing, so that it can be recognised when it is uploaded again.
 
-The stamp is a custom document property. Word, LibreOffice and ONLYOFFICE keep those, and no page prints them.
-It holds hashes of the text that was printed, never the text: a passage that is cut from the file is gone.
+The stamp is signed data in custom document properties. Word, LibreOffice and ONLYOFFICE keep those, and no page prints
+them. It holds only hashes of the printed text, so a passage that is cut from the file cannot be recovered from it.
 """
 
 import base64
@@ -39,6 +39,8 @@ _DECLARATIONS = {
 
 @dataclass(frozen=True, slots=True)
 class Origin:
+    """A Word file's core properties and its stamp."""
+
     title: str
     keywords: str
     created: str  # to the minute, since Word drops the seconds
@@ -93,7 +95,7 @@ def add_stamp(docx: bytes, stamp: str) -> bytes:
 
 
 def _with_stamp(root: etree._Element, stamp: str) -> bytes:
-    for earlier in _map_pieces(root).values():
+    for earlier in _map_stamp_properties(root).values():
         root.remove(earlier)
     for number, piece in enumerate(wrap(stamp, _PIECE_LENGTH), start=1):
         added = etree.SubElement(root, f"{_PROPERTIES}property", fmtid=_USER_DEFINED, name=f"{_NAME}{number}")
@@ -103,7 +105,7 @@ def _with_stamp(root: etree._Element, stamp: str) -> bytes:
     return etree.tostring(root, xml_declaration=True, encoding="UTF-8", standalone=True)
 
 
-def _map_pieces(root: etree._Element) -> dict[int, etree._Element]:
+def _map_stamp_properties(root: etree._Element) -> dict[int, etree._Element]:
     matches = ((re.fullmatch(rf"{_NAME}([0-9]{{1,4}})", element.get("name", "")), element) for element in root)
     return {int(match[1]): element for match, element in matches if match}
 
@@ -111,7 +113,7 @@ def _map_pieces(root: etree._Element) -> dict[int, etree._Element]:
 def read_origin(archive: zipfile.ZipFile) -> Origin:
     """Read a file's origin. What is missing is empty."""
     core = parse_part(archive, "docProps/core.xml")
-    pieces = _map_pieces(parse_part(archive, _PART))
+    pieces = _map_stamp_properties(parse_part(archive, _PART))
     return Origin(
         title=core.findtext("{*}title", "").strip(),
         keywords=core.findtext("{*}keywords", ""),
