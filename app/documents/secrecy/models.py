@@ -1,4 +1,8 @@
-"""How secrecy passes between stored files."""
+"""Declare how confidentiality spreads between stored files, for the query in ``kernel.database.secrecy``.
+
+A file is confidential if it has a ``KeptMark``, has the same bytes as a confidential file, or is attached to a
+confidential e-mail.
+"""
 
 from collections.abc import Callable
 from typing import Any
@@ -14,7 +18,7 @@ from app.kernel.database.db import Base
 
 
 class KeptMark(Base):
-    """The mark that a file keeps after the item or annex that had it has been removed."""
+    """A confidentiality mark that stays on a file after the marked agenda item or annex has been removed."""
 
     __tablename__ = "kept_mark"
 
@@ -29,10 +33,10 @@ PUBLISHED_FILES: list[Select[Any]] = []
 def spares_published(
     file_id: secrecy.Column, *own_tables: str
 ) -> Callable[[secrecy.GroundColumns], ColumnElement[bool]]:
-    """Build ``unless`` for a link to a file, so that an inherited mark does not reach a later copy of a published one.
+    """Build a link's ``unless`` condition: the file is a later copy of one that is already published.
 
-    The copy has the same bytes, so the mark would take the original off the web. A mark in ``own_tables`` is about
-    the file itself, and does.
+    Files with the same bytes share their secrecy, so a mark that the copy inherits would take the original off the web.
+    A mark on a row in ``own_tables`` is about the file itself, and is not exempted.
     """
 
     def is_spared(ground: secrecy.GroundColumns) -> ColumnElement[bool]:
@@ -51,9 +55,11 @@ def spares_published(
     return is_spared
 
 
-_TWIN = FileVersion.__table__.alias("twin")
+_SAME_BYTES = FileVersion.__table__.alias("twin")
 secrecy.mark(KeptMark.file_version_id, KeptMark.provision)
-secrecy.link(FileVersion.id, _TWIN.c.id, _TWIN.c.sha256 == FileVersion.sha256, FileVersion.sha256 != ERASED_SHA256)
+secrecy.link(
+    FileVersion.id, _SAME_BYTES.c.id, _SAME_BYTES.c.sha256 == FileVersion.sha256, FileVersion.sha256 != ERASED_SHA256
+)
 secrecy.link(
     AttachedFile.message_id,
     AttachedFile.file_version_id,

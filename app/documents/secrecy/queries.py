@@ -1,4 +1,7 @@
-"""Findings of secrecy in stored files, and the approval that the doors ask for."""
+"""Find out which stored files are confidential and why, and whether sending or publishing them has been approved.
+
+A finding is one reason to withhold a file. It is approved when a person has stored a reason for disclosing the file.
+"""
 
 from collections.abc import Collection, Iterable
 
@@ -37,18 +40,21 @@ def list_findings(session: Session, checksums: Collection[str], *, place: str, w
     """List why any of the files is secret. Minutes and summonses name the § or the item, in place of ``where``."""
     if not checksums:
         return []
-    worded = [
-        finding for answer in printed_marks(session, checksums) for of_file in answer.values() for finding in of_file
-    ]
-    linked = secrecy.map_file_grounds(session, checksums).values()
-    provisions = [ground.provision for grounds in linked for ground in grounds]
-    others = (provision for provision in provisions if not any(provision in finding.text for finding in worded))
-    findings = (finding for provision in others for finding in secrecy_findings(provision, place=place, where=where))
-    return list(dict.fromkeys([*worded, *findings]))
+    printed: list[SensitiveFinding] = []
+    for findings_by_file in printed_marks(session, checksums):
+        for file_findings in findings_by_file.values():
+            printed += file_findings
+    findings = list(printed)
+    for grounds in secrecy.map_file_grounds(session, checksums).values():
+        for ground in grounds:
+            is_reported = any(ground.provision in finding.text for finding in printed)
+            if not is_reported:
+                findings += secrecy_findings(ground.provision, place=place, where=where)
+    return list(dict.fromkeys(findings))
 
 
 def find_approval(session: Session, findings: Iterable[SensitiveFinding]) -> secrecy.Approval | None:
-    """Return the approval for a door, if there is secrecy among the findings and all of it has a person's reason."""
+    """Return the approval to disclose, if there are secrecy findings and a person has approved each of them."""
     secret = [finding for finding in findings if finding.what is SensitiveKind.SECRECY]
     if not secret or screening.list_unapproved_findings(session, secret):
         return None

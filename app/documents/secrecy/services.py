@@ -1,4 +1,4 @@
-"""Keeping a file secret when the row that had the mark goes."""
+"""Keep a file confidential after the agenda item or annex that carried its confidentiality mark is removed."""
 
 from collections.abc import Iterable
 

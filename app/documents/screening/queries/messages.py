@@ -1,4 +1,8 @@
-"""What screening has found in received e-mail, whether it is a file of the register or still waits in Inkommet."""
+"""Summarize the sensitive data that screening has found in received e-mail, in the register or in the inbox.
+
+The worker normally scans each message and stores the result. A message that it has not reached is scanned during the
+request, unless it is large or has an attachment that must be converted first.
+"""
 
 from collections.abc import Mapping
 
@@ -18,7 +22,7 @@ _OLD_OFFICE = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_t
 
 
 def screen_messages(session: Session, sizes: Mapping[str, int]) -> dict[str, MessageScreening]:
-    """Screen stored messages, given as {SHA-256: size}. What the worker has not reached is scanned if that is quick."""
+    """Return the screening of each stored message in ``sizes``, which maps SHA-256 to size."""
     if not sizes:
         return {}
     statement = select(FileScan.sha256, FileScan.finds).where(FileScan.sha256.in_(sizes))
@@ -36,7 +40,7 @@ def _try_scan(sha256: str) -> ScanRows | None:
         return None
 
 
-@cache_per_app(maxsize=256)  # a page cannot save
+@cache_per_app(maxsize=256)  # a GET cannot store the result in the database
 def _scan_unless_slow(sha256: str) -> ScanRows | None:
     content = get_storage().get(sha256)
     return None if _needs_conversion(content) else scan_content(content, emails.EML).rows

@@ -1,4 +1,4 @@
-"""Find a whole personnummer among the scans, which keep only a keyed hash of it."""
+"""Search the screened files for a personnummer. A ``FileScan`` stores only a keyed hash of each number."""
 
 import hmac
 from collections.abc import Collection, Sequence
@@ -15,24 +15,23 @@ _HASH_LENGTH = 32  # hexadecimal digits
 
 def hash_number(digits: str) -> str:
     """Hash a personnummer, with or without its century. Without the secret key it cannot be guessed."""
-    return hmac.digest(settings().secret_key.encode(), f"number\n{digits[-10:]}".encode(), "sha256").hex()[
-        :_HASH_LENGTH
-    ]
+    digest = hmac.digest(settings().secret_key.encode(), f"number\n{digits[-10:]}".encode(), "sha256")
+    return digest.hex()[:_HASH_LENGTH]
 
 
 def compute_key_id() -> str:
-    """Identify the secret key, so that the hashes of an earlier one are made again."""
+    """Return a fingerprint of the secret key. A scan with another fingerprint has to be repeated."""
     return hash_number("")
 
 
 def is_outdated() -> ColumnElement[bool]:
-    """Whether a scan found personnummer and lacks their hashes: it is from 1.0.0 or earlier, or of another key."""
+    """Build the condition that a scan found personnummer, but has no hashes made with the current key."""
     has_numbers = cast(FileScan.finds, Text).contains(SensitiveKind.PERSONAL_NUMBER.value)
     return FileScan.key_id.is_distinct_from(compute_key_id()) & has_numbers
 
 
 def awaits_scan(sha256: SQLColumnExpression[str]) -> ColumnElement[bool]:
-    """Whether the personnummer of the stored bytes cannot be searched for yet."""
+    """Build the condition that a file has no current scan, so that its personnummer cannot be searched for."""
     return ~select(FileScan.sha256).where(FileScan.sha256 == sha256, ~is_outdated()).exists()
 
 
@@ -41,4 +40,7 @@ def map_places_of_numbers(session: Session, numbers: Sequence[str]) -> dict[str,
     hashes = [hash_number(digits) for digits in numbers]
     has_each = [cast(FileScan.numbers, Text).contains(hashed) for hashed in hashes]
     rows = session.execute(select(FileScan.sha256, FileScan.numbers).where(*has_each))
-    return {sha256: dict.fromkeys(place for place, hashed in found or () if hashed in hashes) for sha256, found in rows}
+    places: dict[str, Collection[str]] = {}
+    for sha256, stored_numbers in rows:
+        places[sha256] = dict.fromkeys(place for place, hashed in stored_numbers or () if hashed in hashes)
+    return places

@@ -1,9 +1,11 @@
-"""Finding confidential passages in a text. Pure.
+"""Find copies of confidential passages in a text. Pure.
 
-Standard words and numbers are dropped from both sides, which leaves the distinctive words. A confidential sentence is
-indexed by each run of four of them, so a part of it is found too, whatever the case, line breaks and small words
-in between. A sentence with three must have all three, and one with two must stand word for word. One with fewer is a
-standard phrase. Names and masked passages are often shorter than that, and are looked for as they are written.
+Common words and numbers are dropped from both the passages and the text, which leaves the distinctive words. A
+confidential sentence is indexed by each run of four distinctive words, so a part of it is found too, regardless of
+case, line breaks and small words in between. A sentence with three distinctive words must match all three, and one with
+two must match word for word. One with fewer is ignored.
+
+Names and masked passages are often shorter than that, so they are searched for literally.
 """
 
 import re
@@ -22,14 +24,14 @@ _TWO_CAPITALS = re.compile(r"\b([A-ZÅÄÖ]\w+) ([A-ZÅÄÖ]\w+)")
 
 class PassageKind(Enum):
     SENTENCE = auto()  # of a confidential field
-    ENCLOSED = auto()  # a sentence in a file that has come in. Other files share its template, so they are not compared
+    ENCLOSED = auto()  # a sentence in a received file; not looked for in other files, which may share its template
     MASK = auto()  # masked by hand in minutes
     NAME = auto()  # of a confidential application or initiative
     COUNTERPART = auto()  # of a confidential case or record
 
 
 class Passage(NamedTuple):
-    """Confidential words, and the row that has them. ``before`` and ``after`` is the text around a mask."""
+    """Confidential words, and the database row that they come from. ``before`` and ``after`` surround a mask."""
 
     kind: PassageKind
     text: str
@@ -42,7 +44,7 @@ class Passage(NamedTuple):
 
     @property
     def is_unmistakable(self) -> bool:
-        """Whether a match is reason to act before anybody is asked. A name or two words may be there by chance."""
+        """Whether a match is certain enough to act on without asking. A name or two words may occur by chance."""
         if self.kind is not PassageKind.SENTENCE:
             return self.kind is PassageKind.MASK
         words = [word for word in split_words(self.text) if is_distinctive(word.key)]
@@ -63,9 +65,9 @@ class Index:
     def __init__(self, passages: Iterable[Passage]) -> None:
         self.passages = tuple(dict.fromkeys(passages))
         self.fingerprint = hash(self.passages)
-        self._sentences: dict[str, list[Passage]] = {}
+        self._sentences: dict[str, list[Passage]] = {}  # by their text
         self._literals: dict[str, list[Passage]] = {}  # by their longest word
-        self._runs: dict[tuple[str, ...], list[str]] = {}
+        self._runs: dict[tuple[str, ...], list[str]] = {}  # the sentences that have each run of words
         for passage in self.passages:
             if passage.kind in {PassageKind.SENTENCE, PassageKind.ENCLOSED}:
                 self._sentences.setdefault(passage.text, []).append(passage)
@@ -81,18 +83,23 @@ class Index:
         return sorted(matches, key=lambda match: (match.start, -match.end))
 
     def _search_sentences(self, text: str) -> Iterator[Match]:
-        spans: dict[str, list[tuple[int, int]]] = {}
-        for sentence, start, end in sorted(self._search_runs(text)) if self._runs else ():
-            earlier = spans.setdefault(sentence, [])
-            if earlier and start < earlier[-1][1]:
-                earlier[-1] = (earlier[-1][0], max(earlier[-1][1], end))
+        """Yield the matches of sentences, merging the overlapping runs of each one."""
+        if not self._runs:
+            return
+        spans_by_sentence: dict[str, list[range]] = {}
+        for sentence, start, end in sorted(self._search_runs(text)):
+            spans = spans_by_sentence.setdefault(sentence, [])
+            if spans and start < spans[-1].stop:
+                spans[-1] = range(spans[-1].start, max(spans[-1].stop, end))
             else:
-                earlier.append((start, end))
-        for sentence, of_sentence in spans.items():
-            for start, end in of_sentence:
-                yield from (Match(passage, start, end, text[start:end]) for passage in self._sentences[sentence])
+                spans.append(range(start, end))
+        for sentence, spans in spans_by_sentence.items():
+            for span in spans:
+                for passage in self._sentences[sentence]:
+                    yield Match(passage, span.start, span.stop, text[span.start : span.stop])
 
     def _search_runs(self, text: str) -> Iterator[tuple[str, int, int]]:
+        """Yield the sentence, start and end of each indexed run that occurs in the text."""
         all_words = split_words(text)
         wording = " ".join(word.key for word in all_words)
         words = [word for word in all_words if is_distinctive(word.key)]
@@ -106,7 +113,9 @@ class Index:
     def _search_literals(self, text: str) -> Iterator[Match]:
         folded = text.casefold()
         for word, passages in self._literals.items():
-            for passage in passages if word in folded else ():
+            if word not in folded:  # a cheap test before the regular expressions
+                continue
+            for passage in passages:
                 for hit in compile_names([passage.text]).finditer(text):
                     has_context = _has_context(passage, text, *hit.span())
                     if has_context or not _is_ordinary_use(passage, hit[0]):
@@ -131,6 +140,7 @@ def _list_shortened_runs(sentence: str) -> list[tuple[str, ...]]:
 
 
 def _has_context(passage: Passage, text: str, start: int, end: int) -> bool:
+    """Return whether a match stands between the same words as the masked passage does in the minutes."""
     before = list_keys(passage.before)[-_CONTEXT:]
     after = list_keys(passage.after)[:_CONTEXT]
     if not (before or after):
@@ -140,7 +150,7 @@ def _has_context(passage: Passage, text: str, start: int, end: int) -> bool:
 
 
 def _is_ordinary_use(passage: Passage, written: str) -> bool:
-    """Say whether the words are likely to stand there by chance, as "nästa steg" or a masked "sjukdom" does."""
+    """Return whether a literal match is probably by chance, as for "nästa steg" or a masked "sjukdom"."""
     keys = list_keys(passage.text)
     distinctive_count = sum(map(is_distinctive, keys))
     if passage.kind is PassageKind.NAME:

@@ -1,4 +1,4 @@
-"""The sentences that the writer of an e-mail has written. Pure."""
+"""Extract the sentences that an e-mail's sender wrote, so that copies of a confidential one can be found. Pure."""
 
 import re
 
@@ -6,31 +6,34 @@ from app.documents.secret_text.domain.words import is_distinctive, list_keys, sp
 from app.kernel.text.emails.quoting import is_forward_subject
 
 _HEADER = re.compile(r"(Från|From|Till|To|Kopia|Cc|Svar till|Datum|Date|Skickat|Sent|Ämne|Subject|Bilaga): (.*)")
-_END = re.compile(r">|--$|.*\b(skrev|wrote)\b.*:$|(med )?(vänliga? )?(hälsning|mvh\b)", re.IGNORECASE)
-_FEWEST_WORDS = 3  # distinctive ones; a letter is full of short everyday sentences
+_QUOTE_OR_SIGNATURE = re.compile(r">|--$|.*\b(skrev|wrote)\b.*:$|(med )?(vänliga? )?(hälsning|mvh\b)", re.IGNORECASE)
+_MIN_DISTINCTIVE_WORDS = 3  # an e-mail is full of short everyday sentences
 
 
 def list_own_sentences(full_text: str) -> list[str]:
-    """Leave out the headers, the signature and what an answer quotes, which is often the association's open text.
+    """List the long sentences, without headers, signature and quoted text, which is often the association's own.
 
-    Of a forwarded e-mail, the next message in the thread counts too.
+    A "From" header begins each message in the thread. The first message is included, and so is one that an included
+    message forwards.
     """
     lines = []
-    is_own = False
-    is_next_own = True
+    is_included = False
+    includes_next_message = True
     for line in full_text.splitlines():
         header = _HEADER.match(line)
         if header and header[1] in {"Från", "From"}:
-            is_own, is_next_own = is_next_own, False
+            is_included, includes_next_message = includes_next_message, False
         elif header and header[1] in {"Ämne", "Subject"}:
-            is_next_own = is_own and is_forward_subject(header[2])
-        elif _END.match(line):
-            is_own = False
-        elif is_own and not header:
+            includes_next_message = is_included and is_forward_subject(header[2])
+        elif _QUOTE_OR_SIGNATURE.match(line):
+            is_included = False
+        elif is_included and not header:
             lines.append(line)
     return list_long_sentences(" ".join(lines))
 
 
 def list_long_sentences(text: str) -> list[str]:
     sentences = split_sentences(text)
-    return [sentence for sentence in sentences if sum(map(is_distinctive, list_keys(sentence))) >= _FEWEST_WORDS]
+    return [
+        sentence for sentence in sentences if sum(map(is_distinctive, list_keys(sentence))) >= _MIN_DISTINCTIVE_WORDS
+    ]

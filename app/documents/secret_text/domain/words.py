@@ -1,4 +1,8 @@
-"""Splitting text into words, and telling which of them say something about a matter. Pure."""
+"""Split text into words and sentences, and tell distinctive words from common ones. Pure.
+
+The search for copies of confidential text compares only distinctive words. The common ones are listed in
+``standard_words.txt``, where a trailing + stands for the usual Swedish endings.
+"""
 
 import re
 import unicodedata
@@ -39,7 +43,7 @@ def split_sentences(text: str) -> list[str]:
 
 
 def is_distinctive(key: str) -> bool:
-    """Say whether a word is neither a number nor one that any association's papers are full of."""
+    """Return whether a word is neither a number nor common in any association's documents."""
     return len(key) > 1 and not key[0].isdigit() and key not in _load_standard_words()
 
 

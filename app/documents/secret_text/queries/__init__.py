@@ -1,6 +1,6 @@
-"""The check of outgoing words, which e-mail, publication and the release of records share.
+"""Check outgoing text for copies of confidential passages, before it is e-mailed, published or released.
 
-The confidential passages are read from their own rows in each transaction, so there is no copy to erase.
+The passages are read from their own rows in each transaction, so there is no stored copy that would need erasing.
 """
 
 from collections.abc import Collection, Iterable
@@ -22,7 +22,7 @@ from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_pers
 other_passages: Hook[[Session], Collection[Passage]] = Hook()
 """Answers with confidential words that are no whole field: masked passages, and the names of secret initiatives."""
 
-_QUOTED = 80  # characters
+_MAX_QUOTE_LENGTH = 80  # characters
 
 
 class Check:
@@ -31,15 +31,15 @@ class Check:
     def __init__(self, session: Session, passages: Iterable[Passage]) -> None:
         self.session = session
         self.index = Index(passages)
-        self._is_standard: dict[str, bool] = {}
+        self._is_standard: dict[str, bool] = {}  # by sentence
 
     def list_matches(self, text: str) -> list[Match]:
         matches = self.index.search(text)
-        self._note_standard_phrases(match.passage for match in matches)
+        self._classify_standard_phrases(match.passage for match in matches)
         return [match for match in matches if not self._is_harmless(match)]
 
-    def _note_standard_phrases(self, passages: Iterable[Passage]) -> None:
-        """A sentence that recurs in one field, such as the items' headings, is standard in the others too."""
+    def _classify_standard_phrases(self, passages: Iterable[Passage]) -> None:
+        """Look up whether each new sentence is a standard phrase. If it recurs in one field, it is standard in all."""
         first_by_field: dict[tuple[str, str], Passage] = {}
         for passage in sorted(passages, key=lambda passage: passage.row_id):
             if passage.field and passage.text not in self._is_standard:
@@ -49,6 +49,7 @@ class Check:
                 self._is_standard[passage.text] = fields.is_recurring(self.session, passage)
 
     def _is_harmless(self, match: Match) -> bool:
+        """Return whether a match is a standard phrase, or has only the names of the association and its people."""
         if match.has_context or match.passage.kind is PassageKind.NAME:
             return False
         if match.passage.field and self._is_standard[match.passage.text]:
@@ -62,7 +63,7 @@ class Check:
 
 
 def load_check(session: Session) -> Check:
-    """Return the check against all that is confidential now."""
+    """Return a check against every passage that is confidential at present."""
 
     def load() -> Check:
         session.flush()
@@ -81,7 +82,7 @@ def list_marks(session: Session, passage: Passage) -> list[secrecy.Ground]:
 
 
 def describe_source(session: Session, passage: Passage) -> str:
-    """Say in Swedish where the words come from, as the end of a sentence about them."""
+    """Return the Swedish end of a sentence that says where the quoted words come from."""
     if passage.kind is PassageKind.NAME:
         return "är namnet på en ansökan eller insats med sekretess"
     number = "".join(case_numbers(session, passage.table, passage.row_id))
@@ -105,11 +106,11 @@ def list_text_findings(
     if not matches or (about and secrecy.list_grounds(check.session, about)):
         return []
     longest = max(matches, key=lambda match: len(match.text))
-    quote = shorten(mask_personal_numbers(longest.text), _QUOTED, placeholder=" …")
+    quote = shorten(mask_personal_numbers(longest.text), _MAX_QUOTE_LENGTH, placeholder=" …")
     description = f"”{quote}” {describe_source(check.session, longest.passage)}"
     others = dict.fromkeys(match.text for match in matches if match.text not in longest.text)
     if others:
-        quotes = shorten(mask_personal_numbers("; ".join(others)), 3 * _QUOTED, placeholder=" …")
+        quotes = shorten(mask_personal_numbers("; ".join(others)), 3 * _MAX_QUOTE_LENGTH, placeholder=" …")
         description += f". Pröva också: {quotes}"
     wordings = sorted({" ".join(list_keys(match.text)) for match in matches})
     return [SensitiveFinding(SensitiveKind.SECRECY, place, where, description, "\n".join(wordings))]

@@ -1,6 +1,7 @@
-"""The confidential fields, and which of their sentences the association uses all the time.
+"""Load the confidential sentences from the database, and recognise those that are only standard phrases.
 
-The tables belong to the areas above this one, so they are named and not imported.
+``FIELDS`` lists the text columns that are confidential while their row is. Their tables belong to areas that this
+package may not import, so they are looked up by name.
 """
 
 import json
@@ -21,13 +22,13 @@ from app.kernel.database import db, erasure_log, secrecy
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import emails
 
-_EARLIER_USES, _ANY_USES = 2, 4
+_EARLIER_USES, _ANY_USES = 2, 4  # see ``is_recurring``
 _FIRST_CHARACTERS = 6000  # of a file; about two pages
 _SHORT_ANSWER = 4  # words; an application is full of addresses, job titles and names of costs
 
 
 class Fields(NamedTuple):
-    """Columns that are confidential while the row of ``kind`` that ``key`` points at is."""
+    """A table's confidential columns. They are secret while the ``kind`` of row that the column ``key`` names is."""
 
     kind: str
     key: str
@@ -56,7 +57,7 @@ FIELDS: Mapping[str, Fields] = {
     "group_point": Fields("group_meeting", "meeting_id", ("heading", "note")),
     "office_message": Fields("office_message", "id", ("subject", "text")),
 }
-_MOST_COLUMNS = max(len(fields.columns) for fields in FIELDS.values())
+_MAX_COLUMNS = max(len(fields.columns) for fields in FIELDS.values())
 
 
 def _get_column(table: str, name: str) -> ColumnElement[Any]:
@@ -67,7 +68,7 @@ def _select_fields(table: str) -> Select[*tuple[Any, ...]]:
     """Select the table's name, the key and the texts, padded to the same width for all tables."""
     fields = FIELDS[table]
     texts: list[ColumnElement[str]] = [cast(_get_column(table, name), Text) for name in fields.columns]
-    texts += [literal("") for _ in range(_MOST_COLUMNS - len(texts))]
+    texts += [literal("") for _ in range(_MAX_COLUMNS - len(texts))]
     return select(literal(table), _get_column(table, fields.key), *texts)
 
 
@@ -82,7 +83,9 @@ def _select_secret_fields() -> Statement:
 def iter_secret_passages(session: Session) -> Iterator[Passage]:
     passages = [passage for row in db.fetch_rows(session, _select_secret_fields()) for passage in _split_row(row)]
     yield from passages
-    yield from _iter_letters(session, {passage.row_id for passage in passages if passage.table == "record"})
+    yield from _iter_record_file_passages(
+        session, {passage.row_id for passage in passages if passage.table == "record"}
+    )
 
 
 def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> Iterator[Passage]:
@@ -91,11 +94,11 @@ def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> I
         if ids := rows.get(fields.kind):
             for row in session.execute(_select_fields(table).where(_get_column(table, fields.key).in_(ids))).all():
                 yield from _split_row(row)
-    yield from _iter_letters(session, rows.get("record", ()))
+    yield from _iter_record_file_passages(session, rows.get("record", ()))
 
 
-def _iter_letters(session: Session, record_ids: Collection[int]) -> Iterator[Passage]:
-    """Yield the text of some records' e-mails and uploaded files, as far as the search has read them."""
+def _iter_record_file_passages(session: Session, record_ids: Collection[int]) -> Iterator[Passage]:
+    """Yield the sentences of some records' e-mails and uploaded files, as far as the search index has their text."""
     if not record_ids:
         return
     link, part = (db.Base.metadata.tables[name].c for name in ("record_file", "search_passage"))
@@ -117,6 +120,7 @@ def _iter_letters(session: Session, record_ids: Collection[int]) -> Iterator[Pas
 
 
 def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
+    """Split a row from ``_select_fields`` into one passage for each sentence."""
     table, row_id, *values = row
     fields = FIELDS[table]
     for name, value in zip(fields.columns, values, strict=False):
@@ -131,9 +135,9 @@ def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
 
 
 def is_recurring(session: Session, passage: Passage) -> bool:
-    """Say whether a sentence is a standard phrase of this association: open rows have it in the same field.
+    """Return whether a sentence is a standard phrase: rows that are not confidential have it in the same field.
 
-    A later row may be a copy, which is what the check is for. So it takes two earlier rows, or four in all.
+    A later row may be a leaked copy, which is what the check is for. So it takes two earlier rows, or four in all.
     """
     table, name = passage.field.split(".")
     key = _get_column(table, FIELDS[table].key)

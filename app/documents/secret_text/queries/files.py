@@ -1,4 +1,4 @@
-"""The check of outgoing words, applied to stored files."""
+"""Check stored files for copies of confidential text, and find the files that are marked confidential themselves."""
 
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -25,7 +25,7 @@ indexed_texts: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
 printed_marks: Hook[[Session, Collection[str]], Mapping[str, Collection[SensitiveFinding]]] = Hook()
 """Answers with the marks in the summonses, minutes and extracts among some files (SHA-256), by item or §."""
 
-_MOST_REMEMBERED = 10_000
+_MAX_CACHED = 10_000
 
 
 class FileWords(NamedTuple):
@@ -34,7 +34,7 @@ class FileWords(NamedTuple):
 
 
 def map_stored_words(session: Session, checksums: Collection[str]) -> dict[str, FileWords]:
-    """Return what the database knows of some files' words. A PDF that Klubba has made is read as its source."""
+    """Return each file's text or source data from the database. A generated PDF has the data of its Word file."""
     source = aliased(FileVersion)
     rows = session.execute(
         select(FileVersion.sha256, FileVersion.media_type, FileVersion.data, source.data.label("source_data"))
@@ -66,19 +66,22 @@ def read_stored_text(sha256: str, media_type: str) -> str | None:
 
 
 def map_copy_findings(session: Session, files: Mapping[str, str]) -> dict[str, SensitiveFinding]:
-    """Check files, given as {SHA-256: display name}. One that is marked itself is left out: the mark is asked about.
+    """Return a finding for each file, given as {SHA-256: display name}, that copies confidential text.
 
-    A personal link asks for every page of every annex, so the process remembers which files had no match. That entry
-    has the fingerprint of the confidential passages and none of their words, so a new mark makes it useless.
+    A file that is marked confidential is left out, since its mark is reported anyway. The check runs for every page of
+    an annex that is viewed, so the process caches the files without a match. The cache key has a fingerprint of the
+    confidential passages, so a new mark invalidates it.
     """
     if not files or not (check := load_check(session)).index.passages:
         return {}
+    # Each entry is a SHA-256, the fingerprint, and whether the file had been read in full.
     clean: set[tuple[str, int, bool]] = get_state(map_copy_findings, set)
-    if len(clean) > _MOST_REMEMBERED:
+    if len(clean) > _MAX_CACHED:
         clean.clear()
     unchecked = [sha256 for sha256 in files if (sha256, check.index.fingerprint, True) not in clean]
     findings = {}
-    for sha256, file in map_stored_words(session, unchecked).items() if unchecked else ():
+    stored_words = map_stored_words(session, unchecked) if unchecked else {}
+    for sha256, file in stored_words.items():
         is_final = file.data is not None  # otherwise its scanned pages are still to be read
         entry = (sha256, check.index.fingerprint, is_final)
         if entry in clean:
@@ -94,11 +97,11 @@ def map_copy_findings(session: Session, files: Mapping[str, str]) -> dict[str, S
 
 
 def list_marked_files(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return the files that a link leads to from a mark, or that print one. One statement, if all are uploads."""
+    """Return the files that are confidential, or are generated documents with a confidential § or item."""
     rows = db.fetch_rows(session, _select_files(checksums=sorted(checksums))).all() if checksums else []
     marked = {row.sha256 for row in rows if row.is_secret}
-    if own := {row.sha256 for row in rows if row.is_own} - marked:
-        for answer in printed_marks(session, own):
+    if generated := {row.sha256 for row in rows if row.is_own} - marked:
+        for answer in printed_marks(session, generated):
             marked.update(sha256 for sha256, findings in answer.items() if findings)
     return marked
 
