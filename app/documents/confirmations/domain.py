@@ -1,4 +1,8 @@
-"""What a confirmation can be about, and who may give one. Pure."""
+"""The subjects that a margin note's confirmation can belong to, and the permission to give one. Pure.
+
+A margin note asks the office to confirm a value that Klubba has assumed in a document. Its subject is that document,
+such as "minutes:12", or the whole association.
+"""
 
 import re
 
@@ -16,5 +20,5 @@ _DIGEST = re.compile(r"[0-9a-f]{64}")
 
 
 def is_confirmable(subject: str, key: str, digest: str) -> bool:
-    """Return whether the subject is of a known kind, and the rest has no room for running text."""
+    """Return whether the posted values are well formed, so that no free text can be stored in them."""
     return bool(_SUBJECT.fullmatch(subject) and _KEY.fullmatch(key) and _DIGEST.fullmatch(digest))

@@ -1,4 +1,8 @@
-"""Which notes have been answered. Each function runs at most one statement."""
+"""Look up which margin notes have been confirmed. Each function runs at most one SQL statement.
+
+A confirmation is stored under a subject (such as "minutes:12"), the note's key and a digest of the value. It therefore
+lapses when the value changes.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""The two presses of a note: confirming its value, and taking that back."""
+"""The endpoints that confirm the value in a document's margin note, and that undo the confirmation."""
 
 from typing import cast
 

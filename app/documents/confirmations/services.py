@@ -1,4 +1,4 @@
-"""Confirming a value, and taking that back."""
+"""Store or remove the office's confirmation that a value in a document's margin note is right."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -17,7 +17,7 @@ def confirm(session: Session, *, actor: Actor, subject: str, key: str, value: st
 
 def confirm_digest(session: Session, *, actor: Actor, subject: str, key: str, digest: str) -> None:
     """Confirm the value that a page showed. If it has changed since, its note stays open."""
-    if _find_for_change(session, actor, subject, key, digest) is None:
+    if _authorize_and_find(session, actor, subject, key, digest) is None:
         session.add(
             NoteConfirmation(subject=subject, key=key, digest=digest, confirmed_by=actor.name, confirmed_at=clock.now())
         )
@@ -25,12 +25,12 @@ def confirm_digest(session: Session, *, actor: Actor, subject: str, key: str, di
 
 
 def take_back(session: Session, *, actor: Actor, subject: str, key: str, digest: str) -> None:
-    if confirmation := _find_for_change(session, actor, subject, key, digest):
+    if confirmation := _authorize_and_find(session, actor, subject, key, digest):
         session.delete(confirmation)
         session.flush()
 
 
-def _find_for_change(session: Session, actor: Actor, subject: str, key: str, digest: str) -> NoteConfirmation | None:
+def _authorize_and_find(session: Session, actor: Actor, subject: str, key: str, digest: str) -> NoteConfirmation | None:
     if not actor.may(CONFIRM) or not is_confirmable(subject, key, digest):
         raise DomainError("confirmation.refused")
     return session.scalar(select(NoteConfirmation).filter_by(subject=subject, key=key, digest=digest))
