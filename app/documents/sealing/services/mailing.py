@@ -1,4 +1,7 @@
-"""The PDF that an e-mail carries in the place of a Word file that Klubba has made (ADR 81)."""
+"""Provide the PDF that an e-mail attaches instead of a Word file that Klubba has generated (ADR 81).
+
+The outbox asks here whether a PDF exists or is on its way, and orders one if it is missing.
+"""
 
 from __future__ import annotations
 
@@ -21,12 +24,12 @@ if TYPE_CHECKING:
 
 
 def _is_final(file: FileVersion) -> bool:
-    """Whether Klubba has made the file, to be read. Drafts are never stored."""
+    """Return whether this is an unedited Word file that Klubba has generated, and not a form to fill in."""
     is_generated = file.media_type == DOCX and file.data is not None and not file.edited_by_hand
     return is_generated and file.document.kind not in FORMS
 
 
-def _is_coming(export: PdfExport) -> bool:
+def _is_pending(export: PdfExport) -> bool:
     return export.state in ACTIVE_JOB_STATES and not export.trouble
 
 
@@ -47,18 +50,21 @@ def find_offer(session: Session, sha256: str) -> PdfOffer:
             return PdfOffer(Form.PDF, size, pdf.sha256, pdf.size)
     if not can_convert():
         return PdfOffer(Form.NO_CONVERTER, size)
-    may_come = any(map(_is_coming, exports)) or all(export.sealed for export in exports)
-    return PdfOffer(Form.LATE if may_come else Form.FAILED, size)
+    # Until an unsealed export has been tried, one can still be ordered.
+    may_be_ready_later = any(map(_is_pending, exports)) or all(export.sealed for export in exports)
+    return PdfOffer(Form.LATE if may_be_ready_later else Form.FAILED, size)
 
 
 def order_pdf(session: Session, sha256: str) -> None:
-    """Hasten a coming PDF, or order an unsealed one, anew if it failed. Subscribes to ``pdfs.pdf_wanted``."""
-    coming = next(filter(_is_coming, queries.list_exports_by_sha256(session, sha256)), None)
-    if coming:
-        mark_awaited(session, coming)
+    """Prioritize a pending export, or else order or retry an unsealed one. Subscribes to ``pdfs.pdf_wanted``."""
+    pending = next(filter(_is_pending, queries.list_exports_by_sha256(session, sha256)), None)
+    if pending:
+        mark_awaited(session, pending)
         return
     first = next(filter(_is_final, queries.list_versions_with(session, sha256)))
     source = queries.lock_unless_erased(session, first.id, sha256)  # two workers would both order it
-    export = source and request_pdf(session, source=source, sealed=False, is_awaited=True)
-    if export and queries.get_export_for_update(session, export.id).state is JobState.FAILED:
+    if source is None:
+        return
+    export = request_pdf(session, source=source, sealed=False, is_awaited=True)
+    if queries.get_export_for_update(session, export.id).state is JobState.FAILED:
         retry_export(session, actor=None, export=export)
