@@ -1,15 +1,21 @@
-"""The one query that says what is secret, and on what ground (rule O3; ADR 71).
+"""Work out which database rows are confidential, and on what legal ground (rule O3; ADR 71).
 
-A package declares its marks and links beside its models. A link from one row to another means that the second one's
-own words or bytes may tell of the first. The query follows the links from the marks anew after each change, so a
-later mark reaches back. ``secrecy_cache`` runs it.
+Secrecy is a graph that the packages declare beside their models. A ``mark`` is a source, such as a case with a
+confidentiality provision. A ``link`` says that one row is secret while another is, because its text or bytes may reveal
+the other: a case's records, a record's files. Rows are grouped by kind, which is usually their table's name.
+
+One recursive SQL query starts at the marks and follows the links. Nothing derived is stored, so a new mark also covers
+older rows. ``secrecy_cache`` runs the query and keeps its result until the data changes.
+
+The module has three parts: the declarations, the building of the query, and the functions that use its result, of which
+``is_secret`` and ``list_grounds`` are the most common.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
@@ -23,9 +29,9 @@ from app.kernel.database import db, memo, secrecy_cache
 from app.kernel.database.prepared import Statement, prepared
 
 CLOSED_DOORS = "stängda dörrar"
-"""Stands in for the provision where the board has closed its doors without naming one."""
+"""Stands in for the provision when the board has met in closed session without naming one."""
 FILES = "file_version"
-_FEW_LINKS = 2
+_FEW_LINKS = 2  # a kind that depends on no more links than this is cheap to query
 
 Column = ColumnElement[Any] | QueryableAttribute[Any]
 Kind = str | type[db.Base]
@@ -41,7 +47,7 @@ class Ground(NamedTuple):
 
 
 class Approval(NamedTuple):
-    """What lets something secret through a door. Only ``documents.secrecy`` makes one, from a stored reason."""
+    """A recorded approval to e-mail, publish or release a confidential item. Only ``documents.secrecy`` makes one."""
 
     provisions: tuple[str, ...]
 
@@ -54,16 +60,19 @@ class GroundColumns(NamedTuple):
 
 
 class FileFilter(NamedTuple):
-    """The files by which secrecy can reach a link from a file to another kind. It may admit too many, never too few."""
+    """An optimisation for a link from files to another kind: it selects the files that the link may depend on.
+
+    The query then skips all other files. The filter may admit too many, but never too few.
+    """
 
     admits: Callable[[ColumnElement[int]], ColumnElement[bool]]  # given a file's id
-    unrelated_kinds: frozenset[str]  # they lead only to files, and to none that matters
+    unrelated_kinds: frozenset[str]  # kinds that link only to files, and never to one that is admitted
 
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    kind: str  # of what it makes secret
-    table: str  # where it stands
+    kind: str  # of the row that becomes secret
+    table: str  # of the row that stores the mark, whose id is ``own_id``
     marked_id: ColumnElement[Any]
     provision: ColumnElement[Any]
     own_id: ColumnElement[Any]
@@ -82,6 +91,8 @@ class Link:
     through_files: FileFilter | None
 
 
+# Declarations
+
 MARKS: list[Mark] = []
 LINKS: list[Link] = []
 
@@ -98,13 +109,14 @@ def mark(
     ``by`` is the id of the row that has the mark, if that is not the marked row itself. ``kind`` is as for a link.
     """
     if isinstance(provision, str):
-        words: ColumnElement[Any] = _text(provision)
+        provision_column: ColumnElement[Any] = _text(provision)
     else:
-        words = provision.expression
-        conditions = (*conditions, words != "")
+        provision_column = provision.expression
+        conditions = (*conditions, provision_column != "")
     own_id = marked_id if by is None else by
-    kinds = (kind or _find_kind(marked_id), _find_kind(own_id))
-    MARKS.append(Mark(*kinds, marked_id.expression, words, own_id.expression, conditions))
+    kind = kind or _find_kind(marked_id)
+    table = _find_kind(own_id)
+    MARKS.append(Mark(kind, table, marked_id.expression, provision_column, own_id.expression, conditions))
 
 
 def link(
@@ -122,7 +134,7 @@ def link(
     ``source`` and ``target`` name a kind that has no table of its own. With ``only_own_mark``, what the source
     has inherited does not pass. Index what the query has to look up.
 
-    A link from a file to another kind must give ``through_files``, so that other questions can skip most files.
+    A link from a file to another kind must give ``through_files``, so that other queries can skip most files.
     """
     source = source or _find_kind(source_id)
     target = target or _find_kind(target_id)
@@ -160,11 +172,14 @@ def list_kinds() -> set[str]:
     return {declared.kind for declared in MARKS} | {declared.target for declared in LINKS}
 
 
+# Building the recursive query
+
+
 def _list_links_to(*targets: str) -> list[Link]:
     """Return the links by which secrecy can reach some kinds. The query need not follow the others."""
     kinds = set(targets)
-    while more := {step.source for step in LINKS if step.target in kinds and not step.only_own_mark} - kinds:
-        kinds |= more
+    while new_sources := {step.source for step in LINKS if step.target in kinds and not step.only_own_mark} - kinds:
+        kinds |= new_sources
     return [step for step in LINKS if step.target in kinds]
 
 
@@ -184,6 +199,7 @@ def _list_conditions(step: Link, known_id: ColumnElement[int], ground: GroundCol
 
 
 def _select_next_on_postgresql(secret: sa.CTE, links: Sequence[Link]) -> Select[*tuple[Any, ...]]:
+    """Build the recursive step: a UNION with one SELECT for each link, from the rows that were found last."""
     latest = select(secret).cte("latest", nesting=True)  # a recursive query may name itself only once
     ground = GroundColumns(latest.c.mark_table, latest.c.mark_id)
     steps = (
@@ -196,34 +212,35 @@ def _select_next_on_postgresql(secret: sa.CTE, links: Sequence[Link]) -> Select[
 
 
 def _select_next_on_sqlite(secret: sa.CTE, links: Sequence[Link]) -> Select[*tuple[Any, ...]]:
-    """Gather what a row leads to in a JSON object of kinds and ids, where a key may repeat.
+    """Build the recursive step: for each row, concatenate its targets into a JSON object, and expand that into rows.
 
+    The object looks like ``{"":0,"record":7,"record":8}``, where the first member only absorbs the leading comma.
     SQLite has no LATERAL, and a UNION opens every link's tables for every row, which takes nine times as long.
     """
     known_id: ColumnElement[int] = sa.literal_column("secret.id")
     ground = GroundColumns(sa.literal_column("secret.mark_table"), sa.literal_column("secret.mark_id"))
-    members: dict[str, ColumnElement[str]] = {}
+    json_by_source: dict[str, ColumnElement[str]] = {}
     for step in links:
         member = sa.literal(f',"{step.target}":').concat(step.target_id)
-        of_link = select(func.coalesce(func.group_concat(member, ""), "")).where(
-            *_list_conditions(step, known_id, ground)
-        )
-        members[step.source] = members.get(step.source, sa.literal('{"":0')).concat(of_link.scalar_subquery())
-    targets = func.json_each(sa.case(members, value=secret.c.kind).concat("}")).table_valued("key", "value")
+        conditions = _list_conditions(step, known_id, ground)
+        members = select(func.coalesce(func.group_concat(member, ""), "")).where(*conditions).scalar_subquery()
+        json_by_source[step.source] = json_by_source.get(step.source, sa.literal('{"":0')).concat(members)
+    json_object = sa.case(json_by_source, value=secret.c.kind).concat("}")
+    targets = func.json_each(json_object).table_valued("key", "value")
     columns = (targets.c.key, targets.c.value, secret.c.provision, secret.c.mark_table, secret.c.mark_id)
     return _select_row(*columns).select_from(secret.join(targets, targets.c.key != ""))
 
 
-def _follow(
-    first: Sequence[Select[*tuple[Any, ...]]], links: Sequence[Link], dialect: str, *, all_files: bool = True
+def _build_recursive_cte(
+    start_rows: Sequence[Select[*tuple[Any, ...]]], links: Sequence[Link], dialect: str, *, all_files: bool = True
 ) -> sa.CTE:
-    """Build the rows that the links lead to from the first ones, each once for every ground."""
-    secret = select(sa.union_all(*first).subquery()).cte("secret", recursive=True, nesting=True)
+    """Build the CTE of the start rows and all rows that the links lead to, each once for every ground."""
+    secret = select(sa.union_all(*start_rows).subquery()).cte("secret", recursive=True, nesting=True)
     select_next = _select_next_on_sqlite if dialect == "sqlite" else _select_next_on_postgresql
     following = select_next(secret, links)
     if not all_files and (filters := _list_file_filters(links)):
         row = following.selected_columns
-        following = following.where(sa.or_(row.kind != FILES, *(each.admits(row.id) for each in filters)))
+        following = following.where(sa.or_(row.kind != FILES, *(file_filter.admits(row.id) for file_filter in filters)))
     return secret.union(following)
 
 
@@ -231,49 +248,53 @@ def _list_file_filters(links: Sequence[Link]) -> list[FileFilter]:
     return list(dict.fromkeys(step.through_files for step in links if step.through_files))
 
 
-def _list_file_kinds() -> set[str]:
+def _list_file_only_kinds() -> set[str]:
     """Return the kinds that no other kind depends on, except through the files that a filter admits."""
     sources = {step.source for step in LINKS if step.target != FILES}
-    unrelated = list_kinds().intersection(*(each.unrelated_kinds for each in _list_file_filters(LINKS)))
+    unrelated = list_kinds().intersection(*(file_filter.unrelated_kinds for file_filter in _list_file_filters(LINKS)))
     return (unrelated - sources) | {FILES}
 
 
 def _get_query(kind: str, dialect_name: str) -> secrecy_cache.Query:
-    declarations = len(MARKS) + len(LINKS)
+    declarations = len(MARKS) + len(LINKS)  # part of the cache keys, since an import may declare more
     return _write_query(_choose_kinds(kind, declarations), dialect_name, declarations)
 
 
 @cache
 def _choose_kinds(kind: str, _declarations: int) -> frozenset[str]:
-    """Choose the kinds to read along with this one, so that three queries serve all questions.
+    """Choose which kinds to query together with this one, so that three queries serve all callers.
 
-    A few kinds lie next to the marks. The others depend on each other, so one costs nearly as much as all of them.
-    Files are the most numerous. They, and the kinds that only they need, are read only when they are asked for.
+    The first has only the cheap kinds. The second has all but the file-only kinds, since they depend on each other and
+    one costs nearly as much as all. The third adds the files, which are the most numerous.
     """
     kinds = frozenset(list_kinds())
-    nearest = frozenset(each for each in kinds if len(_list_links_to(each)) <= _FEW_LINKS)
-    if kind in nearest:
-        return nearest
-    return kinds if kind in _list_file_kinds() else kinds - _list_file_kinds()
+    cheap_kinds = frozenset(other for other in kinds if len(_list_links_to(other)) <= _FEW_LINKS)
+    if kind in cheap_kinds:
+        return cheap_kinds
+    return kinds if kind in _list_file_only_kinds() else kinds - _list_file_only_kinds()
 
 
 @cache  # writing it takes a hundred times as long as running it
 def _write_query(kinds: frozenset[str], dialect_name: str, _declarations: int) -> secrecy_cache.Query:
+    """Compile the SQL that selects the secret rows of some kinds, from only the marks and links that they need."""
     dialect = sa.make_url("sqlite://" if dialect_name == "sqlite" else "postgresql+psycopg://").get_dialect()()
-    skipped = _list_file_kinds() - kinds - {FILES}
+    skipped = _list_file_only_kinds() - kinds - {FILES}
     links = [step for step in _list_links_to(*kinds) if not skipped & {step.source, step.target}]
     sources = kinds | {step.source for step in links}
-    first = [
+    start_rows = [
         _select_row(
             _text(declared.kind), declared.marked_id, declared.provision, _text(declared.table), declared.own_id
         ).where(*declared.conditions)
         for declared in MARKS
         if declared.kind in sources
     ]
-    secret = _follow(first, links, dialect_name, all_files=FILES in kinds)
+    secret = _build_recursive_cte(start_rows, links, dialect_name, all_files=FILES in kinds)
     statement = select(secret).where(secret.c.kind.in_(sorted(kinds)))
     compiled = statement.compile(dialect=dialect, compile_kwargs={"literal_binds": True})
     return secrecy_cache.Query(str(compiled), kinds)
+
+
+# Using the result
 
 
 class _SecretRows(FunctionElement[Any]):
@@ -360,10 +381,16 @@ def _load_grounds(session: Session, kind: str) -> dict[int, list[Ground]]:
     grounds: dict[int, list[Ground]] = {}
     for row in secrecy_cache.get_cache(session.connection()).rows[kind]:
         grounds.setdefault(row.id, []).append(Ground(row.provision, row.mark_table, row.mark_id))
-    for row_id, own in grounds.items():
-        if len(own) > 1:
-            own.sort(key=lambda ground: (ground[1:] != (kind, row_id), ground.table != "case_file", ground[1:]))
+    for row_id, row_grounds in grounds.items():
+        if len(row_grounds) > 1:
+            row_grounds.sort(key=partial(_rank_ground, kind, row_id))
     return grounds
+
+
+def _rank_ground(kind: str, row_id: int, ground: Ground) -> tuple[bool, bool, str, int]:
+    """Sort a row's own mark first, then its case's."""
+    is_own = ground.table == kind and ground.row_id == row_id
+    return not is_own, ground.table != "case_file", ground.table, ground.row_id
 
 
 def list_grounds(session: Session, row: Any) -> list[Ground]:
@@ -414,7 +441,7 @@ def trace(session: Session, row: Any) -> dict[str, set[int]]:
 def _select_covered(table_name: str, dialect_name: str, _declarations: int) -> Select[*tuple[Any, ...]]:
     table = _text(table_name)
     row_id = sa.cast(sa.bindparam("traced_id", type_=sa.Integer), sa.Integer)
-    covered = _follow([_select_row(table, row_id, _text(""), table, row_id)], LINKS, dialect_name)
+    covered = _build_recursive_cte([_select_row(table, row_id, _text(""), table, row_id)], LINKS, dialect_name)
     return select(covered.c.kind, covered.c.id)
 
 

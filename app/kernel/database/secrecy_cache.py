@@ -1,12 +1,13 @@
-"""Runs the secrecy query, and hands its result to the statements that ask for as long as it holds (ADR 71).
+"""Cache the expensive secrecy query's result on each connection, and pass it to statements as a parameter (ADR 71).
 
-A statement names the secret rows by a ``Placeholder`` among its parameters, which is replaced with JSON as the
-statement is sent. The result is kept on the connection, and dropped when that writes to a table that the query reads.
+A statement that filters on secrecy has a ``Placeholder`` among its parameters. Just before the statement is sent, an
+engine event replaces that with the secret rows as JSON. The rows are cached until the connection writes to a table that
+the query reads.
 
-Other connections write too. On SQLite a transaction sees no later commit, so the result lasts for one transaction.
-On PostgreSQL it lasts while the snapshot is the same, which is compared after each statement that asks. If it has
-changed, the query runs again, and so does the statement if the result differs. A check only beforehand would miss a
-secret row that is committed between the two.
+Other connections write too. On SQLite a transaction sees no later commit, so the cache lasts for one transaction. On
+PostgreSQL it lasts while the snapshot is the same, which is compared after each such statement. If the snapshot has
+changed, the query runs again, and so does the statement if the rows differ. A check only beforehand would miss a secret
+row that is committed between the check and the statement.
 """
 
 import json
@@ -23,7 +24,7 @@ MARKER = "/* secret rows */"
 """Stands in the SQL of a statement with a placeholder, so that the parameters of the others need not be searched."""
 _KEY = "secret rows"
 _serials = count()
-# With the transaction's own id, so that what it has read after a write is not taken for committed.
+# Includes the transaction's id once it has written, so that no later transaction reuses rows that may be rolled back.
 _SELECT_SNAPSHOT = "SELECT concat(pg_current_snapshot(), ' ', pg_current_xact_id_if_assigned())"
 
 
@@ -40,7 +41,7 @@ class Query:
     def __init__(self, sql: str, kinds: frozenset[str]) -> None:
         self.sql = sql
         self.kinds = kinds
-        self.words = frozenset(re.findall(r"\w+", sql))  # among them, every table that it reads
+        self.sql_words = frozenset(re.findall(r"\w+", sql))  # among them, every table that it reads
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,14 +59,14 @@ class Cache:
 
     serial: int = field(default_factory=lambda: next(_serials))
     rows: dict[str, list[SecretRow]] = field(default_factory=dict)
-    words: set[str] = field(default_factory=set)
-    snapshot: str = ""
+    sql_words: set[str] = field(default_factory=set)  # of the queries that have run, to recognise their tables
+    snapshot: str = ""  # only on PostgreSQL
     is_checked: bool = False  # against the snapshot, in this transaction
 
 
 def install(engine: Engine) -> None:
     event.listen(engine, "begin", _begin)
-    event.listen(engine, "before_cursor_execute", _forget_at_write)
+    event.listen(engine, "before_cursor_execute", _clear_on_write)
     event.listen(engine, "do_execute", _execute)
 
 
@@ -76,12 +77,13 @@ def get_cache(connection: Connection) -> Cache:
 
 
 def _begin(connection: Connection) -> None:
+    """Start a transaction with a new cache. On PostgreSQL it inherits the rows, to be checked against the snapshot."""
     earlier = connection.info.pop(_KEY, None)
     if earlier and earlier.snapshot:
-        connection.info[_KEY] = Cache(rows=earlier.rows, words=earlier.words, snapshot=earlier.snapshot)
+        connection.info[_KEY] = Cache(rows=earlier.rows, sql_words=earlier.sql_words, snapshot=earlier.snapshot)
 
 
-def _forget_at_write(connection: Connection, _cursor: Any, _sql: str, _values: Any, context: Any, _many: bool) -> None:  # noqa: FBT001
+def _clear_on_write(connection: Connection, _cursor: Any, _sql: str, _values: Any, context: Any, _many: bool) -> None:  # noqa: FBT001
     cache = connection.info.get(_KEY)
     if cache is None:
         return
@@ -89,33 +91,33 @@ def _forget_at_write(connection: Connection, _cursor: Any, _sql: str, _values: A
     if isinstance(statement, sa.SelectBase | sa.SavepointClause | sa.ReleaseSavepointClause):
         return
     table = statement.table if isinstance(statement, sa.Insert | sa.Update) else None
-    if isinstance(table, sa.Table) and table.name not in cache.words:
+    if isinstance(table, sa.Table) and table.name not in cache.sql_words:
         return
     # All else counts: a DELETE may cascade, a savepoint may be rolled back, and plain SQL may do anything.
     del connection.info[_KEY]
 
 
 def _execute(cursor: Any, sql: str, parameters: Any, context: Any) -> bool:
-    """Execute a statement that asks about secrecy. False leaves any other to SQLAlchemy."""
+    """Execute a statement that has placeholders, and return True. For any other, False lets SQLAlchemy execute it."""
     if MARKER not in sql:
         return False
     if context.is_crud:
         raise RuntimeError("a write cannot be run again, so it may not ask about secrecy: select the ids first")
     connection = context.root_connection
     if not get_cache(connection).is_checked:
-        _forget_if_outdated(connection)
-    values = _fill_in(connection, parameters)
+        _clear_if_outdated(connection)
+    values = _resolve_placeholders(connection, parameters)
     cursor.execute(sql, values)
-    while _forget_if_outdated(connection):
+    while _clear_if_outdated(connection):
         sent_values = values
-        values = _fill_in(connection, parameters)
+        values = _resolve_placeholders(connection, parameters)
         if values == sent_values:
             break
         cursor.execute(sql, values)
     return True
 
 
-def _forget_if_outdated(connection: Connection) -> bool:
+def _clear_if_outdated(connection: Connection) -> bool:
     """Drop the rows and return True if a commit has become visible since the last call."""
     if connection.dialect.name == "sqlite":
         return False
@@ -130,7 +132,7 @@ def _forget_if_outdated(connection: Connection) -> bool:
     return True
 
 
-def _fill_in(connection: Connection, parameters: Any) -> Any:
+def _resolve_placeholders(connection: Connection, parameters: Any) -> Any:
     if isinstance(parameters, dict):
         return {name: _resolve(connection, value) for name, value in parameters.items()}
     return [_resolve(connection, value) for value in parameters]
@@ -143,13 +145,13 @@ def _resolve(connection: Connection, value: object) -> object:
     cache = get_cache(connection)
     if value.kind not in cache.rows:
         query = value.get_query(value.kind, connection.dialect.name)
-        cache.rows |= _run(connection, query)
-        cache.words |= query.words
+        cache.rows |= _run_query(connection, query)
+        cache.sql_words |= query.sql_words
     rows = cache.rows[value.kind]
     return json.dumps([row.id for row in rows] if value.only_ids else rows)
 
 
-def _run(connection: Connection, query: Query) -> dict[str, list[SecretRow]]:
+def _run_query(connection: Connection, query: Query) -> dict[str, list[SecretRow]]:
     """Run the query. PostgreSQL takes far longer to plan it than to run it, so each connection prepares it once."""
     driver: Any = connection.connection.driver_connection
     options = {"prepare": True} if connection.dialect.name == "postgresql" else {}
