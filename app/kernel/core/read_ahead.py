@@ -1,7 +1,8 @@
-"""Results that a request computes before it takes the write lock, and reuses under it.
+"""A cache that lets a request do slow work, such as parsing an upload, before it takes the database's write lock.
 
-A view calls a reader in ``db.reading_ahead``. The service then makes the same call, and gets the recorded result or
-exception. So services still take plain bytes and check them, also when a command or the worker calls them.
+A view calls a ``@reusable`` function inside ``db.reading_ahead``, which records the result or the exception. When the
+service makes the same call in its transaction, it gets the recorded outcome at once. So services still take plain bytes
+and validate them, also when a command or the worker calls them.
 """
 
 from collections.abc import Callable, Hashable, Iterator
@@ -24,9 +25,11 @@ def reusable(reader: Callable[P, T]) -> Callable[P, T]:
     def read(*args: P.args, **kwargs: P.kwargs) -> T:
         results = _results.get()
         key = (reader, args, tuple(kwargs.items()))
-        if results is None or not (key in results or _is_recording.get()):
+        if results is None:
             return reader(*args, **kwargs)
         if key not in results:
+            if not _is_recording.get():
+                return reader(*args, **kwargs)
             try:
                 results[key] = reader(*args, **kwargs)
             except Exception as error:  # noqa: BLE001 -- raised below

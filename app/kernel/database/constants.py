@@ -1,6 +1,6 @@
-"""Writes the fixed lists and states of a reusable statement into its SQL.
+"""Speed up a reusable SQL statement by writing its constant strings into the SQL, in place of bound parameters.
 
-SQLAlchemy otherwise rewrites the SQL for each ``IN`` list, and converts each value, every time that it runs.
+SQLAlchemy otherwise rewrites the SQL for each ``IN`` list, and converts each value, every time that the statement runs.
 """
 
 import re
@@ -11,30 +11,33 @@ from sqlalchemy import BinaryExpression, BindParameter, ClauseElement, ColumnCla
 from sqlalchemy.sql import visitors
 
 S = TypeVar("S", bound=ClauseElement)
-_NAME = re.compile(r"[a-z_.]+")  # nothing that SQL or a driver would need escaped
+_SAFE_VALUE = re.compile(r"[a-z_.]+")  # nothing that SQL or a driver would need escaped
 
 
 def inline_constants(statement: S) -> S:
-    """Return a copy with the names that columns are compared with written out, if it has a list of them."""
-    operands = (part.right for part in visitors.iterate(statement) if isinstance(part, BinaryExpression))
-    constants = {each.key: each for each in operands if isinstance(each, BindParameter) and _is_constant(each)}
-    if not any(constant.expanding for constant in constants.values()):
+    """Return a copy with constant ``IN`` lists and enum values as literals. One without such a list is unchanged."""
+    constants = {}
+    for part in visitors.iterate(statement):
+        if isinstance(part, BinaryExpression) and isinstance(part.right, BindParameter) and _is_constant(part.right):
+            constants[part.right.key] = part.right
+    if not any(constant.expanding for constant in constants.values()):  # "expanding" is SQLAlchemy's word for a list
         return statement
 
-    def write_out(element: Any, **_: Any) -> ColumnClause[Any] | None:
+    def to_literal(element: Any, **_: Any) -> ColumnClause[Any] | None:
         if not (isinstance(element, BindParameter) and element.key in constants):
             return None
         names = ", ".join(f"'{name}'" for name in _list_values(element))
         return literal_column(f"({names})" if element.expanding else names, element.type)
 
-    return cast("S", visitors.replacement_traverse(cast("Any", statement), {}, write_out))
+    return cast("S", visitors.replacement_traverse(cast("Any", statement), {}, to_literal))
 
 
 def _is_constant(parameter: BindParameter[Any]) -> bool:
+    """Return whether this is an anonymous parameter that holds an enum value or a list of strings, safe to inline."""
     if not (parameter.unique and parameter.value and isinstance(parameter.type, String)):
         return False
     kind = str if parameter.expanding else StrEnum
-    return all(isinstance(value, kind) and _NAME.fullmatch(str(value)) for value in _list_values(parameter))
+    return all(isinstance(value, kind) and _SAFE_VALUE.fullmatch(str(value)) for value in _list_values(parameter))
 
 
 def _list_values(parameter: BindParameter[Any]) -> list[Any]:

@@ -1,6 +1,7 @@
-"""What a column that points at a person means when she leaves: ``mapped_column(ForeignKey(…), info=points.HISTORY)``.
+"""Classify each foreign key to a person by what must happen to its rows when that person leaves the association.
 
-*Någon slutar* must list the rows of every column that is declared ``OFFICE`` or ``AWAITED``.
+A model declares the class as ``mapped_column(ForeignKey(…), info=points.HISTORY)``. Tests require every such column to
+have one, and the handover page (*Någon slutar*) to list the rows of the ``OFFICE`` and ``AWAITED`` columns.
 """
 
 from collections.abc import Iterator
@@ -23,16 +24,16 @@ class Pointing(Enum):
 
 
 OFFICE: Info = {_KEY: Pointing.OFFICE}
-"""It follows the office: what is still open goes to a successor."""
+"""The row belongs to a position, so it passes to a successor if it is still open."""
 
 AWAITED: Info = {_KEY: Pointing.AWAITED}
-"""It keeps history, but may wait for something that nobody can inherit, such as a signature."""
+"""The row is history, but may await an act that no successor can perform, such as a signature."""
 
 HISTORY: Info = {_KEY: Pointing.HISTORY}
-"""It says who did or got something, and never changes."""
+"""The row records who did or received something, and never changes."""
 
 OWN: Info = {_KEY: Pointing.OWN}
-"""It is the person's own: a credential, a link, a note. Nobody takes it over."""
+"""The row is personal, such as a credential, a link or a note, and is not handed over."""
 
 
 def find_pointing(column: Column[Any]) -> Pointing | None:

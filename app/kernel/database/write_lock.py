@@ -1,7 +1,7 @@
-"""Keeps the worker from holding SQLite's write lock for long (docs/development/how-to.md).
+"""Make the background worker pause between its writes, so that web requests can get SQLite's write lock.
 
-SQLite has no queue: a waiting writer tries again every 0.1 s, and misses any shorter gap. So the worker's threads
-begin their write transactions one at a time, and all of them pause after a stretch of writing.
+SQLite has no queue: a waiting writer tries again every 0.1 s, and misses any shorter gap. So the worker's threads begin
+their write transactions one at a time, and all of them pause after a stretch of writing (docs/development/how-to.md).
 """
 
 import gc
@@ -15,9 +15,9 @@ from sqlalchemy.pool import ConnectionPoolEntry
 
 from app.kernel.database import time_limits
 
-PAUSE_SECONDS = 0.12
-STRETCH_SECONDS = 0.1  # no transaction begins later than this after a pause
-BATCH_SECONDS = 0.1
+PAUSE_SECONDS = 0.12  # just longer than a waiting writer's retry interval
+STRETCH_SECONDS = 0.1  # after this long since the last pause, the next transaction waits for a new one
+BATCH_SECONDS = 0.1  # a loop in one transaction should stop after this long
 # The driver gives up the GIL for each row. While another thread computes, it takes a switch interval to get it back.
 _SWITCH_INTERVAL_WHILE_WRITING = 0.00002
 _USUAL_SWITCH_INTERVAL = sys.getswitchinterval()

@@ -1,7 +1,8 @@
-"""Keeping the stored values that a post from an earlier release's form does not name.
+"""Keep a stored value when a form is submitted from a page that an earlier release rendered, without that field.
 
-A text or a single choice that is left out keeps its value anyway. Dates, numbers and checkboxes would be cleared, and
-a browser leaves out an unticked box too. Today's pages therefore post ``known_fields``, with the added fields' names.
+An omitted text or single choice keeps its value anyway, but an omitted date, number or checkbox would be cleared. An
+omitted checkbox may also just be unticked. So a page lists the added fields that it has in the hidden field
+``known_fields``.
 """
 
 from collections.abc import Mapping
@@ -10,7 +11,8 @@ from collections.abc import Mapping
 class AddedFields:
     """Fields that a form gained after its first release.
 
-    ``along_with`` is a text field that is no older. A post that has it knew these fields too.
+    ``along_with`` names a text field that was added no earlier. A submission that has it comes from a page with these
+    fields too.
     """
 
     def __init__(self, *names: str, along_with: str = "") -> None:
@@ -18,7 +20,7 @@ class AddedFields:
         self.along_with = along_with
 
     def list_unknown(self, posted: Mapping[str, str]) -> list[str]:
-        """List the fields that the post's form did not have."""
+        """List the fields that the submitting page did not have."""
         if self.along_with in posted:
             return []
         known = posted.get("known_fields", "").split()

@@ -1,4 +1,4 @@
-"""How long work tells of its progress, and how a command shows that."""
+"""A callback by which slow work reports its progress, and its display in a terminal or a log."""
 
 import sys
 import time
@@ -12,9 +12,9 @@ _LOG_SILENCE = 15  # and one more after so many seconds without any
 
 
 class Progress(Protocol):
-    """Is told when a step begins, in Swedish and without a full stop.
+    """Called when a step begins, with its name in Swedish and without a full stop.
 
-    A step that can be counted is told with ``done`` at 0, and again as that grows towards ``total``.
+    A step that can be counted is reported with ``done`` at 0, and again as that grows towards ``total``.
     """
 
     def __call__(self, step: str, done: int = 0, total: int = 0) -> None: ...
