@@ -1,7 +1,8 @@
-"""The form in which an e-mail's attachments leave: a final Word document as its PDF (ADR 81). Pure.
+"""Record the format in which each e-mail attachment is sent. A final Word document is sent as a PDF (ADR 81). Pure.
 
 An entry of ``OutboxMessage.attachments`` always names the stored document by sha256, filename and media_type, so that
-secrecy, screening and erasure follow it. A Word file's entry also has a ``form``, and ``pdf_sha256`` if it left as PDF.
+secrecy, screening and erasure can find it. A Word file's entry also has a ``form``, and ``pdf_sha256`` if it was sent
+as a PDF.
 """
 
 from collections.abc import Iterator, Sequence
@@ -19,7 +20,7 @@ _PDF = "application/pdf"
 
 
 class Form(StrEnum):
-    """How a Word file is attached. An entry without a form leaves as it is stored."""
+    """Whether a Word file is attached as a PDF, or else why not. An entry without a form is sent as it is stored."""
 
     UNDECIDED = "undecided"  # no attempt has been made to send it
     PDF = "pdf"
@@ -50,23 +51,26 @@ def get_form(attachment: Attachment) -> Form:
 
 
 def with_form(attachment: Attachment, form: Form, pdf_sha256: str = "") -> Attachment:
-    document = {key: value for key, value in attachment.items() if key != "pdf_sha256"}
-    return document | {"form": form.value} | ({"pdf_sha256": pdf_sha256} if pdf_sha256 else {})
+    updated = {key: value for key, value in attachment.items() if key != "pdf_sha256"}
+    updated["form"] = form.value
+    if pdf_sha256:
+        updated["pdf_sha256"] = pdf_sha256
+    return updated
 
 
-def leave_open(attachment: Attachment) -> Attachment:
-    """Have a Word file's form chosen when it is sent, unless it has one. A PDF that failed is tried again."""
-    is_open = attachment["media_type"] == _DOCX and attachment.get("form", Form.FAILED) == Form.FAILED
-    return with_form(attachment, Form.UNDECIDED) if is_open else attachment
+def mark_undecided(attachment: Attachment) -> Attachment:
+    """Let a Word file's form be chosen at sending, if it has none yet or its PDF failed last time."""
+    needs_choice = attachment["media_type"] == _DOCX and attachment.get("form", Form.FAILED) == Form.FAILED
+    return with_form(attachment, Form.UNDECIDED) if needs_choice else attachment
 
 
 def list_checksums(attachments: Sequence[Attachment]) -> list[str]:
-    """List the SHA-256 of each document, and of each PDF that has left in the place of one."""
+    """List the SHA-256 of each document, and of each PDF that was sent instead of one."""
     return [attachment[key] for attachment in attachments for key in ("sha256", "pdf_sha256") if key in attachment]
 
 
 def iter_parts(attachments: Sequence[Attachment]) -> Iterator[Part]:
-    """Yield each attachment as it leaves. A PDF has its document's name, numbered if another file has that.
+    """Yield each attachment as it is sent. A PDF has its document's name, numbered if another file has that.
 
     Its SHA-256 is empty after an erasure.
     """
@@ -83,6 +87,8 @@ def iter_parts(attachments: Sequence[Attachment]) -> Iterator[Part]:
 
 
 def explain_word_files(attachments: Sequence[Attachment]) -> str:
-    """Say why a document that should have left as PDF did not; "" if none did."""
-    cause = next((_CAUSES[form] for form in map(get_form, attachments) if form in _CAUSES), "")
-    return cause and f"{statuses.WORD_FILE_PREFIX}{cause}."
+    """Return a Swedish note on why a document was sent as Word instead of PDF; "" if there is nothing to explain."""
+    for form in map(get_form, attachments):
+        if form in _CAUSES:
+            return f"{statuses.WORD_FILE_PREFIX}{_CAUSES[form]}."
+    return ""

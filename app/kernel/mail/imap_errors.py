@@ -1,4 +1,7 @@
-"""Why a mailbox cannot be read, and what a server's replies mean. Exchange Online's are known only by their words."""
+"""Turn an IMAP server's refusals into Swedish errors that say what to do, and when to try again.
+
+Exchange Online sends no error codes, so its replies are recognised by their wording.
+"""
 
 import re
 from collections.abc import Sequence

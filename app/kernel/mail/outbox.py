@@ -21,7 +21,7 @@ from app.kernel.database import bell, holds, secrecy, storage
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.encryption import EmailBody
 from app.kernel.mail import statuses
-from app.kernel.mail.attachments import Form, explain_word_files, leave_open, list_checksums, with_form
+from app.kernel.mail.attachments import Form, explain_word_files, list_checksums, mark_undecided, with_form
 
 LEASE_DURATION = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
 UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attention
@@ -141,7 +141,7 @@ def queue_mail(
         recipient=recipient,
         heading=heading,
         body=body,
-        attachments=list(map(leave_open, attachments)),
+        attachments=list(map(mark_undecided, attachments)),
         calendar=calendar,
         calendar_method=calendar_method,
         subject_type=subject_type,
@@ -311,7 +311,7 @@ def resend(message: OutboxMessage, approval: secrecy.Approval | None = None) -> 
     if approval:
         message.clearance = Clearance.APPROVED
     message.attempts, message.last_error, message.failed_at = 0, None, None
-    message.attachments = [leave_open(each) if "form" in each else each for each in message.attachments]
+    message.attachments = [mark_undecided(each) if "form" in each else each for each in message.attachments]
     message.next_try_at = clock.now()
 
 

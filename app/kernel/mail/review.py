@@ -1,7 +1,8 @@
-"""The question about typed text that matches something confidential, and the sender's answer (rule O3).
+"""Ask the sender to review outgoing text that matches something confidential, and carry the answer (rule O3).
 
-A service raises ``UnreviewedTextError``. Any form then shows the findings with a box to tick, and passes it on with
-the database session, so that the services between the form and the check need no argument for it.
+A service raises ``UnreviewedTextError``, and the form shows the findings with a checkbox. When the form is submitted
+again, the answer is stored on the database session, so that the services between the form and the check need no
+argument for it.
 """
 
 from collections.abc import Collection, Mapping
@@ -17,7 +18,7 @@ _KEY = "reviewed text"
 
 
 class UnreviewedTextError(DomainError):
-    """``findings`` are by their keys."""
+    """The text has matches that the sender has not reviewed. ``findings`` maps each finding's key to it."""
 
     def __init__(self, findings: Mapping[str, SensitiveFinding]) -> None:
         super().__init__("outgoing.needs_review")
