@@ -1,7 +1,9 @@
-"""How the parts of a decision read: att-satser, and the paragraphs Villkor and Skäl. Pure.
+"""Order and format the clauses of a board decision. Pure.
 
-Such a paragraph is stored among the att-satser, so whatever prints, searches, masks or erases those has it too.
-Its label ends with a no-break space, which tells it from an att-sats that somebody began with the same word.
+Most clauses are att-satser, which are printed after the word "att" ("that"). A decision may also have labelled
+paragraphs: Villkor (conditions) and Skäl (reasons). Those are stored in the same list, so printing, search, masking and
+erasure cover them too. A label ends with a no-break space, which distinguishes it from an att-sats that happens to
+begin with the same word.
 """
 
 from collections.abc import Iterable, Mapping
@@ -21,7 +23,7 @@ def format_labelled(label: str, text: str) -> str:
 
 
 def is_labelled(clause: str) -> bool:
-    """Tell whether a part of a decision is a paragraph of its own, which is printed without "att"."""
+    """Return whether a clause is a Villkor or Skäl paragraph, which is printed without "att"."""
     return clause.startswith((CONDITION_LABEL, REASONS_LABEL))
 
 

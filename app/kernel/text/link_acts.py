@@ -1,6 +1,7 @@
-"""The log's sentence about what somebody did through a personal link, without logging in. Pure.
+"""Word the audit log entry for an action that a person took through a personal link, without logging in. Pure.
 
-The system is the actor of such an entry, and the log keeps how it knew. A list of events says only who did what.
+The entry's actor is the system, and it reads "registrerade att NAME ACTION via sin personliga länk". A list of events
+shows only "NAME ACTION".
 """
 
 _OPENING, _ENDING = "registrerade att ", " via sin personliga länk"
@@ -12,7 +13,7 @@ def format_sentence(name: str, act: str) -> str:
 
 
 def shorten(actor_name: str, sentence: str) -> tuple[str, str]:
-    """Return the actor and sentence to show. An act through a link names its own actor."""
+    """Return the actor and the sentence to show. For an action through a link, the name is in the sentence."""
     if sentence.startswith(_OPENING) and sentence.endswith(_ENDING):
         return "", sentence.removeprefix(_OPENING).removesuffix(_ENDING)
     return actor_name, sentence

@@ -1,11 +1,17 @@
-"""Marks passages in a rendered document, and puts each note after its passage (ADR 77). Pure."""
+"""Insert margin notes into a rendered HTML document, and highlight the passages that they are about (ADR 77). Pure.
+
+A passage may span several elements, and its white space may differ from the document's. So the document is flattened
+into a list of characters without white space, each of which remembers its text node (a run). Passages are searched for
+in that list. Each note is then inserted after the block with its first passage, and the runs are split to wrap the
+passages in ``<mark>``.
+"""
 
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from lxml import etree, html
 from markupsafe import Markup
@@ -15,10 +21,10 @@ from app.kernel.text.notes import Note
 Element: TypeAlias = etree._Element  # noqa: SLF001 -- lxml has no public name for it
 
 _HEADINGS = ("h1", "h2", "h3", "h4")
-# Only these are as wide as the sheet, so only in these has a note room.
+# A note must be a direct child of one of these, since only they are wide enough to have a margin.
 _FULL_WIDTH = frozenset({"article", "section"})
-_UNREAD_TAGS = frozenset({"svg", "form", "textarea", "select"})
-_UNCOMPARED = re.compile(r"[\s\u00ad\u200b\u2060]")
+_SKIPPED_TAGS = frozenset({"svg", "form", "textarea", "select"})
+_IGNORED_CHARACTER = re.compile(r"[\s\u00ad\u200b\u2060]")
 _NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 
 
@@ -32,7 +38,7 @@ class AnnotatedDocument:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class _Run:
-    """Unbroken text: the beginning of an element, or what follows it."""
+    """A text node: in lxml, an element's ``text`` or its ``tail``."""
 
     element: Element
     is_tail: bool
@@ -44,7 +50,9 @@ class _Run:
         return self.element if parent is None else parent
 
 
-_Letter: TypeAlias = tuple[_Run, int]
+class _Letter(NamedTuple):
+    run: _Run
+    offset: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +62,10 @@ class _Place:
     note: Note
     passages: Sequence[Sequence[_Letter]] = ()
     heading: Element | None = None
+
+    @property
+    def first_letter(self) -> _Letter:
+        return self.passages[0][0]
 
 
 def annotate(document: str, notes: Sequence[Note], render_note: Callable[[Note, int], str]) -> AnnotatedDocument:
@@ -85,7 +97,7 @@ def _parse(fragment: str) -> Element:
 def _list_runs(element: Element) -> Iterator[_Run]:
     is_hidden = "visually-hidden" in (element.get("class") or "")
     tag: object = element.tag  # a comment's is a function
-    if not isinstance(tag, str) or tag in _UNREAD_TAGS or is_hidden:
+    if not isinstance(tag, str) or tag in _SKIPPED_TAGS or is_hidden:
         return
     if element.text:
         yield _Run(element, is_tail=False, text=element.text)
@@ -110,25 +122,35 @@ def _find_place(root: Element, runs: Sequence[_Run], note: Note) -> _Place:
 
 
 def _find_passages(runs: Sequence[_Run], passages: Sequence[str]) -> list[list[_Letter]]:
-    """Find each passage once, as whole words and whatever the spaces. A repeated one takes its next occurrence."""
+    """Find one occurrence of each passage, as whole words. One after the previous passage is preferred."""
     if not passages:
         return []
-    letters = [(run, index) for run in runs for index, sign in enumerate(run.text) if not _UNCOMPARED.match(sign)]
-    text = "".join(run.text[index] for run, index in letters)
+    letters: list[_Letter] = []
+    for run in runs:
+        letters += [_Letter(run, offset) for offset, char in enumerate(run.text) if not _IGNORED_CHARACTER.match(char)]
+    text = "".join(letter.run.text[letter.offset] for letter in letters)
     spans: list[tuple[int, int]] = []
-    for passage in filter(None, (_UNCOMPARED.sub("", passage) for passage in passages)):
-        occurrences = (match.span() for match in re.finditer(re.escape(passage), text))
-        whole = [span for span in occurrences if span not in spans and _is_whole(letters[slice(*span)])]
-        following = [span for span in whole if spans and span > spans[-1]]
-        spans += (following or whole)[:1]
+    for passage in passages:
+        wanted = _IGNORED_CHARACTER.sub("", passage)
+        if not wanted:
+            continue
+        candidates = [
+            match.span()
+            for match in re.finditer(re.escape(wanted), text)
+            if match.span() not in spans and _is_whole_words(letters[match.start()], letters[match.end() - 1])
+        ]
+        later = [span for span in candidates if spans and span > spans[-1]]
+        if candidates:
+            spans.append((later or candidates)[0])
     return [letters[start:end] for start, end in spans]
 
 
-def _is_whole(letters: Sequence[_Letter]) -> bool:
-    first_run, first = letters[0]
-    last_run, last = letters[-1]
-    edges = (first_run.text[first - 1 : first + 1] if first else "", last_run.text[last : last + 2])
-    return not any(len(edge) > 1 and edge.isalnum() for edge in edges)
+def _is_whole_words(first: _Letter, last: _Letter) -> bool:
+    return not _splits_word(first.run.text, first.offset) and not _splits_word(last.run.text, last.offset + 1)
+
+
+def _splits_word(text: str, position: int) -> bool:
+    return 0 < position < len(text) and text[position - 1 : position + 1].isalnum()
 
 
 def _sort_in_reading_order(places: Sequence[_Place], root: Element, runs: Sequence[_Run]) -> list[_Place]:
@@ -141,15 +163,14 @@ def _sort_in_reading_order(places: Sequence[_Place], root: Element, runs: Sequen
             return (-1, 0, 0)
         if not place.passages:
             return (element_order[block], -1, 0)
-        run, index = place.passages[0][0]
-        return (element_order[block], run_order[run], index)
+        return (element_order[block], run_order[place.first_letter.run], place.first_letter.offset)
 
     return sorted(places, key=position)
 
 
 def _find_block(root: Element, place: _Place) -> Element | None:
     """Return the paragraph, list or table that the note follows."""
-    block = place.passages[0][0][0].parent if place.passages else place.heading
+    block = place.first_letter.run.parent if place.passages else place.heading
     if block is None or block is root:
         return None
     for ancestor in block.iterancestors():
@@ -168,16 +189,17 @@ def _insert_note(root: Element, place: _Place, note_element: Element) -> None:
 
 
 def _mark_passages(places: Sequence[_Place]) -> None:
+    """Collect the keys of the notes that cover each character, and the number to put before each note's passage."""
     keys_by_run: dict[_Run, dict[int, list[str]]] = defaultdict(lambda: defaultdict(list))
     numbers: dict[_Letter, list[Element]] = defaultdict(list)
     for number, place in enumerate(places, start=1):
         if place.passages:
-            numbers[place.passages[0][0]].append(_build_number(number, place.note))
+            numbers[place.first_letter].append(_build_number(number, place.note))
         for passage in place.passages:
-            for run, letters in groupby(passage, lambda letter: letter[0]):
-                indexes = [index for _, index in letters]
-                for index in range(indexes[0], indexes[-1] + 1):
-                    keys_by_run[run][index].append(place.note.key)
+            for run, letters in groupby(passage, lambda letter: letter.run):
+                offsets = [letter.offset for letter in letters]
+                for offset in range(offsets[0], offsets[-1] + 1):  # with the spaces between them
+                    keys_by_run[run][offset].append(place.note.key)
     for run, keys in keys_by_run.items():
         _mark_run(run, keys, numbers)
 
@@ -192,7 +214,9 @@ def _mark_run(run: _Run, keys: dict[int, list[str]], numbers: dict[_Letter, list
         if note_keys:
             mark = etree.Element("mark", {"data-marks": " ".join(note_keys)})
             mark.text = words
-            elements += [*(number for index in indexes for number in numbers.get((run, index), ())), mark]
+            for index in indexes:
+                elements += numbers.get(_Letter(run, index), ())
+            elements.append(mark)
         elif elements:
             elements[-1].tail = words
         else:

@@ -1,4 +1,4 @@
-"""Notes in a document's margin: what Klubba has assumed, wonders about or cannot do without (ADR 77). Pure."""
+"""The notes that a page shows in a document's margin: assumptions, warnings and blocking problems (ADR 77). Pure."""
 
 import hashlib
 from collections.abc import Mapping
@@ -10,7 +10,7 @@ _COUNTS = ("En", "Två", "Tre", "Fyra", "Fem", "Sex", "Sju", "Åtta", "Nio", "Ti
 
 
 class NoteKind(StrEnum):
-    """Why a passage is marked. Only a blocking note stands for something that refuses the step."""
+    """Why a passage is marked. Only a blocking note prevents the next step, such as locking or sending."""
 
     BLOCKING = "blocking"
     ASSUMED = "assumed"
@@ -19,7 +19,7 @@ class NoteKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """A link to the field, or one press that posts ``fields`` to ``href``."""
+    """A way to resolve a note: a link to the field, or a button that posts ``fields`` to ``href``."""
 
     label: str
     href: str

@@ -1,8 +1,15 @@
-"""Give running text the lines of an edited copy, and keep the look of the words that stay. Pure.
+"""Apply plain-text edits, made in a Word copy, to rich text, and keep the formatting of the unchanged words. Pure.
 
-A line is what a reader of a Word file sees: a paragraph up to a line break, or a table's row with tabs between
-its cells. A link's address follows its words. A list item begins with ``ITEM`` if it keeps its kind of list or joins
-the list beside it, and otherwise with its indent and label (``format_item``).
+``reword`` splits the rich text into lines and pairs them with the edited lines (``pair_lines``). A paired line is
+diffed word by word, so that its formatting survives. An added line takes its kind from its neighbours. Then the lists
+are renumbered, and the lines are joined into blocks again.
+
+A line is what a reader of a Word file sees: a paragraph up to a line break, or a table's row with tabs between its
+cells. A link's address follows its words. A list item begins with ``ITEM`` if it keeps its kind of list or joins the
+list beside it, and otherwise with its indent and label (``format_item``).
+
+Blocks have Swedish keys: stycke (paragraph), punkt (list item), tabell (table), niva (level), nummer (number), bokstav
+(lettered) and utseende (formatting).
 """
 
 import re
@@ -34,13 +41,13 @@ Pair = tuple[int | None, int | None]
 _INDENT = "\u2003"  # one for each level; ordinary spaces would be trimmed
 _LABEL = re.compile(rf"(?P<indent>{_INDENT}*)(?:[-•]|(?P<number>[0-9]{{1,3}})[.)]|(?P<letter>[a-z])[.)]) ")
 _TOKEN = re.compile(r"\w+|.", re.DOTALL)
-_ALIKE = 0.4  # the share of common words that makes a line an edit of another
+_MIN_LIKENESS = 0.4  # the share of common words that makes a line an edit of another
 _MAX_COMPARISONS = 2_500
 _MAX_TOKENS = 6_000
 
 
 def format_item(label: str, level: int = 0, *, bullet: str = "•") -> str:
-    """Return the start of a line with a label from Word. One that lists lack here, such as "2.1", becomes text."""
+    """Return the indent and label that begin a list item from Word. A label such as "2.1" is later read as text."""
     if not label.strip():
         return ""
     return f"{_INDENT * level}{bullet if label == '-' else label.strip()} "
@@ -61,12 +68,13 @@ def _parse_label(label: re.Match[str]) -> Block:
 
 
 def _unify_label(line: str) -> str:
+    """Replace any list label with ``ITEM``, so that a renumbered item compares equal."""
     label = _LABEL.match(line)
     return ITEM + line[label.end() :] if label else line
 
 
 def fold_line(line: str) -> str:
-    """Return a line without what word processors change by themselves: kinds of spaces and hyphens."""
+    """Normalise the spaces and hyphens that word processors change by themselves, for comparing lines."""
     return "\t".join(" ".join(fold_for_search(cell).split()) for cell in line.split("\t")).strip("\t")
 
 
@@ -77,15 +85,21 @@ def measure_likeness(one: str, other: str) -> float:
 
 
 def pair_lines(old_keys: Sequence[str], new_keys: Sequence[str], old: Sequence[str], new: Sequence[str]) -> list[Pair]:
-    """Pair lines in order: those with equal keys, then those whose texts are most alike."""
+    """Pair old and new lines, keeping their order.
+
+    A diff pairs the lines with equal keys. In each changed stretch, the two most similar texts are paired, and the
+    lines above and below them are treated in the same way. If none are similar, the lines are paired by position when
+    they are equally many, and otherwise count as deleted and added.
+    """
 
     def pair_changed(olds: range, news: range) -> Iterator[Pair]:
         candidates = product(olds, news) if len(olds) * len(news) <= _MAX_COMPARISONS else ()
-        likeness, i, j = max(((measure_likeness(old[i], new[j]), i, j) for i, j in candidates), default=(0, 0, 0))
-        if likeness >= _ALIKE:
-            yield from pair_changed(range(olds.start, i), range(news.start, j))
-            yield i, j
-            yield from pair_changed(range(i + 1, olds.stop), range(j + 1, news.stop))
+        scored = [(measure_likeness(old[i], new[j]), i, j) for i, j in candidates]
+        likeness, best_old, best_new = max(scored, default=(0, 0, 0))
+        if likeness >= _MIN_LIKENESS:
+            yield from pair_changed(range(olds.start, best_old), range(news.start, best_new))
+            yield best_old, best_new
+            yield from pair_changed(range(best_old + 1, olds.stop), range(best_new + 1, news.stop))
         elif len(olds) == len(news):
             yield from zip(olds, news, strict=True)
         else:
@@ -93,11 +107,15 @@ def pair_lines(old_keys: Sequence[str], new_keys: Sequence[str], old: Sequence[s
             yield from ((None, index) for index in news)
 
     pairs: list[Pair] = []
-    for tag, a, b, c, d in SequenceMatcher(None, old_keys, new_keys, autojunk=False).get_opcodes():
-        pairs += (
-            zip(range(a, b), range(c, d), strict=True) if tag == "equal" else pair_changed(range(a, b), range(c, d))
-        )
+    for is_equal, olds, news in _diff(old_keys, new_keys):
+        pairs += zip(olds, news, strict=True) if is_equal else pair_changed(olds, news)
     return pairs
+
+
+def _diff(old: Sequence[str], new: Sequence[str]) -> Iterator[tuple[bool, range, range]]:
+    """Yield whether each stretch is equal, with its indexes in the old and in the new sequence."""
+    for tag, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        yield tag == "equal", range(old_start, old_end), range(new_start, new_end)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +126,7 @@ class _Line:
     kind: str
     shape: Block
     group: int
-    is_first: bool = True
+    is_first: bool = True  # in its block
     has_own_label: bool = False  # from Word, so it is not renumbered
 
     @property
@@ -121,18 +139,24 @@ class _Line:
 
     @property
     def text(self) -> str:
-        return ITEM * self.is_item + flatten_breaks(_spell(self.letters))
+        text = flatten_breaks(_to_text(self.letters))
+        return ITEM + text if self.is_item else text
 
 
-def _spell(letters: Sequence[Letter]) -> str:
+def _to_text(letters: Sequence[Letter]) -> str:
     return "".join(letter for letter, _ in letters)
+
+
+def _get_address(letter: Letter) -> str:
+    _character, (address, _bold, _italic) = letter
+    return address
 
 
 def _iter_links(letters: Sequence[Letter]) -> Iterator[tuple[int, int, str]]:
     """Yield the start and end of each link's words, and the address as it is written after them."""
     start = 0
-    for address, link in groupby(letters, lambda letter: letter[1][0]):
-        words = _spell(list(link))
+    for address, link in groupby(letters, _get_address):
+        words = _to_text(list(link))
         if written := format_address(words, address):
             yield start, start + len(words.rstrip(" ")), written
         start += len(words)
@@ -149,52 +173,59 @@ def _remove_addresses(letters: Sequence[Letter]) -> list[Letter]:
     """Undo ``_add_addresses``. Words whose address is changed or gone lose their link; a new address stays as text."""
     remaining = list(letters)
     for start, end, written in reversed(list(_iter_links(letters))):
-        position = _spell(remaining).find(written, end)
+        position = _to_text(remaining).find(written, end)
         if position >= 0:
             del remaining[position : position + len(written)]
-        elif written not in _spell(letters):
+        elif written not in _to_text(letters):
             remaining[start:end] = [(letter, ("", bold, italic)) for letter, (_, bold, italic) in letters[start:end]]
     return remaining
 
 
-def _split(text: RichText) -> list[_Line]:
+def _split_into_lines(text: RichText) -> list[_Line]:
     lines = []
     for group, block in enumerate(text.normalized):
-        kind, end = get_kind(block), "\n" if "tabell" in block else BREAK
+        kind = get_kind(block)
         shape = {name: value for name, value in block.items() if name not in {kind, "utseende"}}
         letters = list_letters(block[kind], block.get("utseende", ()))
-        runs = (tuple(run) for is_end, run in groupby(letters, lambda letter: letter[0] == end) if not is_end)  # noqa: B023
-        lines += [_Line(_add_addresses(run), kind, shape, group, is_first=not index) for index, run in enumerate(runs)]
+        separator = "\n" if "tabell" in block else BREAK
+        for index, match in enumerate(re.finditer(f"[^{separator}]+", _to_text(letters))):
+            line_letters = _add_addresses(letters[match.start() : match.end()])
+            lines.append(_Line(line_letters, kind, shape, group, is_first=index == 0))
     return [line for line in lines if line.text.strip()]
 
 
 def list_lines(text: RichText) -> list[str]:
-    return [line.text for line in _split(text)]
+    return [line.text for line in _split_into_lines(text)]
 
 
 def reword(text: RichText, lines: Sequence[str], *, has_all_labels: bool = False) -> RichText:
-    """Return the text with these lines. A changed line keeps its kind, and new words the look of the old.
+    """Return the rich text changed to have these lines. New words get the formatting of those that they replace.
 
     With ``has_all_labels``, ``ITEM`` is a bullet like any other.
     """
-    old = _split(text)
+    old = _split_into_lines(text)
     new = [clean_inline(line) for line in lines if line.strip()]
     old_texts = [_unify_label(line.text) for line in old]
-    new_texts = [*map(_unify_label, new)]
-    pairs = pair_lines([*map(fold_line, old_texts)], [*map(fold_line, new_texts)], old_texts, new_texts)
-    reworded: list[tuple[_Line | None, _Line | None]] = []
+    new_texts = [_unify_label(line) for line in new]
+    pairs = pair_lines(list(map(fold_line, old_texts)), list(map(fold_line, new_texts)), old_texts, new_texts)
+    changes: list[tuple[_Line | None, _Line | None]] = []  # each old line, and the line that it became
     above = None
-    for position, (i, j) in enumerate(pairs):
-        line = None if i is None or j is None else _edit_line(old[i], new[j])
-        if line is None and j is not None:
-            below = next((old[later] for later, _ in pairs[position:] if later is not None), None)
-            line = _add_line(new[j], above, below, group=len(text.normalized) + position)
-        label = None if j is None else _LABEL.match(new[j])
-        if line and line.is_item and label and (has_all_labels or label[0] != ITEM):
+    for position, (old_index, new_index) in enumerate(pairs):
+        old_line = None if old_index is None else old[old_index]
+        if new_index is None:
+            changes.append((old_line, None))
+            continue
+        new_text = new[new_index]
+        line = _edit_line(old_line, new_text) if old_line else None
+        if line is None:
+            below = next((old[index] for index, _ in pairs[position:] if index is not None), None)
+            line = _add_line(new_text, above, below, group=len(text.normalized) + position)
+        label = _LABEL.match(new_text)
+        if line.is_item and label and (has_all_labels or label[0] != ITEM):
             line = replace(line, shape=_parse_label(label), has_own_label=True)
-        reworded.append((None if i is None else old[i], line))
-        above = line or above
-    return RichText.from_blocks(normalize_blocks(_join(_renumber(reworded))))
+        changes.append((old_line, line))
+        above = line
+    return RichText.from_blocks(normalize_blocks(_join_into_blocks(_renumber(changes))))
 
 
 def _edit_line(line: _Line, text: str) -> _Line | None:
@@ -206,26 +237,31 @@ def _edit_line(line: _Line, text: str) -> _Line | None:
     is_relabelled = bool(_LABEL.match(text)) != bool(_LABEL.match(line.text))
     if (is_relabelled and not line.is_row) or ("\t" in text) != ("\t" in line.text):
         return None
-    if "; " in line.text and "; " not in _spell(line.letters):  # line breaks between the figures of a cell
+    if "; " in line.text and "; " not in _to_text(line.letters):  # line breaks between the figures of a cell
         text = re.sub(r"(?<=[0-9]); ", BREAK, text)
-    return replace(line, letters=tuple(_edit_letters(line.letters, text.removeprefix(ITEM * line.is_item))))
+    if line.is_item:
+        text = text.removeprefix(ITEM)
+    return replace(line, letters=tuple(_edit_letters(line.letters, text)))
 
 
 def _edit_letters(letters: Sequence[Letter], text: str) -> Iterator[Letter]:
-    old = [letters[slice(*token.span())] for token in _TOKEN.finditer(_spell(letters))]
+    """Yield the new text's letters. A new word is formatted like those that it replaces or stands between."""
+    old = [letters[token.start() : token.end()] for token in _TOKEN.finditer(_to_text(letters))]
     new = _TOKEN.findall(text)
     if len(old) + len(new) > _MAX_TOKENS:
-        yield from ((letter, PLAIN) for letter in text)
+        yield from _to_plain_letters(text)
         return
-    old_keys = [_fold_token(_spell(token)) for token in old]
-    for tag, a, b, c, d in SequenceMatcher(None, old_keys, [*map(_fold_token, new)], autojunk=False).get_opcodes():
-        if tag == "equal":
-            yield from (letter for token in old[a:b] for letter in token)
+    old_keys = [_fold_token(_to_text(token)) for token in old]
+    new_keys = [_fold_token(token) for token in new]
+    for is_equal, olds, news in _diff(old_keys, new_keys):
+        if is_equal:
+            for index in olds:
+                yield from old[index]
             continue
-        around = old[a:b] if a < b else old[max(a - 1, 0) : a + 1]
-        looks = {marks for token in around for _, marks in token}
-        look = looks.pop() if len(looks) == 1 else PLAIN
-        yield from ((letter, look) for letter in "".join(new[c:d]))
+        models = old[olds.start : olds.stop] or old[max(olds.start - 1, 0) : olds.start + 1]
+        formats = {marks for token in models for _, marks in token}
+        new_format = formats.pop() if len(formats) == 1 else PLAIN
+        yield from ((letter, new_format) for letter in "".join(new[news.start : news.stop]))
 
 
 def _fold_token(token: str) -> str:
@@ -252,38 +288,42 @@ def _to_plain_letters(text: str) -> tuple[Letter, ...]:
 
 
 def _renumber(pairs: Sequence[tuple[_Line | None, _Line | None]]) -> Iterator[_Line]:
-    """Yield the new lines, with numbers that follow each other where they did before."""
-    last_old: dict[int, int] = {}  # by level
-    next_new: dict[int, int] = {}
+    """Yield the new lines with their lists renumbered.
+
+    Each level has a counter. It restarts where the old numbering did, and at an item whose number came from Word.
+    """
+    last_old_number: dict[int, int] = {}  # by level
+    next_number: dict[int, int] = {}
     added_level = None  # of a numbered item that was added just above, and so may be a list's new first item
     for old, new in pairs:
         if old and old.is_item and "nummer" in old.shape:
             level, number = old.shape.get("niva", 0), old.shape["nummer"]
-            if last_old.get(level) != number - 1 and level != added_level:
-                next_new[level] = number
-            last_old[level] = number
+            if last_old_number.get(level) != number - 1 and level != added_level:
+                next_number[level] = number
+            last_old_number[level] = number
         added_level = None
         if new and new.is_item and "nummer" in new.shape:
             level = new.shape.get("niva", 0)
-            if new.has_own_label or level not in next_new:
-                next_new[level] = new.shape["nummer"]
-            yield replace(new, shape=new.shape | {"nummer": next_new[level]})
-            next_new[level] += 1
+            if new.has_own_label or level not in next_number:
+                next_number[level] = new.shape["nummer"]
+            yield replace(new, shape=new.shape | {"nummer": next_number[level]})
+            next_number[level] += 1
             added_level = None if old else level
         elif new:
             yield new
 
 
-def _join(lines: Iterator[_Line]) -> Iterator[Block]:
-    for _, run in groupby(lines, lambda line: line.group):
-        group = list(run)
-        first = group[0]
-        widths = [line.text.count("\t") * first.is_row for line in group]
+def _join_into_blocks(lines: Iterator[_Line]) -> Iterator[Block]:
+    for _, grouped in groupby(lines, lambda line: line.group):
+        block_lines = list(grouped)
+        first = block_lines[0]
+        separator = "\n" if first.is_row else BREAK
+        most_tabs = max(line.text.count("\t") for line in block_lines)
         letters: list[Letter] = []
-        for line, width in zip(group, widths, strict=True):
-            letters += [
-                ("\n" if first.is_row else BREAK, PLAIN),
-                *_remove_addresses(line.letters),
-                *[("\t", PLAIN)] * (max(widths) - width),
-            ]
-        yield build_block(first.kind, letters[1:]) | first.shape
+        for index, line in enumerate(block_lines):
+            if index:
+                letters.append((separator, PLAIN))
+            letters += _remove_addresses(line.letters)
+            if first.is_row:  # fill a short row with empty cells
+                letters += _to_plain_letters("\t" * (most_tabs - line.text.count("\t")))
+        yield build_block(first.kind, letters) | first.shape

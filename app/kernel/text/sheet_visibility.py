@@ -1,4 +1,4 @@
-"""The cells of a workbook that its pages do not show: those that are blacked out, or outside the print area."""
+"""Find the cells of an Excel workbook that a printout does not show: blacked out, or outside the print area."""
 
 import re
 from collections.abc import Sequence
@@ -24,7 +24,8 @@ def list_covered_styles(styles: etree._Element, theme: etree._Element) -> set[in
         for colour in theme.iterfind(f"{{*}}themeElements/{{*}}clrScheme/{{*}}{name}/*"):
             themed[index] = colour.get("lastClr") or colour.get("val")
 
-    def measure(colour: etree._Element | None) -> float:
+    def measure_brightness(colour: etree._Element | None) -> float:
+        """Resolve a theme, palette or RGB colour, and lighten or darken it by its tint."""
         if colour is None:
             return BLACK  # automatic
         code = themed.get(int(colour.get("theme", -1))) or indexed.get(int(colour.get("indexed", -1)))
@@ -32,12 +33,15 @@ def list_covered_styles(styles: etree._Element, theme: etree._Element) -> set[in
         tint = float(colour.get("tint", 0))
         return brightness + tint * (WHITE - brightness if tint > 0 else brightness)
 
-    fonts = {index: measure(font.find("{*}color")) for index, font in enumerate(styles.iterfind("{*}fonts/{*}font"))}
+    fonts = {
+        index: measure_brightness(font.find("{*}color"))
+        for index, font in enumerate(styles.iterfind("{*}fonts/{*}font"))
+    }
     # The first fill is none at all, so the paper shows, unless a conditional format colours the cell.
     fills: dict[int, float] = {0: WHITE} if styles.find("{*}dxfs/{*}dxf/{*}fill") is None else {}
     for index, fill in enumerate(styles.iterfind("{*}fills/{*}fill")):
         for pattern in fill.iterfind("{*}patternFill[@patternType='solid']"):
-            fills[index] = measure(pattern.find("{*}fgColor"))
+            fills[index] = measure_brightness(pattern.find("{*}fgColor"))
     return {
         index
         for index, style in enumerate(styles.iterfind("{*}cellXfs/{*}xf"))
@@ -49,7 +53,9 @@ def list_printed_areas(workbook: etree._Element, position: int) -> list[Area]:
     """Return a sheet's print areas and repeated headings; none if all of it is printed."""
     path = f"{{*}}definedNames/{{*}}definedName[@localSheetId='{position}']"
     areas = parse_areas(workbook.findtext(f"{path}[@name='_xlnm.Print_Area']"))
-    return areas and areas + parse_areas(workbook.findtext(f"{path}[@name='_xlnm.Print_Titles']"))
+    if not areas:
+        return []
+    return areas + parse_areas(workbook.findtext(f"{path}[@name='_xlnm.Print_Titles']"))
 
 
 def parse_areas(references: str | None) -> list[Area]:

@@ -1,4 +1,4 @@
-"""The lines and comments of a Word file that has come back."""
+"""The lines and comments that are read from a Word file that a reviewer has edited and uploaded."""
 
 from dataclasses import dataclass
 

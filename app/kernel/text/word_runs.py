@@ -1,7 +1,8 @@
-"""The one way to find the runs of a Word paragraph and to read their characters.
+"""Turn the runs of a Word paragraph into text. All of Klubba's Word readers use this module.
 
-The tables decide every child that ECMA-376 allows in a paragraph (CT_P) and in a run (CT_R). Any other element leaves
-``UNKNOWN_MARK``, so that no sign vanishes and no two figures join. Whether a run is hidden is for the caller to decide.
+The sets below classify every element that ECMA-376 allows in a paragraph (CT_P) or a run (CT_R). Any other element is
+read as ``UNKNOWN_MARK``, so that no character vanishes silently and no two numbers join. Whether a run is hidden is for
+the caller to decide.
 """
 
 import re
@@ -38,7 +39,7 @@ _INVISIBLE = _qualify("rPr oMathParaPr", _MATH) | _qualify(
     "softHyphen lastRenderedPageBreak delInstrText commentReference annotationRef separator continuationSeparator"
 )
 # The file does not hold the characters of these. A note's number is counted by the reader of the whole document.
-_MARKS = {
+_PLACEHOLDERS = {
     **dict.fromkeys(_qualify("footnoteReference endnoteReference footnoteRef endnoteRef"), ""),
     **dict.fromkeys(_qualify("dayShort dayLong monthShort monthLong yearShort yearLong"), "[datum]"),
     **dict.fromkeys(_qualify("object contentPart subDoc altChunk"), "[objekt]"),
@@ -78,15 +79,15 @@ def read_run(run: etree._Element, style_font: str = "") -> str:
     return f"[{text}]" if parent is not None and parent.tag == f"{W}rt" else text
 
 
-def get_font(holder: etree._Element) -> str:
-    fonts = find_property(holder, "rPr/rFonts")
+def get_font(element: etree._Element) -> str:
+    fonts = find_property(element, "rPr/rFonts")
     if fonts is None:
         return ""
     return fonts.get(f"{W}ascii") or fonts.get(f"{W}hAnsi") or ""
 
 
 def read_typed(run: etree._Element) -> str:
-    """Read a run for comparison with a printout, which has its own codes for symbols: those and marks become spaces."""
+    """Read a run for comparison with a printout. Symbols and placeholders, which print differently, become spaces."""
     text = ""
     for child in run.iterchildren("*") if run.tag == f"{W}r" else [run]:
         if characters := _read_child(child, ""):
@@ -99,7 +100,7 @@ def read_typed_paragraph(paragraph: etree._Element) -> str:
 
 
 def name_pictures(text: str) -> str:
-    """Mark the pictures within a text, which may stand for signs. One at either end is taken for an illustration."""
+    """Write "[bild]" for a picture within the text, where it may stand for a character. Drop those at either end."""
     core = text.strip(f"{PICTURE} \t\n")
     return text.replace(core, core.replace(PICTURE, "[bild]"), 1).replace(PICTURE, "")
 
@@ -119,9 +120,11 @@ def _read_child(element: etree._Element, font: str) -> str:
     elif tag in {f"{W}drawing", f"{W}pict"}:
         text = "" if any(map(_is_floating, element.iterchildren("*"))) else PICTURE
     elif tag == f"{_MC}AlternateContent":  # the last alternative is the plainest: it has an emoji as text
-        text = "".join(_read_child(child, font) for last in element.findall("*")[-1:] for child in last.findall("*"))
+        alternatives = element.findall("*")
+        children = alternatives[-1].findall("*") if alternatives else []
+        text = "".join(_read_child(child, font) for child in children)
     else:
-        text = _CHARACTERS.get(tag) or _MARKS.get(tag, "[formel]" if tag.startswith(_MATH) else UNKNOWN_MARK)
+        text = _CHARACTERS.get(tag) or _PLACEHOLDERS.get(tag, "[formel]" if tag.startswith(_MATH) else UNKNOWN_MARK)
     return text
 
 

@@ -13,12 +13,13 @@ _HIGHLIGHTS = {"black": "000000", "darkBlue": "000080", "darkRed": "800000", "da
 def is_covered(run: etree._Element, paragraph: etree._Element, styles: Styles) -> bool:
     """Compare a run's colour with the nearest background: its own, its paragraph's, its cell's or its table's."""
     paragraph_styles = styles.list_chain(get_value(paragraph, "pPr/pStyle"))
-    holders = [run, *styles.list_chain(get_value(run, "rPr/rStyle")), *paragraph_styles]
-    colour = parse_brightness(get_first_value(holders, "rPr/color"))
-    highlight = get_first_value(holders, "rPr/highlight") or "none"
+    # Formatting comes from the first of these that sets it.
+    sources = [run, *styles.list_chain(get_value(run, "rPr/rStyle")), *paragraph_styles]
+    colour = parse_brightness(get_first_value(sources, "rPr/color"))
+    highlight = get_first_value(sources, "rPr/highlight") or "none"
     if highlight != "none":
         return is_illegible(colour or BLACK, parse_brightness(_HIGHLIGHTS.get(highlight)))
-    if (shading := _find_shading(holders, "rPr")) is not None:
+    if (shading := _find_shading(sources, "rPr")) is not None:
         return is_illegible(colour or BLACK, shading)
     if colour is None:  # automatic, which turns white on a dark band
         return False
@@ -30,10 +31,10 @@ def is_covered(run: etree._Element, paragraph: etree._Element, styles: Styles) -
     return is_illegible(colour, shading)
 
 
-def _find_shading(holders: Iterable[etree._Element], properties: str) -> float | None:
+def _find_shading(sources: Iterable[etree._Element], properties: str) -> float | None:
     """Return the brightness of the first shading: a fill, with a share of a pattern's colour over it."""
-    for holder in holders:
-        shading = find_property(holder, f"{properties}/shd")
+    for source in sources:
+        shading = find_property(source, f"{properties}/shd")
         if shading is None:
             continue
         pattern = shading.get(f"{W}val", "").replace("solid", "pct100")

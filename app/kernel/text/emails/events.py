@@ -1,4 +1,4 @@
-"""The meeting that an invitation, or an answer to one, is about (RFC 5546)."""
+"""Read the meeting in an e-mail's calendar attachment: an invitation, a reply or a cancellation (RFC 5546)."""
 
 from datetime import date, datetime
 

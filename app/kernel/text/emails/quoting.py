@@ -1,4 +1,7 @@
-"""The earlier message that a mail program has copied into the text, in Swedish or English. It only proposes."""
+"""Find the forwarded or quoted message in an e-mail's text, by its block of Swedish or English header lines.
+
+Mail programs write such blocks in many ways, so the result is a guess that is only used for suggestions.
+"""
 
 import re
 from contextlib import suppress
@@ -12,14 +15,14 @@ from app.kernel.text.parsing import parse_date
 _MAX_LENGTH = 100_000  # characters that are looked through
 _FORWARD = re.compile(r"(?:\[[^\]]{1,30}\]\s*)?(?:vb|fwd?|vs)\s?:\s*", re.IGNORECASE)
 _REPLY = re.compile(r"(?:\[[^\]]{1,30}\]\s*)?(?:sv|re)\s?:", re.IGNORECASE)
-_NAMES = {
+_HEADER_NAMES = {
     "från": "from", "from": "from", "till": "to", "to": "to", "kopia": "cc", "cc": "cc", "ämne": "subject",
     "subject": "subject", "skickat": "date", "datum": "date", "sent": "date", "date": "date",
     "svara till": "reply-to", "reply-to": "reply-to",
 }  # fmt: skip
-_HEADER = rf"^[> *]{{0,10}}({'|'.join(_NAMES)}):[*| \t]{{0,10}}(.{{0,5000}})"
-_LINE = re.compile(_HEADER, re.IGNORECASE | re.MULTILINE)
-_BLOCK = re.compile(rf"(?:{_HEADER}(?:\n[> ]{{0,10}}$)?(?:\n|\Z)){{2,8}}", re.IGNORECASE | re.MULTILINE)
+_HEADER = rf"^[> *]{{0,10}}({'|'.join(_HEADER_NAMES)}):[*| \t]{{0,10}}(.{{0,5000}})"
+_HEADER_LINE = re.compile(_HEADER, re.IGNORECASE | re.MULTILINE)
+_HEADER_BLOCK = re.compile(rf"(?:{_HEADER}(?:\n[> ]{{0,10}}$)?(?:\n|\Z)){{2,8}}", re.IGNORECASE | re.MULTILINE)
 _LINK_TO_ADDRESS = re.compile(r"(?<=\w) ?[<(]mailto:[^>)]{1,300}[>)](?=\s?[>\]])")
 _BRACKETED_ADDRESS = re.compile(r"[\[<(]mailto:([^\]>)]{1,300})[\]>)]")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d|\b\d\d? [a-z]{3,9}\.? \d{4}", re.IGNORECASE)
@@ -39,8 +42,10 @@ def read_quoted(message: Message) -> Message | None:
     """Return the first message whose headers stand in the text."""
     text = message.text.replace(" <\n", " <")  # Gmail breaks a long line there
     outer_subject = _FORWARD.sub("", message.subject, count=1)
-    for block in _BLOCK.finditer(text[:_MAX_LENGTH]):
-        headers = {_NAMES.get(name.lower()): value.strip() for name, value in reversed(_LINE.findall(block[0]))}
+    for block in _HEADER_BLOCK.finditer(text[:_MAX_LENGTH]):
+        headers: dict[str | None, str] = {}
+        for name, value in _HEADER_LINE.findall(block[0]):
+            headers.setdefault(_HEADER_NAMES.get(name.lower()), value.strip())
         if senders := _parse_addresses(headers.get("from", "")):
             subject = headers.get("subject", "")
             return Message(
@@ -69,5 +74,9 @@ def _parse_day(text: str) -> datetime | None:
 def _parse_time(text: str) -> time:
     if (match := _TIME.search(text)) is None:
         return time()
-    hour = int(match[1]) % 12 + (12 if match[3] == "P" else 0) if match[3] else int(match[1])
-    return time(hour, int(match[2]))
+    hour, minute, half_of_day = int(match[1]), int(match[2]), match[3]
+    if half_of_day == "A":
+        hour %= 12
+    elif half_of_day == "P":
+        hour = hour % 12 + 12
+    return time(hour, minute)

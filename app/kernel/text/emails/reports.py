@@ -1,4 +1,4 @@
-"""What a server or a mail program says by itself: automatic replies (RFC 3834) and bounces (RFC 3464)."""
+"""Recognise automatic replies (RFC 3834) and read delivery reports, or bounces (RFC 3464)."""
 
 import re
 from collections.abc import Callable, Iterator
@@ -21,8 +21,12 @@ _QUOTED_ID = re.compile(r"^Message-ID:\s{0,20}(<[!-;=?-~]{1,500}>)", re.IGNORECA
 
 
 def is_automatic_reply(get_header: Callable[[str], str], message: Message) -> bool:
-    """``auto-generated`` is not enough: decisions from an e-service and post that a rule passes on have it too."""
-    if message.sender.email.lower().startswith(("mailer-daemon", "postmaster@")):  # it may tell of a bounce in words
+    """Return whether a message is an automatic reply, such as an out-of-office notice.
+
+    ``Auto-Submitted: auto-generated`` is not enough, since an e-service's decisions and mail that a rule forwards have
+    it too.
+    """
+    if message.sender.email.lower().startswith(("mailer-daemon", "postmaster@")):  # may be a bounce in plain text
         return False
     submitted = get_header("auto-submitted")
     if submitted.startswith("auto-replied") or get_header("precedence") == "auto_reply":
@@ -31,7 +35,8 @@ def is_automatic_reply(get_header: Callable[[str], str], message: Message) -> bo
         return True
     if not submitted.startswith("auto-generated") or is_forward_subject(message.subject):
         return False
-    is_senders_rule = get_header("x-ms-exchange-inbox-rules-loop") == message.sender.email.lower() != ""
+    rule_owner = get_header("x-ms-exchange-inbox-rules-loop")
+    is_senders_rule = bool(rule_owner) and rule_owner == message.sender.email.lower()
     return is_senders_rule or (get_header("return-path") == "<>" and bool(message.in_reply_to))
 
 
@@ -55,8 +60,11 @@ def iter_failures(status: str) -> Iterator[Failure]:
 
 
 def list_returned_ids(bounce: Message) -> list[str]:
-    """List the Message-IDs that may be that of the message which a bounce returns, the likeliest first."""
-    texts = [*(file.content[:_MAX_LENGTH].decode("latin-1") for file in bounce.attachments), bounce.text[:_MAX_LENGTH]]
-    attached = [inner.message_id for inner in bounce.forwarded]
-    quoted = [match[1] for text in texts if (match := _QUOTED_ID.search(text))]
-    return list(filter(None, [*attached, *quoted])) or list(filter(None, [bounce.in_reply_to, *bounce.references[-1:]]))
+    """List the candidates for the Message-ID of the message that bounced, the likeliest first."""
+    ids = [inner.message_id for inner in bounce.forwarded if inner.message_id]
+    texts = [file.content[:_MAX_LENGTH].decode("latin-1") for file in bounce.attachments]
+    texts.append(bounce.text[:_MAX_LENGTH])
+    ids += [match[1] for text in texts if (match := _QUOTED_ID.search(text))]
+    if ids:
+        return ids
+    return [message_id for message_id in (bounce.in_reply_to, *bounce.references[-1:]) if message_id]
