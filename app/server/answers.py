@@ -1,4 +1,8 @@
-"""The technician's answers. Each parser admits only characters that mean nothing to a shell, nginx or systemd."""
+"""Parse and validate the technician's answers to the installer's questions.
+
+The answers end up in configuration files, so each parser admits only characters that are harmless to a shell, nginx and
+systemd.
+"""
 
 import os
 import re
@@ -11,7 +15,7 @@ import click
 
 CERTBOT = "certbot"
 _LABEL = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?"
-# The units cannot see the first four. The others belong to the system or are emptied.
+# The systemd units cannot see the first four. The others belong to the system or are emptied.
 _UNSUITABLE_FOLDERS = re.compile(r"/(home|root|tmp|var/tmp|boot|dev|etc|proc|run|sys|usr|opt/klubba)(/|$)")
 _BACKUP_FOLDER_ENTRY = re.compile(r"klubba-\d{4}-\d\d-\d\d(-\d{6})?|lost\+found|[.#@$].*")  # file servers add some
 

@@ -1,4 +1,7 @@
-"""Fills in the files of docs/operations/install, and puts them in place without replacing an edited one."""
+"""Install the server's configuration files from the templates in docs/operations/install.
+
+A file that the technician has edited is never overwritten.
+"""
 
 import hashlib
 import os
@@ -40,9 +43,10 @@ def place(machine: Machine, name: str, content: bytes, mode: int = 0o644, group:
     """
     path = machine.path(name)
     checksum = hashlib.sha256(content).hexdigest()
-    present = hashlib.sha256(path.read_bytes()).hexdigest() if path.exists() else ""
-    if present != checksum:
-        if path.is_symlink() or present not in {"", machine.read_state().get(name)}:
+    current_checksum = hashlib.sha256(path.read_bytes()).hexdigest() if path.exists() else ""
+    if current_checksum != checksum:
+        # The state has the checksum of each file as the installer last wrote it.
+        if path.is_symlink() or current_checksum not in {"", machine.read_state().get(name)}:
             proposal = f"{STATE_FOLDER}/proposed{name}"
             machine.write(proposal, content, 0o600)
             machine.notices.append(

@@ -1,4 +1,4 @@
-"""The server's programs and files, and the installer's record of earlier runs."""
+"""Run programs and write files on the server that is being installed, and keep the installer's state between runs."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Shows and runs a list of steps, and has those that installing and upgrading share."""
+"""Show, confirm and run the installer's list of steps. The steps that installing and upgrading share are here too."""
 
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
