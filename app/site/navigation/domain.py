@@ -1,11 +1,12 @@
-"""Ranks destinations by how well they answer a query. Pure.
+"""Match a search query against the application's own pages, settings and handbook sections (destinations). Pure.
 
-A destination has short phrases: its title, and the errands that it serves. A query word matches a phrase's word in
-full if they share a form, and in part as a synonym or as a part of a compound. Rare words weigh more than common ones.
+A destination has short phrases: its title, and the tasks that it is used for, such as "ny ledamot". A query word
+matches a phrase's word fully if they are forms of the same word, and partly as a synonym, a misspelling or a part of a
+compound. Rare words weigh more than common ones.
 
-*Coverage* is the share of the query's weight that a destination matches anywhere, and decides whether it is listed.
-The order also counts its best single phrase, so that "ny ledamot" prefers that errand to a destination that has the
-two words in different ones.
+A match has two measures. Its coverage is the share of the query's weight that the destination matches anywhere, and
+decides whether it is listed. Its score decides the order, and adds the best single phrase, so that a destination with
+both words in one phrase beats one that has them in two.
 """
 
 import math
@@ -60,8 +61,23 @@ def _list_forms(word: str) -> tuple[str, ...]:
     return token.keys if token else (word,)  # a stop word matters here, as in "lämna ut"
 
 
+def _score_best_phrases(weights_by_phrase: dict[_Phrase, list[float]], total_weight: float) -> dict[int, float]:
+    """Score each destination's best phrase: its share of the query, reduced by up to half for its unmatched words."""
+    scores: dict[int, float] = defaultdict(float)
+    for phrase, weights in weights_by_phrase.items():
+        share_of_query = sum(weights) / total_weight
+        share_of_phrase = min(1, len(weights) / phrase.word_count)
+        score = share_of_query * (1 + share_of_phrase) / 2
+        scores[phrase.destination_number] = max(scores[phrase.destination_number], score)
+    return scores
+
+
 class DestinationIndex:
-    """The destinations by the forms of their words."""
+    """An inverted index from word forms to destinations.
+
+    Each of ``synonyms`` is a line of equivalent words. A weak word counts a little, but finds no destination by itself
+    unless the query has only such words.
+    """
 
     def __init__(
         self, destinations: Sequence[Destination], synonyms: Iterable[str], ignored_words: str, weak_words: str
@@ -69,7 +85,7 @@ class DestinationIndex:
         self.destinations = destinations
         self._ignored_words, self._weak_words = set(ignored_words.split()), set(weak_words.split())
         self._phrases: dict[str, list[_Phrase]] = defaultdict(list)
-        self._texts: dict[str, list[int]] = defaultdict(list)
+        self._texts: dict[str, list[int]] = defaultdict(list)  # destination numbers, by the stems in their text
         self._synonyms: dict[str, set[str]] = defaultdict(set)
         for number, destination in enumerate(destinations):
             self._add(number, destination)
@@ -114,11 +130,7 @@ class DestinationIndex:
             if word not in self._weak_words or self._weak_words.issuperset(words):
                 candidates.update(destinations)
 
-        best_phrase: dict[int, float] = defaultdict(float)
-        for phrase, weights in weights_by_phrase.items():
-            share_of_phrase = min(1, len(weights) / phrase.word_count)
-            likeness = sum(weights) / total_weight * (1 + share_of_phrase) / 2
-            best_phrase[phrase.destination_number] = max(best_phrase[phrase.destination_number], likeness)
+        best_phrase = _score_best_phrases(weights_by_phrase, total_weight)
         matches = []
         for number in sorted(candidates):
             coverage = weight_by_destination[number] / total_weight
@@ -143,6 +155,7 @@ class DestinationIndex:
 
     def _map_forms(self, word: str, *, allow_typos: bool, is_unfinished: bool) -> dict[str, float]:
         """Map the indexed forms that a word matches to the quality of the match."""
+        # Each step overwrites the ones before it, so the best kinds of match come last.
         own_forms = _list_forms(word)
         qualities: dict[str, float] = {}
         root = stem(word)

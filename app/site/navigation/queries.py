@@ -1,4 +1,8 @@
-"""Reads the catalogue and the handbook at the first search, and finds the meeting that a destination is about."""
+"""Build the index of pages, settings and handbook sections that the search box can lead to.
+
+``catalogue.toml`` has the search words for each of them. A page that belongs to a meeting is opened for the meeting
+that ``find_meeting`` chooses.
+"""
 
 import tomllib
 from collections.abc import Iterator, Mapping
@@ -54,7 +58,7 @@ def _list_help_sections(words: Mapping[str, Mapping[str, str]], views: Mapping[s
 
 
 def find_meeting(session: Session, actor: Actor | None, *, is_coming: bool) -> Meeting | None:
-    """Return the actor's next meeting, or else the latest one with signed minutes."""
+    """Return the actor's next meeting if ``is_coming``, and otherwise the latest one with signed minutes."""
     meetings = select(Meeting).limit(_MEETINGS_TRIED)
     if is_coming:
         meetings = meetings.where(Meeting.state.in_(NOT_OVER), Meeting.held_on >= clock.today())

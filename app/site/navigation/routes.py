@@ -1,4 +1,7 @@
-"""Turns the destinations that match a query into links that the current user may open."""
+"""Turn a search query into links to the pages, settings and handbook sections that the current user may open.
+
+The links are shown above the search's hits in the content, such as minutes and applications.
+"""
 
 import re
 from typing import Any, NamedTuple
@@ -16,8 +19,12 @@ from app.site.navigation import queries
 from app.site.navigation.domain import Destination, DestinationIndex, Match
 
 _INDEX = "navigation.index"
-_MAX_LINKS, _MAX_PARTIAL_ABOVE_CONTENT = 5, 3
-_FULL_COVERAGE, _MIN_COVERAGE_ABOVE_CONTENT, _MIN_COVERAGE = 0.75, 0.45, 0.33
+_MAX_LINKS = 5
+_MAX_PARTIAL_ABOVE_CONTENT = 3
+# Coverage is the share of the query that a destination matches. Below full coverage, the match is partial.
+_FULL_COVERAGE = 0.75
+_MIN_COVERAGE_ABOVE_CONTENT = 0.45
+_MIN_COVERAGE = 0.33
 _MIN_SHARE_OF_BEST_SCORE = 0.7
 _HELP_PENALTY, _PUBLIC_PENALTY, _SETTING_PENALTY = 0.05, 0.1, 0.25  # among equals the user's own page comes first
 _TITLE_BONUS = 0.24
@@ -47,7 +54,7 @@ def get_index() -> DestinationIndex:
 
 
 def find_links(query: str, *, has_content: bool, is_unfinished: bool = False) -> list[Link]:
-    """List the best destinations. Above other hits, a partial match must be better and gets less room."""
+    """List the best links. If the content has hits too (``has_content``), fewer partial matches are accepted."""
     if not query or _ONLY_CONTENT.search(query):
         return []
     matches = get_index().find(query, allow_typos=not has_content, is_unfinished=is_unfinished)
@@ -113,7 +120,8 @@ def _build_page_link(destination: Destination) -> Link | None:
     arguments: dict[str, Any] = {}
     note, meeting = destination.note, None
     if destination.subject in {"this year", "last year"}:
-        arguments["year"] = clock.today().year - (destination.subject == "last year")
+        this_year = clock.today().year
+        arguments["year"] = this_year if destination.subject == "this year" else this_year - 1
         note = str(arguments["year"])
     elif destination.subject:
         meeting = queries.find_meeting(db.session(), actor, is_coming=destination.subject == "next meeting")

@@ -1,4 +1,4 @@
-"""What a fault in the installation means for the office, which cannot mend it. Pure."""
+"""Explain a failed installation check to the office, in plain Swedish: what stops working, rather than why. Pure."""
 
 from typing import NamedTuple
 
@@ -18,6 +18,7 @@ NO_PUBLIC_ADDRESS = MailFault(
 
 _NO_MAIL = "E-post från Klubba kommer inte fram just nu."
 _OUT_OF_REACH = "Andra kan ha svårt att nå Klubba. Ett anslag som allmänheten inte når startar ingen överklagandetid."
+# By the check's name and its severity.
 EFFECTS = {
     ("Adress", "varning"): _OUT_OF_REACH,
     ("Adress", "stopp"): _OUT_OF_REACH,

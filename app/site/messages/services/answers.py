@@ -1,7 +1,8 @@
-"""The people who can be answered in a registered e-mail."""
+"""Propose the recipients of a reply to an e-mail in the register."""
 
 import re
 from collections.abc import Iterable
+from itertools import islice
 
 from sqlalchemy.orm import Session
 
@@ -16,14 +17,18 @@ from app.site.messages import domain
 from app.site.messages.domain import Addressee, Audience, Group
 from app.site.messages.services.audiences import load_for_case
 
-_MOST_OFFERED = 50
+_MAX_OFFERED = 50
 _NO_REPLY = re.compile(r"no.?reply|do.?not.?reply|svara.?inte|mailer-daemon")
 
 
 def load_for_answer(
     session: Session, case_id: int, serial: int, file_version_id: int, typed_address: str = ""
 ) -> Audience:
-    """Offer the sender, and unticked the others. Of post that the office has forwarded, that is its first sender."""
+    """Return the likely recipients, preselected, and the e-mail's other outside addresses, unselected.
+
+    A reply goes to the sender, or to the recipients if the office wrote the e-mail. For an e-mail that the office has
+    forwarded to Klubba, the original message counts.
+    """
     original = register.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
     if original.is_erased or original.media_type not in emails.MEDIA_TYPES:
         raise NotFound
@@ -31,38 +36,37 @@ def load_for_answer(
     letter = proposal.letter
     record = register.get_record(session, case_id=case_id, serial=serial)
     office = load_office(session)
-    in_case = load_for_case(session, case_id)
-    barred = {person.key: person.barred_by for person in in_case.everybody if person.barred_by and person.key}
+    case_audience = load_for_case(session, case_id)
+    # Why the message may not go to an address, by address.
+    barred = {person.key: person.barred_by for person in case_audience.everybody if person.barred_by and person.key}
+    footer_reason = f"det är ett svar i förbundets ärende {record.case.number}."
 
-    reason = f"det är ett svar i förbundets ärende {record.case.number}."
+    def build_group(label: str, addresses: Iterable[emails.Address], *, is_ticked: bool) -> Group:
+        people = []
+        for address in islice(addresses, _MAX_OFFERED):
+            email = _clean_address(address.email)
+            people.append(Addressee(address.plain_name, email, _warn_if_no_reply(email), barred.get(email, "")))
+        return Group(label, footer_reason, people, is_ticked)
 
-    def offer(label: str, addresses: Iterable[emails.Address], *, is_ticked: bool) -> Group:
-        named = [(address.plain_name, _clean_address(address.email)) for address in addresses][:_MOST_OFFERED]
-        people = [Addressee(name, email, _warn(email), barred.get(email, "")) for name, email in named]
-        return Group(label, reason, people, is_ticked)
-
-    others = office.list_outsiders(letter)
-    is_sure = "direction" not in proposal.unknown and proposal.facts.direction is record.direction
-    if office.has(letter.sender) and others:
-        first = offer("Meddelandets mottagare", others, is_ticked=is_sure)
+    outsiders = office.list_outsiders(letter)
+    is_direction_certain = "direction" not in proposal.unknown and proposal.facts.direction is record.direction
+    if office.has(letter.sender) and outsiders:
+        likely = build_group("Meddelandets mottagare", outsiders, is_ticked=is_direction_certain)
     else:
         label = "Avsändarens svarsadress" if letter.reply_to else "Avsändaren"
-        first = offer(label, letter.reply_to or [letter.sender], is_ticked=is_sure)
-    inner = filter(None, [quoting.read_quoted(letter), *letter.forwarded])
-    rest = [
-        address
-        for address in (*(message.sender for message in inner), letter.sender, *others)
-        if not office.has(address)
-    ]
-    groups = [first, offer("Övriga i meddelandet", rest, is_ticked=False)]
-    if why := barred.get(typed_address):
-        raise DomainError("message.barred", field="other_address", reason=why)
+        likely = build_group(label, letter.reply_to or [letter.sender], is_ticked=is_direction_certain)
+
+    inner_senders = [message.sender for message in (quoting.read_quoted(letter), *letter.forwarded) if message]
+    others = [address for address in (*inner_senders, letter.sender, *outsiders) if not office.has(address)]
+    groups = [likely, build_group("Övriga i meddelandet", others, is_ticked=False)]
+    if barred_by := barred.get(typed_address):
+        raise DomainError("message.barred", field="other_address", reason=barred_by)
     if typed_address:
-        groups.append(Group("", reason, [Addressee("", typed_address)]))
-    return Audience(in_case.title, groups, case_id=case_id, answered=domain.Answered(original.id, letter))
+        groups.append(Group("", footer_reason, [Addressee("", typed_address)]))
+    return Audience(case_audience.title, groups, case_id=case_id, answered=domain.Answered(original.id, letter))
 
 
-def _warn(address: str) -> str:
+def _warn_if_no_reply(address: str) -> str:
     return "adressen ser inte ut att ta emot svar" if _NO_REPLY.match(address) else ""
 
 

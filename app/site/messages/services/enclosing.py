@@ -1,4 +1,4 @@
-"""The files of a message from the office: stored, screened and attached."""
+"""Choose and store the attachments of an e-mail from the office, and screen the message for sensitive content."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def choose_case_files(session: Session, case_id: int | None, enclosures: Enclosu
 
 
 def screen_ahead(session: Session, case_id: int | None, enclosures: Enclosures) -> None:
-    """Check the files' number and size, and then do the parsing of ``screen_message``."""
+    """Validate the attachments and parse them before the write lock is taken, for ``screen_message`` to reuse."""
     chosen = choose_case_files(session, case_id, enclosures)
     screening_queries.list_file_findings(session, {file.sha256: "" for file in chosen}, scan_all=True)
     screening_queries.screen_uploads_ahead(session, enclosures.uploads)
@@ -68,17 +68,20 @@ def screen_message(
     enclosures: Enclosures,
     addresses: Collection[str],
 ) -> list[SensitiveFinding]:
-    """Ask about all that is found in the texts and the files, and return the findings once they are approved.
+    """Screen the texts and attachments, and return the findings if the sender has approved them all.
 
-    A reason holds for the findings that the page showed, and for these recipients only. None lets a secret file out.
+    The sender's reason approves only the findings that the page showed, and only for these recipients. A file that is
+    marked confidential is always refused.
+
+    Raises:
+        UnapprovedFindingsError: with the findings to show, if any is still unapproved.
     """
     secret = secrecy.map_file_grounds(session, [file.sha256 for file in enclosed])
     for file in enclosed:
-        for ground in secret.get(file.sha256, ()):
-            number = find_case_number(session, ground.table, ground.row_id)
-            raise DomainError(
-                "message.secret_file", field="file", name=file.filename, where=number and f" i ärende {number}"
-            )
+        if grounds := secret.get(file.sha256):
+            number = find_case_number(session, grounds[0].table, grounds[0].row_id)
+            where = f" i ärende {number}" if number else ""
+            raise DomainError("message.secret_file", field="file", name=file.filename, where=where)
     names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
     words = [*texts, *(file.filename for file in enclosed)]
     place = "\n".join(words)  # so that the same name in another message is asked about anew
@@ -86,6 +89,8 @@ def screen_message(
         findings = secret_text.list_text_findings(secret_text.load_check(session), words, place=place, where="Texten")
         findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")
         findings += screening_queries.list_file_findings(session, names, scan_all=True)
+
+    # An approval is stored by the finding's place, so the recipients are made a part of that.
     findings = [replace(finding, place=f"message:{sorted(addresses)}:{finding.place}") for finding in findings]
     shown = [finding for finding in findings if screening_queries.finding_key(finding) in enclosures.shown_keys]
     unapproved = screening_queries.list_unapproved_findings(session, findings)

@@ -1,4 +1,4 @@
-"""A grant is one hit, although its application, its initiative and its case are indexed apart."""
+"""Merge the search hits for one grant, whose application, initiative and case are indexed separately, into one hit."""
 
 from collections.abc import Collection
 from typing import Any
@@ -20,7 +20,10 @@ PARTS = (Kind.APPLICATION, Kind.CASE)
 
 
 def map_homes(session: Session, actor: Actor, parts: Collection[HitKey]) -> dict[HitKey, HitKey]:
-    """Map the hits that are part of a grant to its initiative if the actor may open it, or else to its application."""
+    """Map each hit that is part of a grant to its home, the hit to show instead.
+
+    That is the initiative if the actor may open it, and otherwise the application.
+    """
     statement = _select_grants(
         actor,
         application_ids=build_parameter(part_id for kind, part_id in parts if kind is Kind.APPLICATION),
@@ -29,7 +32,8 @@ def map_homes(session: Session, actor: Actor, parts: Collection[HitKey]) -> dict
     homes: dict[HitKey, HitKey] = {}
     for initiative_id, application_id, case_id in db.fetch_rows(session, statement):
         if initiative_id:
-            homes[Kind.CASE, case_id] = homes[Kind.APPLICATION, application_id] = Kind.INITIATIVE, initiative_id
+            homes[Kind.CASE, case_id] = (Kind.INITIATIVE, initiative_id)
+            homes[Kind.APPLICATION, application_id] = (Kind.INITIATIVE, initiative_id)
         else:
             homes.setdefault((Kind.CASE, case_id), (Kind.APPLICATION, application_id))
     return {part: home for part, home in homes.items() if part in parts}
