@@ -1,4 +1,7 @@
-"""An imported grant never stands in for a decision that is made in Klubba."""
+"""Refuse to import a grant whose application or board decision is already handled in Klubba.
+
+An imported grant takes effect at once, so it would bypass that decision.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ _DECIDED_HERE = "Ansökan avgörs i sitt ärende och kan inte importeras. Utelä
 
 
 def map_conflicts(session: Session, row: ImportRow) -> dict[str, str]:
-    """Say, by field, which application or minutes in Klubba a row would go past."""
+    """Return a Swedish error, by field, for each application or set of minutes that the row conflicts with."""
     conflicts = {}
     case = register.find_case(session, row["case"]) if row["case"] else None
     if case and applications.find_application_for_case(session, case.id):
@@ -38,8 +41,8 @@ def map_conflicts(session: Session, row: ImportRow) -> dict[str, str]:
             f"En ansökan med samma namn och period finns i Klubba, i ärende {namesake.case_number}. {_DECIDED_HERE}, "
             "eller ange period och beslutsdatum om den gäller ett tidigare beslut."
         )
-    names_minutes = row["paragraph"] or not row["delegated"]
-    if row["decided_on"] and names_minutes and _keeps_minutes(session, row["decided_on"]):
+    is_board_decision = row["paragraph"] or not row["delegated"]
+    if row["decided_on"] and is_board_decision and _has_minutes_in_klubba(session, row["decided_on"]):
         conflicts["decided_on"] = (
             f"Styrelsens protokoll från den {format_day(row['decided_on'])} förs i Klubba, och då gäller det som står "
             "i paragrafen. Utelämna raden och handlägg insatsen som en ansökan, eller rätta beslutsdatumet."
@@ -54,13 +57,13 @@ def _find_namesake(session: Session, row: ImportRow) -> Application | None:
         if comparison_key(application.name) != comparison_key(row["name"] or ""):
             continue
         overlaps = first <= (application.ends_on or date.max) and (application.starts_on or date.min) <= last
-        came_in = clock.local_date(application.submitted_at) if application.submitted_at else date.min
-        if overlaps and came_in <= (row["decided_on"] or date.max):
+        submitted_on = clock.local_date(application.submitted_at) if application.submitted_at else date.min
+        if overlaps and submitted_on <= (row["decided_on"] or date.max):
             return application
     return None
 
 
-def _keeps_minutes(session: Session, day: date) -> bool:
-    """Tell whether the board's minutes of a day are written here. Imported ones put nothing into effect."""
+def _has_minutes_in_klubba(session: Session, day: date) -> bool:
+    """Return whether the board's minutes of a day are written in Klubba. Imported minutes do not count."""
     meetings = agenda_queries.list_meetings_on_day(session, body_id=organisation.get_board(session).id, day=day)
     return any(meeting.state in OPENED and not meeting.is_imported for meeting in meetings)
