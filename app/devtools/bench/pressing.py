@@ -1,4 +1,7 @@
-"""How long somebody else waits, on the clock, while the office presses the button after a large meeting."""
+"""Benchmark how long another user's save waits while the office sends everything after a large meeting.
+
+The wait is wall-clock time, and is spent on SQLite's write lock.
+"""
 
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -55,7 +58,7 @@ def create_signed_meeting(session: Session, applications: int, extracts: int) ->
 
 
 def measure(folder: Path) -> BenchRow:
-    """Tick every row and press, while another thread takes the write lock again and again, as a save does."""
+    """Submit every row of the page, while this thread takes the write lock again and again, as a save does."""
     app = bench.create_throwaway_app(folder)
     with bench.seeding_session(app) as session:
         path = create_signed_meeting(session, APPLICATIONS, EXTRACTS)
@@ -64,11 +67,11 @@ def measure(folder: Path) -> BenchRow:
     waits_ms = []
     start = time.perf_counter()
     with ThreadPoolExecutor(1) as threads:
-        pressing = threads.submit(_press_everything, client, path)
-        while not pressing.done():
+        submission = threads.submit(_submit_all_rows, client, path)
+        while not submission.done():
             waits_ms.append(time_save(app))
             time.sleep(_PAUSE_SECONDS)
-        rows = pressing.result()
+        rows = submission.result()
     note = f"on the clock; the longest of {len(waits_ms)}; {rows} rows took {time.perf_counter() - start:.1f} s"
     label = f"a save during the press after a meeting: {APPLICATIONS} applications, {EXTRACTS} extracts"
     return BenchRow(label, floor_ms, max(waits_ms), BUDGET_MS, note)
@@ -81,8 +84,8 @@ def time_save(app: Flask) -> float:
     return (time.perf_counter() - start) * 1000
 
 
-def _press_everything(client: FlaskClient, path: str) -> int:
-    """Press, go on as the page of progress does, and return the number of rows."""
+def _submit_all_rows(client: FlaskClient, path: str) -> int:
+    """Tick every row, submit the form and then each progress page's form, and return the number of rows."""
     action = f"{path}/utfor"
     page: Any = html.fromstring(client.get(path).text)
     boxes = page.xpath("//input[@name='row']")

@@ -1,4 +1,4 @@
-"""Prepares a visitor's first steps: locking today's minutes and sending the next summons."""
+"""Prepare the demonstration so that a visitor can lock today's minutes and send the next summons without questions."""
 
 from sqlalchemy import select
 
@@ -22,7 +22,7 @@ _BACKGROUNDS = {
 
 
 def prepare_first_steps(player: Player) -> None:
-    """Write today's minutes to the last §, and answer the notes on the minutes, summonses and agreements."""
+    """Complete today's minutes, and confirm the margin notes on the minutes, summonses and agreements."""
     cast = player.cast
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
     set_distance(**cast.on(meeting), basis=_DISTANCE_BASIS)

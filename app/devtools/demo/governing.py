@@ -1,4 +1,4 @@
-"""The demonstration's styrdokument, and the office's own duties."""
+"""Create the demonstration's governing documents (styrdokument) and the office's recurring duties."""
 
 from datetime import date, timedelta
 

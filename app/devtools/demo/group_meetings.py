@@ -1,4 +1,4 @@
-"""LSG's last meeting, whose notes are sent, and its next, which is summoned."""
+"""Create two demonstration meetings of the preparatory group LSG: a past one with notes, and a summoned one."""
 
 from collections.abc import Iterable
 from datetime import date, time, timedelta

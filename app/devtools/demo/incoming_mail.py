@@ -1,4 +1,4 @@
-"""The messages that wait in Inkommet. They are listed as fetched ones are, but come from no mailbox."""
+"""Put the demonstration's e-mails into the inbox (Inkommet), as if they had been fetched from a mailbox."""
 
 from datetime import date, timedelta
 from email.message import EmailMessage

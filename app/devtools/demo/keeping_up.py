@@ -1,4 +1,4 @@
-"""Finishes what an orderly office would have finished by today, so that no task is stale."""
+"""Complete the demonstration's old tasks, as an orderly office would have, so that its to-do list has nothing stale."""
 
 from datetime import date, timedelta
 
@@ -57,7 +57,7 @@ def _settle_ended_initiatives(cast: Cast) -> None:
 
 
 def _mark_yearly_duties(cast: Cast, today: date) -> None:
-    """Mark those of the years that the demonstration does not play."""
+    """Mark last year's remaining statutory duties as done outside Klubba."""
     for duty in list_duties(cast.session, today.year - 1):
         if duty.done_on is None:
             with frozen_on(duty.due_on):

@@ -1,4 +1,7 @@
-"""Fits the demonstration's meetings to the year: its summer and Christmas holidays, and its budget."""
+"""Adapt the demonstration's meetings, which are dated relative to today, to the calendar.
+
+They avoid the summer and Christmas holidays, and a meeting before December adopts the budget.
+"""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -8,12 +11,14 @@ from app.devtools.demo.plans import DemoMeeting
 
 _NEAR_DAYS = 40  # nearer meetings stay, since their states follow from their distance to today
 _PRESIDIUM_AHEAD = timedelta(days=14)
-_SHIFTS = sorted(range(-30, 31), key=abs)
+_SHIFTS = sorted(range(-30, 31), key=abs)  # days, the smallest move first
 
 
 def _is_recess(day: date) -> bool:
     month_day = day.month, day.day
-    return (7, 1) <= month_day <= (8, 10) or not (1, 10) < month_day < (12, 21)
+    is_summer = (7, 1) <= month_day <= (8, 10)
+    is_christmas = month_day >= (12, 21) or month_day <= (1, 10)
+    return is_summer or is_christmas
 
 
 def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[DemoMeeting]:
