@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from datetime import datetime
+from datetime import date, datetime
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
-from app.kernel.text.swedish import format_datetime, join_words
+from app.kernel.text.swedish import format_datetime, format_day, join_words
 from app.meetings.minutes.documents import Context, add_person_details, build_signed_context
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing.domain import describe_signature, initials, sha256_groups
@@ -17,20 +17,31 @@ if TYPE_CHECKING:
 
 
 def build_attested_context(
-    version: MinutesVersion, *, code: str | None, scans: Mapping[int, str], scanned_at: Collection[datetime] = ()
+    version: MinutesVersion,
+    *,
+    code: str | None,
+    scans: Mapping[int, str],
+    scanned_at: Collection[datetime] = (),
+    appointed_on: date | None = None,
 ) -> Context:
     """Return the frozen data with how, when and what each has signed (rule ATT).
 
     ``scans`` says, by a scan's id, what was compared of it, and ``scanned_at`` when each of those files was stored.
+    ``appointed_on`` is the day of justering that the locked text states.
     """
     attestations = [attestation for attestation in version.signatures if attestation]
     context: dict[str, Any] = build_signed_context(version)
     rows = zip(context["underskrifter"], version.signers, attestations, strict=True)
     footer = zip(context["signatarer"], attestations, strict=True)
+    note = _describe_signed_text(version, code, scans) + _name_scans(scanned_at)
+    attested_on = max(attestation.attested_on for attestation in attestations)
+    if appointed_on and appointed_on != attested_on:
+        note += f" Justeringen var planerad till den {format_day(appointed_on)}"
+        note += f" och blev klar den {format_day(attested_on)}."
     return {
         **context,
         **(add_person_details(context) if version.paragraph_id is None else {}),  # older locks lack them
-        "kontrollsumma": _describe_signed_text(version, code, scans) + _name_scans(scanned_at),
+        "kontrollsumma": note,
         "underskrifter": [{**row, **_build_signature_fields(signer, attestation)} for row, signer, attestation in rows],
         "signatarer": [{**row, "initialer": _initials_for(row["namn"], attestation)} for row, attestation in footer],
     }

@@ -26,6 +26,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.queries.whole import find_minutes
 from app.meetings.signing import queries
 from app.meetings.signing.documents import build_attested_context, build_attested_properties
 from app.meetings.signing.domain import OPEN_STATES, Evidence, SigningState, VerifiedSignatures
@@ -322,7 +323,12 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
     )
     current = (list_scans(session, version, given.person_id)[-1] for given in version.attestations if given.scan_id)
     scanned_at = {scan.id: scan.created_at for scan in current}.values()
-    context = build_attested_context(version, code=file_services.find_code(source), scans=scans, scanned_at=scanned_at)
+    appointed_on = None
+    if version.paragraph_id is None:  # a § that is signed at once has no appointed day
+        appointed_on = db.require(find_minutes(session, version.meeting_id)).attestation_on
+    context = build_attested_context(
+        version, code=file_services.find_code(source), scans=scans, scanned_at=scanned_at, appointed_on=appointed_on
+    )
     last_signed_at = max(attestation.registered_at for attestation in version.attestations)
     properties = build_attested_properties(context, title=source.document.title, created=last_signed_at)
     source_path = PurePosixPath(source.filename)

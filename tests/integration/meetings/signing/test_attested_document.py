@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from io import BytesIO
 
 import pytest
@@ -49,6 +50,26 @@ def test_rule_att_the_document_tells_who_signed_when_how_and_which_text(db_sessi
     assert "SHA-256" not in text
     assert "Kontrollsumma" not in read_document_text(version.file_version)
     assert "SHA-256" not in read_document_text(version.file_version)
+
+
+@pytest.mark.parametrize(
+    ("last_day", "notes"),
+    [
+        ("2016-11-28", []),
+        ("2016-11-30", ["Justeringen var planerad till den 28 november 2016 och blev klar den 30 november 2016."]),
+    ],
+)
+def test_the_document_explains_a_day_of_signing_that_was_not_the_appointed_one(
+    db_session, world, clock, last_day, notes
+):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+    for user, day in zip(cycle.signers(world), ("2016-11-22", "2016-11-28", last_day), strict=True):
+        clock.stop(f"{day}T14:00")
+        cycle.sign(db_session, meeting, version, user)
+
+    text = read_document_text(find_attested_document(db_session, version.id)).replace("\xa0", " ")
+
+    assert re.findall(r"Justeringen var planerad.*", text) == notes
 
 
 def test_sealed_pdf_is_requested_once(db_session, world):

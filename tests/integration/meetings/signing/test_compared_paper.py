@@ -74,7 +74,8 @@ def test_the_locked_text_is_accepted_at_once_and_a_replacement_is_compared_too(d
         f"Det här är låst version 1, kontrollkod {code}. Det undertecknade papperet är originalet. "
         "Klubba har jämfört orden på papperet med den låsta texten och fann ingen skillnad i dem. "
         "Överstrykningar och ändringar för hand kan ändå finnas. "
-        f"Det gäller filen som registrerades {registered}, inte en fil som har bytts in senare."
+        f"Det gäller filen som registrerades {registered}, inte en fil som har bytts in senare. "
+        "Justeringen var planerad till den 28 november 2016 och blev klar den 21 november 2016."
     ).replace("\xa0", " ")
     path = f"{PAGE}/underskrift/{world.chair.person_id}/byt"
     edited = to_pdf(scans.edit(locked, {">godkänna ": ">inte godkänna "}), suffix=".docx")
