@@ -371,7 +371,8 @@ def _check_closing_and_attestation(facts: MinutesFacts) -> Iterator[Problem]:
         sentence = "Platsen för justeringen saknas. Den står på protokollets första sida."
         yield Problem("freeze.no_attestation_place", None, sentence, weight=Severity.WARNING)
     if is_appointed and (facts.attestation_on is None or facts.attestation_time is None):
-        sentence = "Dag och klockslag för justeringen saknas på protokollets första sida."
+        missing = "Klockslaget" if facts.attestation_on else "Dagen"
+        sentence = f"{missing} för justeringen saknas på protokollets första sida."
         yield Problem("freeze.no_attestation_time", None, sentence, weight=Severity.WARNING)
     last_day = attestation_dates(facts.hours.last_day, facts.charter).last_day
     if facts.attestation_on is not None and facts.attestation_on > last_day:

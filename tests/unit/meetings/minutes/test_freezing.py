@@ -151,6 +151,7 @@ def test_rule_k6_place_and_time_of_attestation_are_only_pointed_out():
     problems = freezing_problems(build_facts(attestation_place="", attestation_time=None))
 
     assert list_codes(problems) == ["no_attestation_place", "no_attestation_time"]
+    assert problems[1].sentence.startswith("Klockslaget för justeringen")
     assert {problem.weight for problem in problems} == {Severity.WARNING}
     assert filter_blocking(problems) == []
 
