@@ -127,7 +127,7 @@ def list_awaited(session: Session, _today: date) -> list[Awaited]:
     awaited = []
     for document in queries.list_documents_in_progress(session):
         if document.adopted_on and (signers := queries.list_awaited_signers(session, document)):
-            awaited.append(_build_awaited_signatures(session, document, signers, document.adopted_on))
+            awaited.append(_build_awaited_signatures(session, document, signers))
         if document.state is DocumentState.AUDITED:
             answered = {None, *(discharge.member_id for discharge in document.discharges)}
             latest = {row.member_id: row for row in document.sendings if row.audit_id}
@@ -139,16 +139,15 @@ def list_awaited(session: Session, _today: date) -> list[Awaited]:
     return awaited
 
 
-def _build_awaited_signatures(
-    session: Session, document: YearDocument, signers: list[Signatory], adopted_on: date
-) -> Awaited:
+def _build_awaited_signatures(session: Session, document: YearDocument, signers: list[Signatory]) -> Awaited:
+    requested_on = queries.get_signature_request_day(session, document)
     return Awaited(
         subject=document,
         title=document.title,
         thing="underskriften",
         who=join_words(signer.name for signer in signers),
-        since=adopted_on,
-        due_on=adopted_on + _DAYS_TO_SIGN,
+        since=requested_on,
+        due_on=requested_on + _DAYS_TO_SIGN,
         build_email=lambda _day: build_signature_request(session, document, signers),
         place=document.path,
         days=(0, 7, 14),

@@ -341,6 +341,12 @@ def was_frozen_before(session: Session, document: YearDocument, record_id: int) 
     return document.frozen is not None and document.frozen.created_at <= registered_at
 
 
+def get_signature_request_day(session: Session, document: YearDocument) -> date:
+    """Return the day on which the signatures were requested: when the § that adopted the document was attested."""
+    record = session.get_one(Record, db.require(document.record_id))
+    return clock.local_date(record.registered_at)
+
+
 def get_final_file(session: Session, document: YearDocument) -> FileVersion:
     """Return a final document's sealed PDF, or its Word file if there is no PDF yet."""
     export = find_sealed_export(session, document)

@@ -26,7 +26,7 @@ from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing
-from app.reporting.annual_report import queries
+from app.reporting.annual_report import notifications, queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, sending
 from tests.factories import board, cycle, deciding, decisions, earlier_release
@@ -48,6 +48,25 @@ def list_annex_file_ids(session, document):
     (meeting,) = agenda_queries.list_meetings_about_case(session, document.case_id)
     item = agenda_queries.find_item_about_case(session, meeting_id=meeting.id, case_id=document.case_id)
     return [paper.file_version_id for paper in list_item_annexes(session, item)]
+
+
+def test_the_week_for_signing_begins_when_the_minutes_are_attested(db_session, world, director, clock):
+    document = make.create_frozen_report(db_session, world)
+    meeting = make_meetings.create_meeting(db_session, world)
+    adopting.place_on_agenda(db_session, actor=director, document_id=document.id, meeting_id=meeting.id)
+    make_meetings.send_summons(db_session, world, meeting)
+    clock.stop("2017-02-24T15:00")
+    cycle.hold(db_session, world, meeting)
+    clock.stop("2017-03-08T10:00")
+    cycle.freeze_and_sign.__wrapped__(db_session, world, meeting)
+
+    [awaited] = notifications.list_awaited(db_session, date(2017, 3, 8))
+
+    assert (document.adopted_on, awaited.since, awaited.due_on) == (
+        date(2017, 2, 24),
+        date(2017, 3, 8),
+        date(2017, 3, 15),
+    )
 
 
 def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, director, clock, outbox):
