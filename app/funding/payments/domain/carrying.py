@@ -1,4 +1,9 @@
-"""How much unused money follows an extension over New Year. Pure, in öre."""
+"""Compute the carry-over: the unused money that moves to the next year when an initiative is extended. Pure, in öre.
+
+The amount is recomputed at every new report. ``compute_unused`` gives the total that each budget line should have
+carried, ``compute_carry_changes`` its difference from the stored amount, and ``compute_following_advances`` the advance
+payments that have to move with the money.
+"""
 
 from collections.abc import Mapping
 
@@ -8,18 +13,18 @@ from app.funding.payments.domain.account import Account, GrantedPart, Key, reboo
 def compute_unused(
     account: Account, year: int, *, reported: Mapping[tuple[str, int], int], carried: Mapping[Key, int], claimed: int
 ) -> dict[Key, int]:
-    """Return what each line should carry from a wholly reported year, including what it has ``carried`` already.
+    """Return the total that each line should carry over from a fully reported year, including ``carried`` so far.
 
-    A line offers its budget less what is reported, so money for a cost that is not accepted stays and is owed.
-    The year also keeps what other lines have overspent, which the office may still move, and an advance that is
-    ``claimed`` back. Neither takes back what is carried, which could undo a move by the board. The lines fill
-    the rest in their order.
+    A line's unused money is its budget less its reported cost, so money for a refused cost stays and is owed. The
+    year's total is reduced by overspent lines and by advances that are ``claimed`` back. It never falls below the
+    amount already carried, since the board may have moved that on. The lines share the total in their order.
     """
     lines = account.list_year_lines(year)
-    unused = {}
+    unused = {}  # negative for an overspent line
     for key in (*(line.key for line in lines), *carried):
         line = account.get_line(key)
-        unused[key] = line.in_force + carried.get(key, 0) - max(reported.get(key, 0), line.approved)
+        budget = line.in_force + carried.get(key, 0)
+        unused[key] = budget - max(reported.get(key, 0), line.approved)
     claimed_advance = max(claimed - sum(line.disallowed for line in lines), 0)
     remaining = max(sum(unused.values()) - claimed_advance, sum(carried.values()))
     shares = {}
@@ -34,23 +39,28 @@ def compute_carry_changes(account: Account, unused: Mapping[Key, int], carried: 
     changes = {}
     for key in {**unused, **carried}:
         next_line = account.get_line(Key(key.text, key.year + 1))
-        most_back = max(next_line.in_force - next_line.approved, 0)
-        if ore := max(unused.get(key, 0) - carried.get(key, 0), -most_back):
+        returnable = max(next_line.in_force - next_line.approved, 0)
+        if ore := max(unused.get(key, 0) - carried.get(key, 0), -returnable):
             changes[key] = ore
     return changes
 
 
 def compute_following_advances(account: Account, changes: Mapping[Key, int], application_id: int) -> list[GrantedPart]:
-    """Return the paid parts that no longer fit their lines, rebooked. ``account`` includes the changes."""
+    """Return the parts that rebook paid advances to the year that their money has moved to.
+
+    ``account`` includes the changes, and ``application_id`` is the extension.
+    """
     parts: list[GrantedPart] = []
     for key, ore in changes.items():
         source, target = key, Key(key.text, key.year + 1)
-        if ore < 0:
+        funded_by = application_id
+        if ore < 0:  # money that goes back belongs to the year's own decision again
             source, target = target, source
+            grant_ids = [grant_id for grant_id, year in account.grants if year == key.year]
+            funded_by = max(grant_ids, default=application_id)
         line = account.get_line(source)
-        advance = min(abs(ore), -line.free, line.paid)
-        # Money that goes back belongs to the year's own decision again, not to the extension.
-        earlier_ids = [grant_id for grant_id, year in account.grants if year == key.year and ore < 0]
+        overdrawn = -line.free
+        advance = min(abs(ore), overdrawn, line.paid)
         if advance > 0:
-            parts += rebook_to_other_year(account, source, target, advance, max(earlier_ids, default=application_id))
+            parts += rebook_to_other_year(account, source, target, advance, funded_by)
     return parts

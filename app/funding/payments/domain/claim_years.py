@@ -1,4 +1,9 @@
-"""Which years a claim concerns, after repayments and revised decisions (rule BACK). Pure, in öre by year."""
+"""Split repayment claims (återkrav) by the year that they concern (rule BACK). Pure.
+
+The split changes when the owner repays for another year than was claimed, or when a decision is revised. Amounts are
+``Counter`` objects of öre by year: ``a - b`` drops the years that are not positive, ``a | b`` takes the larger amount
+of each year, and ``a & b`` the smaller.
+"""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -8,10 +13,11 @@ from app.funding.payments.domain.debt import OpenClaim
 
 
 def follow_repayments(claim: Mapping[int, int], repaid: Mapping[int, int]) -> Counter[int]:
-    """Move a claim's unpaid parts to the years that more is repaid for than it asked. Its total stays."""
-    unpaid, beyond = Counter(claim) - Counter(repaid), Counter(repaid) - Counter(claim)
-    moved = min(unpaid.total(), beyond.total())
-    return Counter(claim) - _take_oldest(moved, unpaid) + _take_oldest(moved, beyond)
+    """Return a claim with its unpaid parts moved to the years for which more was repaid than claimed."""
+    unpaid = Counter(claim) - Counter(repaid)
+    overpaid = Counter(repaid) - Counter(claim)
+    moved = min(unpaid.total(), overpaid.total())
+    return Counter(claim) - _take_oldest(moved, unpaid) + _take_oldest(moved, overpaid)
 
 
 def _take_oldest(ore: int, available: Mapping[int, int]) -> Counter[int]:
@@ -36,18 +42,26 @@ def _sum_owed_above_grant(account: Account) -> Counter[int]:
 
 
 def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
-    """Return the claim that replaces the open ones when a decision changes the debt; None if they stand.
+    """Return the claim that replaces the open ones when a decision changes the debt, or None if they stand.
 
-    What a cut leaves paid above a year's grant is claimed even if it was owed already, as unused or not accepted (I2).
+    Each year's claim follows the change in that year's debt, but never exceeds its payments. If a cut leaves more paid
+    than is granted, at least that much is claimed, even if it was already owed as unused or refused (invariant I2).
     """
     above_grant = _sum_owed_above_grant(after)
-    least = Counter({year: above_grant[year] for year in above_grant - _sum_owed_above_grant(before)})
+    cut_years = above_grant - _sum_owed_above_grant(before)
+    minimum = Counter({year: above_grant[year] for year in cut_years})
     if not all(claim.years for claim in claims):  # from before claims had years
         total = sum(claim.ore for claim in claims)
-        ore = max(revise_claim(total, before.owed, after.owed), least.total())
+        ore = max(revise_claim(total, before.owed, after.owed), minimum.total())
         return None if ore == total else allocate_claim(after, ore)
-    owed_before, owed = Counter(before.owed_by_year), Counter(after.owed_by_year)
+
+    owed_before = Counter(before.owed_by_year)
+    owed = Counter(after.owed_by_year)
+    # The claims are first moved to the years in which the debt actually is.
     claimed = follow_repayments(sum_claimed_by_year(claims, after), owed_before)
     revised = Counter({year: revise_claim(claimed[year], owed_before[year], owed[year]) for year in claimed | owed})
-    revised |= least
-    return None if revised == claimed else dict(sorted((revised & Counter(after.paid_by_year)).items()))
+    revised |= minimum
+    if revised == claimed:
+        return None
+    within_paid = revised & Counter(after.paid_by_year)
+    return dict(sorted(within_paid.items()))

@@ -1,4 +1,9 @@
-"""What an owner owes, and how much of it is claimed or waived (rule BACK). Pure, in öre."""
+"""An owner's debt to the association, and its split over budget lines and repayment claims (rule BACK). Pure, in öre.
+
+The debt is money that was paid but may not be kept. It is known for each budget line (a ``Key``), while a claim only
+names years. So open claims are matched to lines: first within the years that they name, then anywhere. At the final
+settlement, debt that no claim covers is set off against money that the owner could still request.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
@@ -21,7 +26,7 @@ class OpenClaim(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Debt:
-    """An account beside its open claims."""
+    """An initiative's balances together with its open claims."""
 
     account: Account
     claims: Sequence[OpenClaim]
@@ -45,14 +50,16 @@ class Debt:
 
     @property
     def claimed_by_line(self) -> Counter[Key]:
-        """What the open claims will pay off of each line's debt. Within a year, disallowed costs go first."""
+        """The part of each line's debt that the open claims cover. Within a year, disallowed costs go first."""
         owed = Counter({line.key: line.owed for line in self.account.lines})
+        disallowed = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
         covered = sum(_share_among_claims(owed, self.claims).values(), Counter[Key]())
-        refused = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
+        covered_by_year = sum_by_key((key.year, ore) for key, ore in covered.items())
         shares = Counter[Key]()
-        for year, ore in sum_by_key((key.year, ore) for key, ore in covered.items()).items():
-            first = _take(ore, {key: most for key, most in refused.items() if key.year == year})
-            shares += first + _take(ore - first.total(), owed - first, [year])
+        for year, ore in covered_by_year.items():
+            of_disallowed = _take(ore, _filter_year(disallowed, year))
+            of_other_debt = _take(ore - of_disallowed.total(), owed - of_disallowed, first_years=[year])
+            shares += of_disallowed + of_other_debt
         return shares
 
     @property
@@ -62,7 +69,7 @@ class Debt:
 
     @property
     def set_off(self) -> int:
-        """The öre that a settlement sets off. What a claim asks for is not taken twice."""
+        """The öre that a settlement sets off. Claimed debt is left out, so that it is not collected twice."""
         return min(self.unclaimed, self.account.left)
 
     @property
@@ -71,7 +78,7 @@ class Debt:
         return self.account.left - self.set_off
 
     def explain_claim(self, ore: int) -> list[tuple[str, int]]:
-        """List the steps from the final report to a new claim, after the set-off. Empty if nothing is left to claim."""
+        """List the (label, öre) rows that lead from the final report to a new claim; none if all is claimed."""
         if not self.unclaimed:
             return []
         account = self.account
@@ -104,6 +111,10 @@ class Debt:
         return _take(ore, {line.key: line.owed for line in self.after_claims.lines})
 
 
+def _filter_year(amounts: Mapping[Key, int], year: int) -> dict[Key, int]:
+    return {key: ore for key, ore in amounts.items() if key.year == year}
+
+
 def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] = ()) -> Counter[Key]:
     """Draw an amount from lines in order, those of ``first_years`` before the others."""
     shares = Counter[Key]()
@@ -113,51 +124,58 @@ def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] =
 
 
 def _share_among_claims(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> dict[int | None, Counter[Key]]:
-    """Give the claims, by id, first what each asks for of each year, and then what they still lack."""
+    """Divide the lines' amounts among the claims, and return each claim's share by its id."""
     remaining = +Counter(amounts)
     shares = {claim.claim_id: Counter[Key]() for claim in claims}
-    for claim in claims:
+    for claim in claims:  # first, each takes from the years that it names
         for year, ore in claim.years.items():
-            of_year = {key: most for key, most in remaining.items() if key.year == year}
-            shares[claim.claim_id] += _take(min(ore, claim.ore - shares[claim.claim_id].total()), of_year)
+            lacking = claim.ore - shares[claim.claim_id].total()
+            shares[claim.claim_id] += _take(min(ore, lacking), _filter_year(remaining, year))
         remaining -= shares[claim.claim_id]
-    for claim in claims:
-        rest = _take(claim.ore - shares[claim.claim_id].total(), remaining, claim.years)
-        shares[claim.claim_id] += rest
-        remaining -= rest
+    for claim in claims:  # then from any year
+        lacking = claim.ore - shares[claim.claim_id].total()
+        extra = _take(lacking, remaining, first_years=claim.years)
+        shares[claim.claim_id] += extra
+        remaining -= extra
     return {claim_id: share for claim_id, share in shares.items() if share}
 
 
 def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
-    """Refuse a repayment that would pay off a claim and leave a debt of its years standing on another line."""
-    if debt.account.claimed_costs:  # an old claim's line is assumed, and follows the repayment
+    """Refuse a repayment on the wrong line: one that pays off a claim but leaves the debt on another line."""
+    if debt.account.claimed_costs:  # the line of a claim from 1.0.0 is a guess, which follows the repayment
         return
     after = debt.account.with_repaid(amounts)
-    repaid_years = {key.year for key, ore in amounts.items() if ore}
-    reached = split_repayment(amounts, debt.claims)
-    years = repaid_years.union(*(claim.years for claim in debt.claims if claim.claim_id in reached))
     still_claimed = max(debt.claimed - sum(amounts.values()), 0)
-    if after.owed - still_claimed > max(debt.account.owed - debt.claimed, 0):
-        for line in (debt.account.get_line(line.key) for line in after.lines if line.owed and line.key.year in years):
-            raise DomainError("payment.repaid_line", field=line.key.field, line=line.key, owed=format_kronor(line.owed))
+    if after.owed - still_claimed <= debt.unclaimed:
+        return
+    years = {key.year for key, ore in amounts.items() if ore}
+    repaid_by_claim = split_repayment(amounts, debt.claims)
+    for claim in debt.claims:
+        if claim.claim_id in repaid_by_claim:
+            years.update(claim.years)
+    for line in after.lines:
+        if line.owed and line.key.year in years:
+            owed = format_kronor(debt.account.get_line(line.key).owed)
+            raise DomainError("payment.repaid_line", field=line.key.field, line=line.key, owed=owed)
 
 
 def split_repayment(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> dict[int | None, Counter[Key]]:
-    """Split a repayment among the open claims, by claim id. The last one that is reached gets any surplus.
+    """Split a repayment among the open claims, by claim id.
 
-    Claims for the repaid years come first, then one of exactly the amount, then the oldest.
+    Claims for the repaid years come first, then one of exactly the amount, then the oldest. The last claim that gets
+    anything also gets any surplus. Without such a claim, the surplus has the key None.
     """
     repaid = +Counter(amounts)
     years = {key.year for key in repaid}
-    in_turn = sorted(claims, key=lambda claim: (years.isdisjoint(claim.years), claim.ore != repaid.total()))
-    shares = _share_among_claims(repaid, in_turn)
+    by_priority = sorted(claims, key=lambda claim: (years.isdisjoint(claim.years), claim.ore != repaid.total()))
+    shares = _share_among_claims(repaid, by_priority)
     surplus = repaid - sum(shares.values(), Counter[Key]())
     last_id = next(reversed(shares), None)
     return shares | {last_id: shares.get(last_id, Counter()) + surplus}
 
 
 def split_repaid_vat(vat_ore: int, claim_ids: Sequence[int | None], claims: Sequence[OpenClaim]) -> list[int]:
-    """Give each of the claims that a repayment reaches its own moms, and the last one the rest."""
+    """Split a repayment's VAT: each of ``claim_ids`` gets up to its claimed VAT, and the last one gets the rest."""
     claimed_vat: dict[int | None, int] = {claim.claim_id: claim.vat_ore for claim in claims}
     shares: list[int] = []
     for claim_id in claim_ids[:-1]:

@@ -1,4 +1,4 @@
-"""What those who check and approve a request state about conditions and early money. Pure."""
+"""Values and small checks for the review of a payment request, which one person checks and another approves. Pure."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -10,10 +10,10 @@ from app.kernel.text.swedish import join_words
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """``conditions_version`` identifies the conditions that were confirmed; None if none were."""
+    """A reviewer's answers on the form."""
 
-    conditions_version: int | None = None
-    early_reason: str = ""
+    conditions_version: int | None = None  # a checksum of the grant's conditions, if the reviewer confirmed them
+    early_reason: str = ""  # why money for a later year is paid already
 
 
 def describe_early_money(amounts: Mapping[Key, int], this_year: int) -> str:

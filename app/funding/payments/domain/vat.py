@@ -1,4 +1,7 @@
-"""Moms passes the bank on top of an amount. It is no cost, and changes neither a grant nor a debt. Pure, in öre."""
+"""VAT (moms) on payments, repayment claims and repayments. Pure, in öre.
+
+VAT is transferred on top of an amount. It is not a cost, and changes neither the grant nor the debt.
+"""
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
@@ -13,7 +16,7 @@ from app.kernel.core.money import format_kronor
 
 
 class Transfer(Protocol):
-    """What the sums read of a payment."""
+    """The attributes of a payment that this module reads. A voided one has ``struck_on``."""
 
     @property
     def ore(self) -> int: ...
@@ -30,7 +33,7 @@ class Transfer(Protocol):
 
 
 class PaidSums(NamedTuple):
-    """Payments less repayments: without moms, the moms, and what has left the bank."""
+    """Payments less repayments: without VAT, the VAT, and both together."""
 
     ore: int
     vat_ore: int
@@ -56,45 +59,51 @@ def format_with_vat(net_ore: int, vat_ore: int) -> str:
 def validate_returned_vat(
     vat_ore: int, net_ore: int, payments: Iterable[Transfer], claims: Iterable[OpenClaim] = ()
 ) -> None:
-    """Refuse more moms on a claim or a repayment than its amount can carry, or than the owner still holds.
+    """Refuse VAT on a claim or a repayment that exceeds the highest rate, or the VAT that the owner has been paid.
 
-    A repayment may also bring the moms that earlier ones on the ``claims`` lacked.
+    A repayment may exceed the rate by the VAT that earlier repayments on the ``claims`` left out.
     """
     if not vat_ore:
         return
-    lacked = sum(max(claim.vat_ore - claim.ore * HIGHEST_VAT_PERCENT // 100, 0) for claim in claims)
-    validate_vat(vat_ore, net_ore, extra_ore=lacked)
+    left_out = sum(max(claim.vat_ore - claim.ore * HIGHEST_VAT_PERCENT // 100, 0) for claim in claims)
+    validate_vat(vat_ore, net_ore, extra_ore=left_out)
     paid_vat = sum_paid(payments).vat_ore
     if vat_ore > paid_vat:
         raise DomainError("payment.vat_not_paid", field="vat", paid=format_kronor(paid_vat))
 
 
 def compute_vat_rates(payments: Iterable[Transfer]) -> dict[int, Fraction]:
-    """Map each year that was paid with moms to its share. A payment for several years has the same share in each.
+    """Map each year that was paid with VAT to its average rate. A payment for several years has one rate for all.
 
-    Repayments and set-offs do not count: nothing says which year their moms is for.
+    Repayments and set-offs do not count: nothing says which year their VAT is for.
     """
-    paid, vat = Counter[int](), dict[int, Fraction]()
+    paid = Counter[int]()
+    vat: dict[int, Fraction] = {}
     for payment in payments:
         if payment.paid_on and not payment.struck_on and payment.ore > 0:
-            years = +Counter(payment.by_year)
-            paid += years
-            for year, ore in years.items():
-                vat[year] = vat.get(year, 0) + Fraction(payment.vat_ore * ore, years.total())
+            by_year = +Counter(payment.by_year)
+            paid += by_year
+            for year, ore in by_year.items():
+                vat[year] = vat.get(year, 0) + Fraction(payment.vat_ore * ore, by_year.total())
     return {year: min(ore / paid[year], Fraction(HIGHEST_VAT_PERCENT, 100)) for year, ore in vat.items() if ore}
 
 
 def carry_over_vat(claims: Sequence[OpenClaim], years: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
-    """Return the moms that a claim for these years keeps of those it replaces. Each year's follows its amount down."""
-    old = sum((Counter(claim.years) for claim in claims), Counter[int]())
-    still_claimed = {year: min(Fraction(years.get(year, 0), ore), Fraction(1)) for year, ore in old.items()}
+    """Return the VAT that a new claim, of ``years`` öre by year, keeps from the ``claims`` that it replaces.
+
+    A claim stores one amount of VAT. That is divided over its years by amount times rate, or by amount alone if none of
+    them has a rate. Each year's part then shrinks in proportion if less is claimed for that year.
+    """
+    claimed_before = sum((Counter(claim.years) for claim in claims), Counter[int]())
+    kept_share = {year: min(Fraction(years.get(year, 0), ore), Fraction(1)) for year, ore in claimed_before.items()}
     vat_ore = Fraction()
     for claim in claims:
-        other_rate = Fraction(0 if claim.years.keys() & rates.keys() else 1)
-        weights = {year: ore * rates.get(year, other_rate) for year, ore in claim.years.items() if ore}
+        has_rate = any(year in rates for year in claim.years)
+        default_rate = Fraction(0 if has_rate else 1)
+        weights = {year: ore * rates.get(year, default_rate) for year, ore in claim.years.items() if ore}
         if total := sum(weights.values(), Fraction()):
-            vat_ore += sum(claim.vat_ore * still_claimed[year] * weight / total for year, weight in weights.items())
-        else:  # it is for a year whose amount is repaid
+            vat_ore += sum(claim.vat_ore * kept_share[year] * weight / total for year, weight in weights.items())
+        else:  # the VAT is for a year whose amount is already repaid
             vat_ore += claim.vat_ore
     return int(vat_ore)
 
