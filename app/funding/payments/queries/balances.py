@@ -1,4 +1,7 @@
-"""An initiative's balances per budget line, and what is read from them."""
+"""Load an initiative's ``Account``: the granted, paid, reported and owed amounts on each of its budget lines.
+
+An account is not stored. It is summed from the agreements, the office's entries, the payments and the reports.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
@@ -27,6 +30,8 @@ from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.database import memo
 
+_Sums = defaultdict[Key, Counter[str]]  # öre by budget line, and by the name of a field of ``LineAccount``
+
 
 def lock_initiative(session: Session, initiative: Initiative) -> None:
     """Lock the initiative's row for a change to its money, and expire cached objects."""
@@ -41,19 +46,45 @@ def get_account(session: Session, initiative: Initiative) -> Account:
 
 
 def _compute_account(session: Session, initiative: Initiative) -> Account:
-    sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
+    sums: _Sums = defaultdict(Counter)
     for line in grant_queries.list_granted_lines(session, initiative):
         sums[Key(line.text, line.year)]["agreed"] += line.ore
     signed_ids = initiative.application_ids
     unsigned_ids = _list_unsigned_change_ids(session, signed_ids)
-    for change in (line_change for line_change in list_line_changes(session, initiative) if not line_change.struck_on):
+    _add_moves_and_releases(session, initiative, sums)
+    parts, has_claimed_costs = _add_payments(session, initiative, sums)
+    _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
+
+    needs_costs = has_claimed_costs or bool(initiative.budgeted_from)
+    costs = acceptance.load_reported_costs(session, initiative, always=needs_costs)
+    claimed: list[ClaimedCost] = []
+    if has_claimed_costs:
+        paid = {key: amounts["paid"] for key, amounts in sums.items()}
+        costs, claimed = claimed_costs.add_claimed_costs(session, initiative, costs, paid)
+    for line_key, ore in costs.reported.items():  # a cost may be reported on a line that has no money
+        sums[Key(*line_key)]["reported"] = ore
+
+    lines = _build_lines(initiative, sums, costs)
+    decided = _sum_decided_lines(session, signed_ids[1:])  # the changes after the first decision
+    grants = _load_remaining_grants(session, initiative, unsigned_ids)
+    return Account(lines, grants, parts, raised=+decided, lowered=-decided, claimed_costs=claimed)
+
+
+def _add_moves_and_releases(session: Session, initiative: Initiative, sums: _Sums) -> None:
+    for change in list_line_changes(session, initiative):
+        if change.struck_on:
+            continue
         if change.target is None:
             sums[change.key]["released"] += change.ore
         else:
             sums[change.key]["moved"] -= change.ore
             sums[Key(change.target, change.year)]["moved"] += change.ore
-    for line_key, ore in grant_queries.sum_signed_moves(session, initiative).items():
+    for line_key, ore in grant_queries.sum_signed_moves(session, initiative).items():  # "agreed" includes these
         sums[Key(*line_key)]["moved"] -= ore
+
+
+def _add_payments(session: Session, initiative: Initiative, sums: _Sums) -> tuple[list[GrantedPart], bool]:
+    """Add the payments and waivers. Return the payments' parts, and whether a claim from 1.0.0 disallows costs."""
     parts = []
     has_claimed_costs = False
     claims_disallow = claimed_costs.select_whether_any(initiative).label("claims_disallow")
@@ -65,31 +96,26 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     ):
         part = row.PaymentPart
         sums[part.key]["paid" if row.paid_on else "approved"] += part.ore
-        sums[part.key]["repaid"] -= part.ore if row.kind is PaymentKind.REPAID else 0
+        if row.kind is PaymentKind.REPAID:
+            sums[part.key]["repaid"] -= part.ore  # a repayment is a negative payment
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
         has_claimed_costs = row.claims_disallow
-    for waiver in list_waivers(session, initiative) if parts else ():
-        sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
-    _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
-    costs = acceptance.load_reported_costs(
-        session, initiative, always=has_claimed_costs or bool(initiative.budgeted_from)
-    )
-    claimed: list[ClaimedCost] = []
-    if has_claimed_costs:
-        paid = {key: amounts["paid"] for key, amounts in sums.items()}
-        costs, claimed = claimed_costs.add_claimed_costs(session, initiative, costs, paid)
-    for line_key, ore in costs.reported.items():  # a cost may be reported on a line that has no money
-        sums[Key(*line_key)]["reported"] = ore
-    last_unknown = clock.today().year if initiative.payments_missing else 0
-    lines = [
-        _apply_costs(LineAccount(key, unknown=key.year <= last_unknown, **sums[key]), costs, initiative.budgeted_from)
-        for key in sorted(sums, key=lambda key: key.year)
-        if any(ore for name, ore in sums[key].items() if name != "repaid")
-    ]
-    lines = [replace(line, ceiling=_find_ceiling(initiative, line)) for line in lines]
-    decided = _sum_decided_lines(session, signed_ids[1:])
-    grants = _load_remaining_grants(session, initiative, unsigned_ids)
-    return Account(lines, grants, parts, raised=+decided, lowered=-decided, claimed_costs=claimed)
+    if parts:  # only paid money can be waived
+        for waiver in list_waivers(session, initiative):
+            sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
+    return parts, has_claimed_costs
+
+
+def _build_lines(initiative: Initiative, sums: _Sums, costs: ReportedCosts) -> list[LineAccount]:
+    """Build the lines that have any amount, oldest year first."""
+    last_unknown_year = clock.today().year if initiative.payments_missing else 0
+    lines = []
+    for key in sorted(sums, key=lambda key: key.year):
+        if any(ore for name, ore in sums[key].items() if name != "repaid"):
+            line = LineAccount(key, unknown=key.year <= last_unknown_year, **sums[key])
+            line = _apply_costs(line, costs, initiative.budgeted_from)
+            lines.append(replace(line, ceiling=_find_ceiling(initiative, line)))
+    return lines
 
 
 def _apply_costs(line: LineAccount, costs: ReportedCosts, budgeted_from: int | None) -> LineAccount:
@@ -105,7 +131,7 @@ def _apply_costs(line: LineAccount, costs: ReportedCosts, budgeted_from: int | N
 
 
 def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[ClaimedCost]:
-    """List the costs that claims disallow and that no statement has taken over."""
+    """List the costs that claims from 1.0.0 disallow, unless the review of a report has replaced them."""
     if not session.scalar(select(claimed_costs.select_whether_any(initiative))):
         return ()
     return get_account(session, initiative).claimed_costs
@@ -127,31 +153,33 @@ def _list_unsigned_change_ids(session: Session, signed_ids: Sequence[int]) -> li
 
 
 def _sum_decided_lines(session: Session, change_ids: Sequence[int]) -> Counter[tuple[int, Key]]:
-    """Sum what the decisions on some changes add to or take from each line."""
+    """Sum the increases and cuts that are decided on these changes, by (application id, line)."""
     ore_by_line: Counter[tuple[int, Key]] = Counter()
-    for decision in filter(
-        None, (ruling_queries.find_decision_in_effect(session, application_id) for application_id in change_ids)
-    ):
-        for line in decision.lines:
-            ore_by_line[decision.application_id, Key(line.text, line.year)] += line.ore
+    for application_id in change_ids:
+        if decision := ruling_queries.find_decision_in_effect(session, application_id):
+            for line in decision.lines:
+                ore_by_line[decision.application_id, Key(line.text, line.year)] += line.ore
     return ore_by_line
 
 
 def _apply_unsigned_cuts(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
-    """Add unsigned changes' cuts to ``sums``; an advance that only changes line or year is not owed."""
-    raised = (+decided).total()
-    for (_, key), ore in (-decided).items():
-        if line := sums.get(key):  # a cut that names no line is felt in its year
-            unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
-            follows = min(max(ore - max(unpaid, 0), 0), raised)
-            raised -= follows
-            line["cut"] += ore - follows
+    """Add the cuts of unsigned changes to ``sums``.
+
+    Paid money that the changes only move to another line or year is not cut, since it would then show as a debt.
+    """
+    increases = (+decided).total()
+    for (_, key), cut in (-decided).items():
+        if line := sums.get(key):  # a cut on an unknown line only lowers its year's total
+            unpaid = max(line["agreed"] + line["moved"] - line["released"] - line["paid"], 0)
+            moved_advance = min(max(cut - unpaid, 0), increases)
+            increases -= moved_advance
+            line["cut"] += cut - moved_advance
 
 
 def _load_remaining_grants(
     session: Session, initiative: Initiative, unsigned_ids: Sequence[int]
 ) -> dict[tuple[int, int], int]:
-    """Return each decision's funding: increases count once signed (rule AGR), cuts at once."""
+    """Return the öre by (application id, year). An increase counts once it is signed (rule AGR), and a cut at once."""
     decided = {
         application_id: Counter(ruling_queries.sum_granted_by_year(session, [application_id]))
         for application_id in (*initiative.application_ids, *unsigned_ids)
@@ -162,7 +190,7 @@ def _load_remaining_grants(
     for row in list_carry_overs(session, initiative):
         decided[row.application_id][row.year + 1] += row.ore
         carried_away[row.year] -= row.ore
-    # Last, since it may include money that was granted after the extension.
+    # The money carried away is cut last, since it may include money that was granted after the extension.
     return rules.compute_remaining_grants([*decided.items(), (0, carried_away)])
 
 

@@ -1,4 +1,4 @@
-"""What a change to a grant must know about its money, and the changes that hold money back."""
+"""Queries for changes to a grant: the money that a change cannot touch, and cuts that are not yet signed."""
 
 from collections.abc import Mapping
 from datetime import date
@@ -75,12 +75,9 @@ def list_lowered_initiatives(session: Session, case_id: int | None = None) -> li
     cuts = _select_cuts()
     if case_id:
         cuts = cuts.where(Application.case_id == case_id)
-    ids = db.fetch_rows(session, cuts).scalars()
-    lowered_initiatives = (
-        initiatives.find_initiative_for_application(session, application_id)
-        for application_id in sorted(set(filter(None, ids)))
-    )
-    return list(filter(None, lowered_initiatives))
+    application_ids = set(filter(None, db.fetch_rows(session, cuts).scalars()))
+    lowered = [initiatives.find_initiative_for_application(session, each) for each in sorted(application_ids)]
+    return [initiative for initiative in lowered if initiative]
 
 
 @prepared
@@ -96,12 +93,8 @@ def _select_cuts() -> Statement:
 
 def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Application, set[int]]:
     """Map each pending change to the years in which it would lower a line."""
-    return {
-        change: {
-            year
-            for line in ruling_queries.list_applied_lines(session, change.id)
-            for year, ore in line.years.items()
-            if ore < 0
-        }
-        for change in agreement_queries.list_changes_under_way(session, initiative.application_ids)
-    }
+    years_by_change = {}
+    for change in agreement_queries.list_changes_under_way(session, initiative.application_ids):
+        lines = ruling_queries.list_applied_lines(session, change.id)
+        years_by_change[change] = {year for line in lines for year, ore in line.years.items() if ore < 0}
+    return years_by_change

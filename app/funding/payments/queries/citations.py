@@ -1,4 +1,8 @@
-"""The decisions that payments rested on when they were made. A later decision does not change that."""
+"""Find the decision that a payment cites as its ground, such as "§ 5" of a certain meeting.
+
+A decision can be replaced by a correction or a new one. A payment keeps citing the one that was in effect when it was
+approved.
+"""
 
 from collections.abc import Iterable, Sequence
 from datetime import date
@@ -20,7 +24,7 @@ from app.kernel.database.prepared import Statement, execute, prepared
 
 
 class Citation(NamedTuple):
-    """A decision about an application, under the names that the application has for its latest."""
+    """A reference to a decision. Its fields are named as on ``Application``, so that either can be shown."""
 
     application_id: int
     decision_words: str
@@ -37,7 +41,7 @@ def cite_latest(application: Application) -> Citation:
 
 
 def cite_budgets(session: Session, application: Application, years: Iterable[int], day: date) -> list[Citation]:
-    """Cite the decision behind each year's money of a standing initiative: the latest by a day, or else the first."""
+    """Cite the budget behind each year's money of a standing initiative: the latest by ``day``, or else the first."""
     by_year: dict[int, Citation] = {}
     for decision in list_budget_decisions(session, application.id):
         year = decision.lines[0].year
@@ -61,12 +65,18 @@ def map_citations(session: Session, payments: Iterable[Payment]) -> dict[int, li
 
 
 def _list_in_effect(payment: Payment, grant: Application, replaced: Sequence[_Replaced]) -> list[Citation]:
-    """On the day of a change, the document that was approved says which applied. Without one, both are cited."""
-    day = payment.made_on if payment.request_id else payment.paid_on or payment.made_on
+    """Cite the grant's decision on the payment's day.
+
+    If it was replaced that very day, the approved request says which one applied. Without a request, both are cited.
+    """
+    day = payment.made_on  # the day of approval, if it was requested
+    if payment.paid_on and not payment.request_id:
+        day = payment.paid_on
     history = [row for row in replaced if row.citation.application_id == grant.id]
+    replaced_that_day = [row.citation for row in history if row.replaced_on == day]
     at_end_of_day = next((row.citation for row in history if row.replaced_on > day), cite_latest(grant))
-    citations = list(dict.fromkeys([*(row.citation for row in history if row.replaced_on == day), at_end_of_day]))
-    if citations[1:] and payment.request:
+    citations = list(dict.fromkeys([*replaced_that_day, at_end_of_day]))
+    if len(citations) > 1 and payment.request:
         approved = payment.request.frozen.get("beslutet", "").split("; ")
         return [citation for citation in citations if citation.decision_words in approved] or citations
     return citations

@@ -1,4 +1,8 @@
-"""Costs that a claim disallows, as claims did in 1.0.0. They count until a statement on a report takes them over."""
+"""Costs that were disallowed by a repayment claim, as release 1.0.0 did it.
+
+Today the office refuses costs line by line when it reviews a report. The old claims name only a year, so their lines
+have to be guessed. They count until the review of a report "takes them over".
+"""
 
 from collections import Counter
 from collections.abc import Mapping
@@ -31,34 +35,45 @@ def select_whether_any(initiative: Initiative) -> Exists:
 def add_claimed_costs(
     session: Session, initiative: Initiative, costs: ReportedCosts, paid: Mapping[Key, int]
 ) -> tuple[ReportedCosts, list[ClaimedCost]]:
-    """Return the costs with what claims disallow, and those claimed costs. One in doubt is not deducted.
+    """Return ``costs`` with the claims' disallowed amounts added, and those amounts by line.
 
-    The year's amount is put on the lines where it was repaid, then on those that are paid.
+    An amount is listed but not added if it is in doubt, which means that a later report may already leave it out.
     """
     statement = select(RepaymentClaim, ClaimYear).where(_build_filter(initiative), ClaimYear.disallowed_ore > 0)
     claimed = []
-    for claim, part in session.execute(statement.order_by(ClaimYear.id)).all():
-        repaid = Counter[Line]()
-        for payment in claim.payments:
-            for share in () if payment.struck_on else payment.parts:
-                repaid[share.key] -= share.ore if share.year == part.year else 0
-        ore = count_claimed_cost(part.disallowed_ore or 0, 0 if claim.struck_on else part.ore, repaid.total())
-        lines = [key for key in paid if key.year == part.year]
-        rooms: list[dict[Line, int]] = [
+    for claim, claim_year in session.execute(statement.order_by(ClaimYear.id)).all():
+        repaid = _sum_repaid_by_line(claim, claim_year.year)
+        standing = 0 if claim.struck_on else claim_year.ore
+        ore = count_claimed_cost(claim_year.disallowed_ore or 0, standing, repaid.total())
+        lines = [key for key in paid if key.year == claim_year.year]
+        # The likeliest lines first: where it was repaid, then where it was paid, both within the reported costs.
+        limits: list[dict[Line, int]] = [
             {key: min(repaid[key], costs.get_accepted(key) - paid[key]) for key in lines},
             {key: min(paid[key] + repaid[key], costs.get_accepted(key)) for key in lines},
             {key: costs.get_accepted(key) for key in lines},
             {key: repaid[key] for key in lines},
             {key: ore for key in lines if paid[key] or repaid[key]},
         ]
-        placed = place_claimed_cost(ore, rooms)
-        claimed += [ClaimedCost(line, share, claim.made_on, bool(part.is_in_doubt)) for line, share in placed.items()]
-        if not part.is_in_doubt:
+        placed = place_claimed_cost(ore, limits)
+        is_in_doubt = bool(claim_year.is_in_doubt)
+        claimed += [ClaimedCost(line, share, claim.made_on, is_in_doubt) for line, share in placed.items()]
+        if not is_in_doubt:
             costs = replace(costs, disallowed=Counter(costs.disallowed) + placed)
     return costs, claimed
 
 
+def _sum_repaid_by_line(claim: RepaymentClaim, year: int) -> Counter[Line]:
+    repaid = Counter[Line]()
+    for payment in claim.payments:
+        if payment.struck_on:
+            continue
+        for part in payment.parts:
+            if part.year == year:
+                repaid[part.key] -= part.ore  # a repayment is a negative payment
+    return repaid
+
+
 def list_not_taken_over(session: Session, initiative: Initiative) -> list[ClaimYear]:
-    """List the years of claims that disallow costs, or leave it unsaid, and that no statement has replaced."""
+    """List the claims' years that disallow costs, or are too old to say, and that no review has taken over."""
     disallows = ClaimYear.disallowed_ore.is_(None) | (ClaimYear.disallowed_ore > 0)
     return list(session.scalars(select(ClaimYear).where(_build_filter(initiative), disallows)))

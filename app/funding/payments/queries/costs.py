@@ -1,4 +1,8 @@
-"""Complete the ledger's entries with what only a grant's budget lines show, and read its balance."""
+"""Read a grant's balance from the ledger, adjusted by its budget lines.
+
+The ledger sums by year, which misses two things that only show line by line: costs beyond a line's budget, which are
+not paid, and waivers whose debt has since been repaid or granted ("groundless" waivers).
+"""
 
 from collections.abc import Callable, Iterator, Sequence
 from datetime import date
@@ -25,13 +29,13 @@ def read_balance(session: Session, initiative: Initiative, day: date = date.max)
 
 
 def add_line_facts(session: Session, entries: Sequence[Entry], is_wanted: Callable[[Entry], bool]) -> list[Entry]:
-    """Add overspent lines to the wanted reports, and reverse groundless waivers. It loads each such grant's account."""
+    """Return the entries with those two adjustments made to the wanted ones. Each costs loading a grant's account."""
     completed = list(entries)
     waivers = {}
-    for place, entry in enumerate(entries):
+    for index, entry in enumerate(entries):
         if entry.stage is Stage.USED and entry.has_several_lines and entry.counts_on(None) and is_wanted(entry):
             overspent = _map_overspent_lines(session, _get_initiative(session, entry), entry.year)
-            completed[place] = entry._replace(beyond_lines=sum(overspent.values()), overspent_lines=tuple(overspent))
+            completed[index] = entry._replace(beyond_lines=sum(overspent.values()), overspent_lines=tuple(overspent))
         elif entry.stage is Stage.WAIVED and entry.counts_on(None) and is_wanted(entry):
             waivers[entry.activity, entry.year] = entry
     for waiver in waivers.values():
@@ -44,7 +48,7 @@ def _get_initiative(session: Session, entry: Entry) -> Initiative:
 
 
 def _map_overspent_lines(session: Session, initiative: Initiative, year: int) -> dict[str, int]:
-    """Map a year's costs to what is accepted beyond their budgets. That is not paid unless money is moved."""
+    """Map the names of a year's lines to the accepted cost beyond their budgets."""
     if initiative.is_own:
         return {}
     account = get_account(session, initiative)
@@ -58,7 +62,7 @@ def _map_overspent_lines(session: Session, initiative: Initiative, year: int) ->
 
 
 def _reverse_groundless_waivers(session: Session, waiver: Entry) -> Iterator[Entry]:
-    """Yield what takes a year's waivers out of its cost, as far as they have been repaid or granted since."""
+    """Yield negative entries that cancel the groundless part of the waivers for the same grant and year."""
     for key, ore in map_groundless_waivers(session, _get_initiative(session, waiver)).items():
         if key.year == waiver.year:
             yield waiver._replace(ore=-ore)

@@ -1,4 +1,8 @@
-"""The one reading of what owners owe, for every page and task (rule BACK)."""
+"""Find the debts of initiatives' owners to the association, for the money pages and the office's tasks (rule BACK).
+
+Computing an account is expensive. So the lists over all initiatives first narrow them down in SQL, with
+``map_possibly_owing``, and compute the accounts of those only.
+"""
 
 from sqlalchemy import Select, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
@@ -53,7 +57,7 @@ def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
 
 
 def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
-    """List each initiative whose old claim waits for the office's answer, with the number of the report."""
+    """List (initiative, report number) where the office must say whether the report includes an old claim's costs."""
     return [
         (initiative, db.require(acceptance.find_governing(get_schedule(session, initiative)))[0])
         for initiative in map_possibly_owing(session)
@@ -62,7 +66,7 @@ def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
 
 
 def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
-    """Return whether more is claimed than is owed, since a cost that was refused at the time no longer is."""
+    """Return whether more is claimed than is owed, because a cost that was refused at the time has been accepted."""
     schedule = get_schedule(session, initiative)
     if not any(version.disallowed_costs for row in schedule.rows.values() for version in row.versions):
         return False
@@ -72,12 +76,12 @@ def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
 
 
 def list_with_outdated_claim(session: Session) -> list[Initiative]:
-    """List those of :func:`has_outdated_claim` that the settlement does not yet bring up."""
+    """List the initiatives that have an outdated claim, except those for which the settlement brings it up."""
     return [initiative for initiative in map_possibly_owing(session) if has_outdated_claim(session, initiative)]
 
 
 def list_unreported(session: Session) -> list[tuple[Initiative, int, int]]:
-    """List each grant whose final report is waived although money is paid, with that report's number and the öre."""
+    """List (initiative, report number, öre) where the final report is waived although money has been paid."""
     return [
         (initiative, number, ore)
         for initiative, number in map_possibly_owing(session).items()
@@ -97,7 +101,7 @@ def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key
 
 
 def map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
-    """Map each such grant to the number of its final report, if that is waived."""
+    """Map each initiative that may have a debt to the number of its final report if that is waived, or else to None."""
     return memo.memoize(
         session,
         "possibly owing",
@@ -107,16 +111,16 @@ def map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
 
 @prepared
 def _select_possibly_owing() -> Statement:
-    """Select the grants whose accounts are worth computing, so that twenty years of settled ones cost nothing."""
+    """Select the grants that have any of the causes of a debt."""
     signed = initiatives.select_signed_applications()
     revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
     is_waived_final = ProgressReport.final & (ProgressReport.state == ReportState.WAIVED)
     ids = union_all(
-        select(signed.c.initiative_id).where(signed.c.application_id.in_(revised)),
-        select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),
+        select(signed.c.initiative_id).where(signed.c.application_id.in_(revised)),  # a revised decision
+        select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),  # a claim from 1.0.0
         _select_running_with_disallowed_costs(),
         _select_paid_beyond_final_report(),
-        select(ProgressReport.initiative_id).join(ReportVersion).join(CorrectedYear),
+        select(ProgressReport.initiative_id).join(ReportVersion).join(CorrectedYear),  # a corrected report
         select(Payment.initiative_id).where(
             Payment.initiative_id.in_(select(ProgressReport.initiative_id).where(is_waived_final))
         ),
@@ -149,6 +153,7 @@ def _select_running_with_disallowed_costs() -> Select[int]:
 
 
 def _select_paid_beyond_final_report() -> Select[int]:
+    """Select the initiatives with a line whose payments, less waivers, exceed the final report's accepted cost."""
     amounts = union_all(
         select(Payment.initiative_id, PaymentPart.text, PaymentPart.year, PaymentPart.ore)
         .join_from(Payment, PaymentPart)
@@ -168,7 +173,7 @@ def _select_paid_beyond_final_report() -> Select[int]:
         .correlate_except(DisallowedCost)
         .scalar_subquery()
     )
-    is_used = exists().where(
+    is_covered = exists().where(
         Figure.batch_id == ReportVersion.batch_id,
         Figure.measure == Measure.USED,
         Figure.breakdown == paid.c.text,
@@ -179,7 +184,7 @@ def _select_paid_beyond_final_report() -> Select[int]:
         select(ProgressReport.initiative_id)
         .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
         .join(paid, paid.c.initiative_id == ProgressReport.initiative_id)
-        .where(ProgressReport.final, ReportVersion.accepted_at.is_not(None), ~is_replaced, paid.c.ore > 0, ~is_used)
+        .where(ProgressReport.final, ReportVersion.accepted_at.is_not(None), ~is_replaced, paid.c.ore > 0, ~is_covered)
     )
 
 
@@ -195,6 +200,6 @@ def is_settled(session: Session, initiative: Initiative) -> bool:
 
 
 def awaits_extension(session: Session, initiative: Initiative) -> bool:
-    """Say whether more time is applied for. A settlement would then claim the money that the extension carries."""
+    """Return whether an extension is applied for. A settlement would then claim the money that it is to carry over."""
     changes = list_changes_under_way(session, initiative.application_ids)
     return any(change.topic and change.ends_on and change.ends_on > initiative.ends_on for change in changes)

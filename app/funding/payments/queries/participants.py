@@ -1,4 +1,7 @@
-"""Who has handled a request or a payment, and who may take the next step."""
+"""Find the people who have handled a payment request, and those who may check or approve it next.
+
+Every payment takes two people, and neither may be on the side of the initiative's owner or recused in its case.
+"""
 
 from collections.abc import Callable
 
@@ -22,7 +25,9 @@ def load_participants(session: Session, payment_request: PaymentRequest, person_
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
     unconfirmed = find_unconfirmed(session) if payment_request.state in domain.REVIEW_STEP else {}
     writers = _get_writer_ids(session, payment_request)
-    handlers = find_handlers(session, writers & owner_side_ids) if writers & owner_side_ids else {}
+    owner_writers = writers & owner_side_ids
+    # People who issued or changed such a writer's login could have written the request in her name.
+    handlers = find_handlers(session, owner_writers) if owner_writers else {}
     helpers = frozenset[int]().union(*handlers.values())
     recused = _get_recused_ids(session, payment_request)
     return RequestParticipants(
@@ -55,12 +60,9 @@ def list_presidium(session: Session) -> list[SeatRow]:
 
 def list_next_approvers(session: Session, payment_request: PaymentRequest) -> list[SeatRow]:
     """List who should check or approve next: the office, or else the chairs."""
-    owner_side_ids, step = (
-        initiatives.load_access(session, payment_request.initiative).owner_side,
-        domain.REVIEW_STEP[payment_request.state],
-    )
+    owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
+    step = domain.REVIEW_STEP[payment_request.state]
     writers = _get_writer_ids(session, payment_request) if step is not domain.RequestEvent.CHECK else frozenset()
-
     recused = _get_recused_ids(session, payment_request)
 
     def can_take_step(person_id: int) -> bool:

@@ -1,6 +1,7 @@
-"""The part of a payment plan that the parties have agreed on.
+"""Separate the planned payments that the parties have agreed on from those that an import has generated.
 
-An import generates a yearly plan so that each year's money can be requested. No page calls that agreed.
+An imported grant gets a generated yearly plan, so that each year's money can be requested. Pages must not present that
+plan as agreed.
 """
 
 from sqlalchemy.orm import Session
@@ -15,7 +16,9 @@ from app.kernel.core import clock
 
 def list_agreed_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
     generated = map_imported_payments(session, initiative.first_application)
-    for agreement in grant_queries.list_signed_agreements(session, initiative) if generated else ():
+    agreements = grant_queries.list_signed_agreements(session, initiative) if generated else ()
+    for agreement in agreements:
+        # A later agreement with a chosen plan makes all payments after its signing agreed.
         if agreement.restates and agreement.payments_chosen and agreement.signed_on:
             generated = {day: ore for day, ore in generated.items() if day <= agreement.signed_on}
     return remove_generated_payments(grant_queries.list_planned_payments(session, initiative), generated)

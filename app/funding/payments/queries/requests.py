@@ -1,4 +1,4 @@
-"""Payment requests: finding them, the money that they reserve, and what stops them."""
+"""Queries for payment requests (rekvisitioner): find them, sum the money that they reserve, and list their errors."""
 
 from collections.abc import Collection, Mapping, Sequence
 
@@ -68,7 +68,8 @@ def find_open_request(session: Session, initiative: Initiative, payee: str = "")
 def map_reserved(session: Session, initiative: Initiative, before: PaymentRequest | None = None) -> dict[Key, int]:
     """Sum the requests that await approval, by line.
 
-    Only those that came ``before`` a sent request count against it. After a cut, the first can thus still be paid.
+    With ``before``, only those sent before that request count. If the grant is cut, the first request can then still be
+    paid.
     """
     waiting = [request for request in list_requests(session, initiative) if request.state in domain.WITH_ASSOCIATION]
     waiting.sort(key=lambda request: (request.sent_on, request.number))
@@ -150,7 +151,8 @@ def list_holds(session: Session, initiative: Initiative, balances: Account) -> l
 
 def check_request(session: Session, payment_request: PaymentRequest) -> list[DomainError]:
     """Return the errors of an unpaid request against today's balances and owner."""
-    initiative, balances = (payment_request.initiative, get_account(session, payment_request.initiative))
+    initiative = payment_request.initiative
+    balances = get_account(session, initiative)
     if payment_request.state is RequestState.APPROVED:
         return rules.check_payable(balances.without_approved(payment_request.amounts), payment_request.amounts)
     is_former_owners = not payment_request.is_other_party and payment_request.payee != initiative.owner
@@ -160,15 +162,17 @@ def check_request(session: Session, payment_request: PaymentRequest) -> list[Dom
 
 
 def is_owners_to_send(session: Session, request: PaymentRequest) -> bool:
-    """Return False for another party's invoice that the office has entered, which the owner is not asked to change."""
+    """Return whether the owner sends a request. The exception is another party's invoice that the office entered."""
     if not request.is_other_party:
         return True
     return request.written_by_id in initiatives.load_access(session, request.initiative).owner_side
 
 
 def list_former_payees(session: Session, payment_request: PaymentRequest) -> list[Person]:
-    """List the people of a request's payee, if it has since handed the initiative over."""
-    if payment_request.is_other_party:
+    """List the contacts of a sent request's payee, if that is a former owner of the initiative."""
+    if payment_request.is_other_party or not payment_request.sent_on:
         return []
-    former = initiatives.list_former_owners(session, payment_request.initiative) if payment_request.sent_on else ()
-    return [person for owner, person in former if owner == payment_request.payee != payment_request.initiative.owner]
+    former_owners = initiatives.list_former_owners(session, payment_request.initiative)
+    if payment_request.payee == payment_request.initiative.owner:
+        return []
+    return [person for owner, person in former_owners if owner == payment_request.payee]
