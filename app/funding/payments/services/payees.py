@@ -1,4 +1,7 @@
-"""The office's statement on which party an account belongs to."""
+"""Record which party a payment request's bank account belongs to.
+
+Earlier releases named the initiative's owner on every request, so the office is asked when an account may be another's.
+"""
 
 from sqlalchemy.orm import Session
 

@@ -1,4 +1,8 @@
-"""The gate for a grant's conditions and for early money, at the check and at the approval of a request."""
+"""The confirmations that the checker and the approver of a payment request must give.
+
+Each confirms that the conditions of the grant's decisions allow the payment, and the request stores which decisions
+those were. A request for a later year's money ("early money") also needs a reason.
+"""
 
 from collections.abc import Sequence
 
@@ -16,7 +20,7 @@ from app.kernel.database import editing
 
 
 def compute_conditions_version(conditions: Sequence[DecidedConditions]) -> int:
-    """Return a checksum of the wording, which a rättelse of only the amounts leaves alone."""
+    """Return a checksum of the conditions' wording, which stays the same if a correction changes only amounts."""
     return editing.content_version([text for decided in conditions for text in decided.texts])
 
 
@@ -38,7 +42,7 @@ def get_confirmed_ids(row: PaymentRequest) -> list[int]:
 
 
 def needs_reconfirmation(session: Session, row: PaymentRequest) -> bool:
-    """Return whether an unpaid payment has a condition that no approver has confirmed. Lifting one asks nothing."""
+    """Return whether an approved request has a condition that no approver has confirmed. A removed one is ignored."""
     if row.state is not domain.RequestState.APPROVED:
         return False
     in_effect = list_conditions_in_effect(session, row.initiative.application_ids)
@@ -55,7 +59,7 @@ def reconfirm_conditions(session: Session, *, actor: Actor, row: PaymentRequest,
 
 
 def describe_unconfirmed(session: Session, row: PaymentRequest, conditions: Sequence[DecidedConditions]) -> str:
-    """Say that the latest reviewer has not confirmed these conditions, or return ""."""
+    """Return a warning if the latest reviewer has not confirmed these conditions, or else ""."""
     if not conditions:
         return ""
     decision_ids = get_confirmed_ids(row)

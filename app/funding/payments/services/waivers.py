@@ -1,4 +1,8 @@
-"""A waiver lasts only as long as its debt, so that it never covers a later one (rule BACK)."""
+"""Lower waivers (eftergifter) whose debt has shrunk (rule BACK).
+
+A waiver forgives an amount that was paid in excess on one budget line. If that excess is repaid or granted, the waiver
+is "groundless". It must then be lowered, or it would silently cover a later debt.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +27,9 @@ if TYPE_CHECKING:
 
 
 def lower_groundless_waivers(session: Session, initiative: Initiative) -> None:
-    """Void what is waived beyond each line's debt.
+    """Void the amounts that are waived beyond each line's debt.
 
-    It runs after a decision, and before a decision or a report: a repayment may have taken the debt away.
+    Call it after a decision, and also before a decision or a report, since a repayment may have removed the debt.
     """
     if not queries.list_waivers(session, initiative):
         return
@@ -45,7 +49,7 @@ def lower_waivers(session: Session, initiative: Initiative, amounts: Mapping[Key
             continue
         groundless[waiver.key] -= overlap
         waiver.struck_on = clock.today()
-        if overlap < waiver.ore:
+        if overlap < waiver.ore:  # a waiver is voided whole, so the remainder becomes a new one
             session.add(
                 Waiver(
                     initiative_id=initiative.id,
