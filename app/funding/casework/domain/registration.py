@@ -1,4 +1,7 @@
-"""The facts that the office types about an application that came as a file, and where it goes next. Pure."""
+"""Values and rules for registering an application that came as a file or by e-mail. Pure.
+
+The office types its main facts (``Registration``) and chooses its next step (``Routing``).
+"""
 
 import re
 from collections.abc import Sequence
@@ -52,22 +55,22 @@ SENTENCES = {
 
 @dataclass(frozen=True, slots=True)
 class Registration:
-    """``answers`` are those of the form "Ansökan som bilaga", or of a change to the grant ``extends_id``."""
+    """The typed facts. ``answers`` fill the form "Ansökan som bilaga", or a change to the grant ``extends_id``."""
 
     answers: Content
     received_on: date
     file_numbers: tuple[int, ...]  # from 1; the application first, and then its attachments
     extends_id: int | None = None
     call_id: int | None = None
-    late_reason: str = ""
-    provision: str = ""
-    what_number: str = ""
+    late_reason: str = ""  # why it is accepted after the call's last day
+    provision: str = ""  # the legal ground, if the case is to be marked as confidential
+    what_number: str = ""  # explains a number that only looks like a personnummer
     sends_receipt: bool = False
-    is_known_to_groups: bool | None = None  # whether they went by the corrected amount; None until that is asked
+    is_known_to_groups: bool | None = None  # in a correction: whether the groups had the right amount, if asked
 
 
 class Destination(StrEnum):
-    """The button that registered the application."""
+    """The application's next step, as the value of the clicked button."""
 
     NONE = "register"
     GROUP = "group"
@@ -114,5 +117,5 @@ def choose_topic(before: Grant, answers: Content) -> Topic:
 
 
 def contradicts_full_grant(clauses: Sequence[str], full_grant: MatterRuling) -> bool:
-    """Tell whether typed att-satser may propose something else. A person then writes the proposal."""
+    """Return whether an item's typed clauses (att-satser) may propose something other than a full grant."""
     return bool(list_other_amounts(clauses, full_grant)) or any(map(_OTHER_VERDICT.search, clauses))

@@ -1,4 +1,4 @@
-"""The one status of a grant, from draft to settlement. Pure."""
+"""Choose the status that is shown for a grant, at any stage from draft application to final settlement. Pure."""
 
 from dataclasses import dataclass
 

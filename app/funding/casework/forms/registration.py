@@ -1,4 +1,8 @@
-"""The short form beside a received application: for a new one, and for an extension or a raise."""
+"""The forms in which the office types the main facts of an application that came as a file or by e-mail.
+
+``NewApplicationForm`` is for a new initiative, and ``ExtensionForm`` for more time or money for a running one. Both are
+also used to correct the facts later.
+"""
 
 from collections.abc import Collection, Mapping
 from types import MappingProxyType
@@ -71,7 +75,7 @@ class RegistrationForm(NumbersForm):
     def offer(
         self, received: Received, *, calls: Mapping[int, str], groups: Mapping[int, str], meetings: Mapping[int, str]
     ) -> None:
-        """Set the choices. Among several files or groups, none is chosen beforehand."""
+        """Set the choices of the lists. If there are several files or groups, none is preselected."""
         names = {number: file.filename for number, file in enumerate(received.files, start=1)} or {1: "Ingen fil"}
         _set_choices(self.main_file, {0: "Välj fil", **names} if len(received.documents) > 1 else names)
         self.other_files.choices = list(names.items())[: len(received.documents)]
@@ -125,7 +129,7 @@ class RegistrationForm(NumbersForm):
 
     @property
     def shown_years(self) -> Collection[int]:
-        """The period's years, and any other that has an amount. A script keeps this up while she types."""
+        """The period's years, and any other that has an amount. A script updates this while the user types."""
         first = (self.starts_on.data or clock.today()).year
         last = self.ends_on.data.year if self.ends_on.data else first + _YEARS_SHOWN - 1
         filled = {year for year in self.years for field in self.list_amount_fields(year) if field.data or field.errors}
@@ -164,7 +168,7 @@ class RegistrationForm(NumbersForm):
 
 
 def _set_choices(field: SelectField, labels: Mapping[int, str]) -> None:
-    """A list that the page leaves out has its first choice."""
+    """Set a list's choices, and select the first unless a value was submitted."""
     field.choices = list(labels.items())
     if not field.raw_data:
         field.data = next(iter(labels))
@@ -193,27 +197,27 @@ class NewApplicationForm(RegistrationForm):
     @classmethod
     def for_received(cls, received: Received) -> Self:
         sender = received.sender
-        known = {"contact_name": sender.plain_name, "contact_email": sender.email} if sender else {}
-        return cls._build(known, clock.today().year)
+        initial = {"contact_name": sender.plain_name, "contact_email": sender.email} if sender else {}
+        return cls._build(initial, clock.today().year)
 
     @classmethod
     def for_application(cls, application: Application, answers: Content) -> Self:
         people = answers.get("contacts", {}).get("people") or ()
         first_by_role = {person.get("role"): person for person in reversed(people)}
-        known = {**answers.get("initiative", {}), **answers.get("purpose", {})}
+        initial = {**answers.get("initiative", {}), **answers.get("purpose", {})}
         for name in ("organisation", "organisation_number", "starts_on", "ends_on", "direction"):
-            known[name] = getattr(application, name)
-        known |= {f"contact_{name}": value for name, value in first_by_role.get("contact", {}).items()}
-        known["signatory"] = first_by_role.get("signatory", {}).get("name")
-        known |= {f"ore_{year}": ore for year, ore in read_budget(answers.get(BUDGET)).applied.items()}
-        form = cls._build(known, clock.local_date(application.created_at).year)
+            initial[name] = getattr(application, name)
+        initial |= {f"contact_{name}": value for name, value in first_by_role.get("contact", {}).items()}
+        initial["signatory"] = first_by_role.get("signatory", {}).get("name")
+        initial |= {f"ore_{year}": ore for year, ore in read_budget(answers.get(BUDGET)).applied.items()}
+        form = cls._build(initial, clock.local_date(application.created_at).year)
         form.stored = answers
         return form
 
     @classmethod
-    def _build(cls, known: Mapping[str, Any], this_year: int) -> Self:
+    def _build(cls, initial: Mapping[str, Any], this_year: int) -> Self:
         years = range(this_year - _YEARS_BACK, this_year + _YEARS_AHEAD + 1)
-        form = cls.with_fields({f"ore_{year}": MoneyField(f"Sökt belopp {year}") for year in years}, data=known)
+        form = cls.with_fields({f"ore_{year}": MoneyField(f"Sökt belopp {year}") for year in years}, data=initial)
         form.years = years
         return form
 
@@ -223,9 +227,9 @@ class NewApplicationForm(RegistrationForm):
             "contact": {"name": self.contact_name.data, "email": self.contact_email.data},
             "signatory": {"name": self.signatory.data},
         }
-        people = [
-            person | typed.pop(person.get("role"), {}) for person in self.stored.get("contacts", {}).get("people") or ()
-        ]
+        # The typed values update the first stored person of each role, or else add a person.
+        stored_people = self.stored.get("contacts", {}).get("people") or ()
+        people = [person | typed.pop(person.get("role"), {}) for person in stored_people]
         people += [{"role": role, **person} for role, person in typed.items()]
         people = [person for person in people if person.get("name") or person.get("email")]
         initiative = {
@@ -255,18 +259,19 @@ class ExtensionForm(RegistrationForm):
     def for_grant(
         cls, application_id: int, grant: changes.Grant, *, begun: bool, answers: Content | None = None
     ) -> Self:
+        """Build the form with a field for each cost and year, filled from the grant or the ``answers`` to amend."""
         change = changes.Change(changes.Topic.TIME, grant, begun)
         fields: dict[str, Any] = {"starts_on": DateField("Startdatum")} if begun else {}
         for row, cost in enumerate([*grant.texts, "Ny kostnad"], start=1):
             for year in change.years:
                 fields[changes.get_amount_field_name(year, row)] = MoneyField(f"{cost}, {year}")
-        known = {"starts_on": grant.starts_on, "ends_on": grant.ends_on, **changes.build_initial_amounts(change)}
+        initial = {"starts_on": grant.starts_on, "ends_on": grant.ends_on, **changes.build_initial_amounts(change)}
         if answers:
-            asked = changes.compute_requested_grant(changes.Change(changes.Topic.MONEY, grant, begun), answers)
-            known = {**answers[changes.CHANGE], **answers[changes.AMOUNTS]}
-            new_cost = known.get(f"text_{len(change.rows) + 1}")
-            known |= {"starts_on": asked.starts_on, "ends_on": asked.ends_on, "new_cost": new_cost}
-        form = cls.with_fields(fields, data=known)
+            requested = changes.compute_requested_grant(changes.Change(changes.Topic.MONEY, grant, begun), answers)
+            initial = {**answers[changes.CHANGE], **answers[changes.AMOUNTS]}
+            new_cost = initial.get(f"text_{len(change.rows) + 1}")
+            initial |= {"starts_on": requested.starts_on, "ends_on": requested.ends_on, "new_cost": new_cost}
+        form = cls.with_fields(fields, data=initial)
         form.years, form.change, form.extends_id = change.years, change, application_id
         return form
 

@@ -1,4 +1,8 @@
-"""The item or § that an application is registered on, and the applications that it may continue or repeat."""
+"""Queries for the page that registers an application which came as a file.
+
+They find the agenda item or § that the page was opened from, the grants that the application may extend, and earlier
+applications with the same file.
+"""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -25,7 +29,7 @@ from app.meetings.minutes.queries.writing import get_paragraph
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """An agenda item or a §. One that ``is_taken`` has a case that an application cannot replace."""
+    """The agenda item or § that an application is registered from. It ``is_taken`` if its case cannot be replaced."""
 
     meeting: Meeting
     heading: str
@@ -66,5 +70,5 @@ def list_applications_with_bytes(session: Session, checksums: Collection[str]) -
 
 
 def has_unsigned_ruling(session: Session, application: Application) -> bool:
-    """Tell whether a § rules on the application but is not signed yet. It need not have an agenda item."""
+    """Return whether a § rules on the application but is not signed yet. It need not have an agenda item."""
     return any(session.scalars(select(Paragraph.ruling).filter_by(case_id=application.case_id, record_id=None)))

@@ -1,4 +1,4 @@
-"""How the e-mails with a letter or an agreement have fared, as the page after a meeting shows it."""
+"""Show the delivery status of e-mailed decision letters and agreements on the checklist after a meeting."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 def list_messages(
     session: Session, application_id: int, file: FileVersion, *, until: datetime
 ) -> list[outbox.OutboxMessage]:
-    """List the e-mails that sent a document. A secret one is not attached, so they are known by their time."""
+    """List the e-mails that sent a document. They are matched by time, since a secret document is not attached."""
     messages = outbox.messages_about(session, subject_type=notifications.SUBJECT_TYPE, subject_id=application_id)
     return [
         message
@@ -33,7 +33,10 @@ def list_messages(
 
 
 def add_undelivered(row: Row, messages: Sequence[outbox.OutboxMessage]) -> Row:
-    """Reopen a row whose e-mail has not arrived, and offer to send it again. Say if it left as a Word file."""
+    """Return a checklist row that is marked as not done, with buttons to send again, if any e-mail did not arrive.
+
+    It also gets a remark if the document was sent as a Word file instead of a PDF.
+    """
     if remark := explain_word_files(map(outbox.get_status, messages)):
         row = replace(row, note=f"{row.note.removesuffix('.')}. {remark}" if row.note else remark)
     undelivered = [message for message in messages if outbox.get_status(message).state in UNDELIVERED_STATES]

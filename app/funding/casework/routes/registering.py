@@ -59,12 +59,13 @@ _NEXT_STEPS = {
 @pages.route("", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
 def register() -> ViewResponse:
-    """Take the file, and then show it beside the form."""
+    """Ask for the file, and then show it beside the form for registering or amending the application."""
     if request.method == "POST":
-        with db.reading_ahead():
+        with db.reading_ahead():  # scan the files before the write lock is taken
             if received := _find_received(_find_origin()):
                 read_uploads_ahead(file.content for file in received.files)
-    origin, amended = _find_origin(), _find_amended()
+    origin = _find_origin()
+    amended = _find_amended()
     if amended and (obstacle := amending.find_obstacle(db.session(), amended)):
         flash(format_error(obstacle), "warning")
         return redirect_to_page("applications.workspace", amended.id)
@@ -138,7 +139,8 @@ def _find_amended() -> Application | None:
 
 
 def _amend(application: Application, received: Received) -> ViewResponse:
-    answers, before = get_answers(db.session(), application.id), application.submissions[-1]
+    answers = get_answers(db.session(), application.id)
+    before = application.submissions[-1]
     form: RegistrationForm
     if change := application.form.change:
         granted_id = db.require(application.extends_id)
@@ -169,7 +171,7 @@ def _find_origin() -> Origin | None:
 
 
 def _find_received(origin: Origin | None) -> Received | None:
-    """Return what the URL names, or an item's only annex. ``fil=0`` asks for another file."""
+    """Return the files or the e-mail that the URL names, or else an item's only annex. ``fil=0`` asks for an upload."""
     session = db.session()
     if "file" in request.files:
         return None
@@ -205,7 +207,8 @@ def _build_form(received: Received, origin: Origin | None) -> RegistrationForm:
     form: RegistrationForm
     if granted_id := _get_id("insats"):
         current = db.or_404(in_force.find_in_force(session, granted_id))
-        form, calls = ExtensionForm.for_grant(granted_id, current.grant, begun=current.begun), []
+        form = ExtensionForm.for_grant(granted_id, current.grant, begun=current.begun)
+        calls = []
         obstacle = in_force.check_change_allowed(session, current.applications[-1], current)
         if obstacle and not form.is_submitted():
             form.add_domain_error(obstacle)

@@ -1,4 +1,8 @@
-"""Change the facts that the office has typed beside a received file: a correction, or a completion that has come."""
+"""Amend the facts that the office has typed for an application that came as a file.
+
+The amendment is a completion if the applicant has sent new files, and otherwise a correction of the office's own
+typing. Either becomes a new version of the application.
+"""
 
 from datetime import datetime, time
 
@@ -26,6 +30,7 @@ from app.kernel.text.swedish import format_day
 
 
 def find_obstacle(session: Session, application: Application) -> DomainError | None:
+    """Return the reason why the facts cannot be changed now, if there is one."""
     if application.state not in UNDECIDED:
         return DomainError("registering.settled")
     has_begun = application.state is ApplicationState.ON_AGENDA and proposals.meeting_has_begun(session, application)
@@ -45,12 +50,14 @@ def amend(
         raise DomainError("registering.stale")
     if (change := application.form.change) and choose_topic(change.before, facts.answers) is not change.topic:
         raise DomainError("registering.other_topic")
-    case, old_heading, old_organisation = db.require(application.case), application.heading, application.organisation
+    case = db.require(application.case)
+    old_heading, old_organisation = application.heading, application.organisation
     with refreshing_agendas(session, actor, application):
         if received.files:
             _complete(session, actor, application, received, facts)
         else:
             _correct(session, actor, application, facts)
+    # The case's heading and counterpart follow, unless the office has reworded them.
     register_cases.edit_case(
         session,
         actor=actor,
@@ -64,22 +71,23 @@ def amend(
 
 
 def _correct(session: Session, actor: Actor, application: Application, facts: Registration) -> None:
-    before, request = application.submissions[-1], queries.find_open_completion_request(session, application.id)
+    before = application.submissions[-1]
+    request = queries.find_open_completion_request(session, application.id)
     if request and completions.list_changed_page_keys(session, application, request):
         raise DomainError("registering.unsent")
     save_answers(session, actor, application, facts)
     if queries.get_answers(session, application.id) == before.content["sections"]:
         raise DomainError("registering.unchanged")
     years = map_applied_years(session, [application.id])[application.id]
-    is_known = facts.is_known_to_groups
-    if before.applied_years == {year: ore for year, ore in years.items() if ore}:
-        is_known = True
+    groups_knew_amount = facts.is_known_to_groups
+    if before.applied_years == {year: ore for year, ore in years.items() if ore}:  # no amount is corrected
+        groups_knew_amount = True
     # A group has both the file and the office's notes, so only the office can tell which amount it went by.
     for round_ in list_rounds(session, application.id):
         has_met = round_.position or (round_.meets_on and round_.meets_on < clock.today())
-        if is_known is None and has_met and not round_.earlier_version:
+        if groups_knew_amount is None and has_met and not round_.earlier_version:
             raise DomainError("registering.group_saw", field="group_saw")
-    correction = {"is_known_to_groups": bool(is_known)}
+    correction = {"is_known_to_groups": bool(groups_knew_amount)}
     after = submissions.create_submission(session, actor=actor, application=application, correction=correction)
     if request:
         request.before_number = after.number

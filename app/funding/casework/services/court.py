@@ -1,4 +1,4 @@
-"""Telling the applicant that a court has stayed or annulled the decision, and when that ends."""
+"""E-mail the applicant when a court has stayed or annulled the decision, and when that is lifted."""
 
 from sqlalchemy.orm import Session
 

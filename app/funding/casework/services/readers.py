@@ -1,4 +1,4 @@
-"""The grants that everybody reads on the web, for the pages that set a mark."""
+"""Warn that a grant is listed by name on the public web, on the pages that mark a case as confidential."""
 
 from sqlalchemy.orm import Session
 

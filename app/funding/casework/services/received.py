@@ -1,4 +1,4 @@
-"""The files or the e-mail that an application came in, from the upload until they are in its case."""
+"""Store, read and register the uploaded files or the e-mail that an application came in."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Received:
-    """Uploaded files, or one e-mail. The sender and the day are given only if its headers tell them."""
+    """Uploaded files, or one e-mail. ``sender`` and ``arrived_on`` are set only if the e-mail's headers give them."""
 
     files: Sequence[emails.Attachment]  # those that can be the application; an e-mail's own text comes last
     stored: Sequence[FileVersion] = ()
@@ -45,6 +45,7 @@ class Received:
 
     @property
     def documents(self) -> Sequence[emails.Attachment]:
+        """The files without the e-mail's own text."""
         return self.files[:-1] if self.text else self.files
 
     @property
@@ -128,7 +129,10 @@ def _read_message(session: Session, message: emails.Message, arrived_at: datetim
 def register_received(
     session: Session, actor: Actor, application: Application, received: Received, numbers: Sequence[int], day: date
 ) -> list[FileVersion]:
-    """Register the arrival as one record, and return the chosen files. An e-mail is registered whole."""
+    """Register the arrival as one record, and return the chosen files. An e-mail is registered whole.
+
+    ``numbers`` are the positions of the chosen files in ``received.files``, from 1.
+    """
     case = db.require(application.case)
     heading = "Komplettering av ansökan" if application.submissions else case.heading
     checksums = received.checksums
@@ -148,7 +152,7 @@ def register_received(
                 session, actor=actor, file_version_id=received.stored[0].id, case_id=case.id, facts=facts
             )
         session.flush()
-        text = received.text if len(received.files) in numbers else ""
+        text = received.text if len(received.files) in numbers else ""  # the e-mail's text is the last of the files
         usable, _ = saved_mail.unpack_letter(session, actor, record, record.files[0].file_version, text)
         by_checksum = {file.sha256: file for file in usable}
     session.flush()

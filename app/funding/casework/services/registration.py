@@ -1,4 +1,7 @@
-"""Register an application that came as a file, in one transaction. The file is the application."""
+"""Register an application that came as a file or by e-mail, in one transaction.
+
+The file itself is the application. The office types only the facts that lists, the decision and the agreement need.
+"""
 
 from sqlalchemy.orm import Session
 
@@ -35,7 +38,7 @@ def register_file(
         DomainError: as each of the steps does.
     """
     for file in received.stored:
-        lock_versions_with(session, file.sha256)  # of two clicks at once, one sees the other
+        lock_versions_with(session, file.sha256)  # so that a double click registers it once
     for earlier in list_applications_with(session, (), [file.id for file in received.stored]):
         raise DomainError("registering.done", number=earlier.case_number)
     application = _create_draft(session, actor, registration)
@@ -66,6 +69,7 @@ def _create_draft(session: Session, actor: Actor, registration: Registration) ->
 
 
 def save_answers(session: Session, actor: Actor, application: Application, registration: Registration) -> None:
+    """Save each page of typed answers, and raise the errors of all pages together."""
     faults = []
     for key, answers in registration.answers.items():
         row = queries.find_section_row(session, application.id, key)
@@ -109,6 +113,7 @@ def attach_files(
     registration: Registration,
     main_title: str,
 ) -> None:
+    """Register the chosen files and attach them to the application. The first one gets ``main_title``."""
     chosen = register_received(
         session, actor, application, received, registration.file_numbers, registration.received_on
     )

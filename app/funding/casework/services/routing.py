@@ -22,7 +22,7 @@ from app.meetings.minutes.services.cases import set_case
 
 
 def send_on(session: Session, actor: Actor, application: Application, routing: Routing) -> None:
-    """One that is meant for an agenda waits, ready for the board, while it lacks a meeting or a proposal."""
+    """Take the step that the office chose. An application for an agenda waits if it lacks a meeting or a proposal."""
     if routing.position:
         _record_position(session, actor, application, routing.position)
     if routing.destination is Destination.GROUP:
@@ -88,7 +88,7 @@ def _end_preparation(session: Session, actor: Actor, application: Application, r
 
 
 def _propose_grant(session: Session, actor: Actor, application: Application, routing: Routing) -> bool:
-    """Propose the whole amount, as the page says, unless the office, the group or the item wants something else."""
+    """Propose a full grant and return True, unless the office, the group or the agenda item wants something else."""
     if routing.writes_proposal or (routing.position and routing.position.stance is not Stance.GRANT):
         return False
     ruling = draft_proposal(None, list_applied_lines(session, application.id))
