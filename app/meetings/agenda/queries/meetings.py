@@ -318,8 +318,8 @@ def get_meeting_on(session: Session, day: date, body_id: int | None = None, *, l
                 if body_id in {None, moved_meeting.body_id}:
                     raise MovedMeeting(moved_meeting)
         raise NotFound
-    day_meeting: Meeting = row[0]
-    memo.memoize(session, f"outline of {day_meeting.id}", lambda: MeetingOutline(*row[1:]))
+    day_meeting: Meeting = row.Meeting
+    memo.memoize(session, f"outline of {day_meeting.id}", lambda: db.from_row(MeetingOutline, row))
     return day_meeting
 
 
@@ -350,9 +350,9 @@ def _list_outline_columns() -> list[ColumnElement[Any]]:
         .limit(1)
     )
     return [
-        items.scalar_subquery(),
-        first_summons.scalar_subquery(),
-        first_summons.with_only_columns(Summons.outside_on).scalar_subquery(),
+        items.scalar_subquery().label("item_count"),
+        first_summons.scalar_subquery().label("summons_sent_at"),
+        first_summons.with_only_columns(Summons.outside_on).scalar_subquery().label("summons_outside_on"),
     ]
 
 
