@@ -7,7 +7,7 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Date, Select, false, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.organisation.domain import Charter
@@ -19,9 +19,9 @@ from app.documents.files.domain import DOCX, EMAIL_ATTACHMENT_KIND, EMAIL_KIND, 
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.database import audit_log, db, memo, secrecy, text_search
+from app.kernel.database import audit_log, db, secrecy, text_search
 from app.kernel.database.db import Base
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared import Statement
 from app.kernel.text import emails, search_terms
 
 PAGE = 50
@@ -110,7 +110,6 @@ class RecordRow:
     moved_in: bool = False
     erased_at: datetime | None = None
     is_bound: bool = False  # to its case; only looked up ``with_bonds``
-    is_followed: bool = False  # from elsewhere; few are, so a page seldom has to ask how
 
     @property
     def days_late(self) -> int:
@@ -129,33 +128,6 @@ def get_case(session: Session, case_id: int) -> Case:
     if case is None or case.struck_at is not None:
         raise NotFound
     return case
-
-
-def get_case_for_page(session: Session, case_id: int) -> tuple[Case, bool]:
-    """Return a case, and whether it has moves or links. Few have, so its page seldom asks for them."""
-    record_ids = select(Record.id).filter_by(case_id=case_id)
-    is_moved = RecordMove.from_record_id.in_(record_ids) | RecordMove.to_record_id.in_(record_ids)
-    is_linked = (CaseLink.first_case_id == case_id) | (CaseLink.second_case_id == case_id)
-    has_ties = select(RecordMove.id).where(is_moved).exists() | select(CaseLink.id).where(is_linked).exists()
-    statement = select(Case, has_ties).where(Case.id == case_id, _CASE_NOT_VOIDED)
-    case, is_tied = db.or_404(session.execute(statement.options(joinedload(Case.responsible))).first())
-    return case, bool(is_tied)
-
-
-def may_have_row(session: Session, model: type[Base], case_id: int) -> bool:
-    """Say whether a case is worth looking up in a table that few cases are in. A page asks once for them all."""
-    if not memo.is_memoizing(session):
-        return True
-    rows = memo.memoize(session, "rare cases", lambda: set(map(tuple, db.fetch_rows(session, _select_rare_cases()))))
-    return (model.__tablename__, case_id) in rows or model.__tablename__ not in _RARE_TABLES
-
-
-_RARE_TABLES = ("budget_year", "year_document", "governing_document", "own_duty")
-
-
-@prepared
-def _select_rare_cases() -> Statement:
-    return union_all(*(select(literal(name), Base.metadata.tables[name].c.case_id) for name in _RARE_TABLES))
 
 
 def find_case(session: Session, number: str) -> Case | None:
@@ -304,26 +276,22 @@ def list_records(session: Session, case_id: int, *, with_bonds: bool = False) ->
             Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type, FileVersion.sha256
         )
         .add_columns((_build_is_bound() if with_bonds else false()).label("is_bound"))
-        .add_columns(_build_is_followed().label("is_followed"))
         .outerjoin(Record.files)
         .outerjoin(RecordFile.file_version)
         .where(Record.case_id == case_id, _RECORD_NOT_VOIDED)
         .order_by(Record.serial, RecordFile.id)
     )
-    files: dict[tuple[Record, bool, bool], list[FileRow]] = {}
+    files: dict[tuple[Record, bool], list[FileRow]] = {}
     for row in rows:
-        record_files = files.setdefault((row.Record, bool(row.is_bound), bool(row.is_followed)), [])
+        record_files = files.setdefault((row.Record, bool(row.is_bound)), [])
         if row.id is not None and row.Record.erased_at is None:
             record_files.append(db.from_row(FileRow, row))
-    return [
-        _build_record_row(row, tuple(held), is_bound=is_bound, is_followed=is_followed)
-        for (row, is_bound, is_followed), held in files.items()
-    ]
+    return [_build_record_row(row, tuple(held), is_bound=is_bound) for (row, is_bound), held in files.items()]
 
 
-def _build_record_row(row: Record, files: tuple[FileRow, ...], *, is_bound: bool, is_followed: bool) -> RecordRow:
+def _build_record_row(row: Record, files: tuple[FileRow, ...], *, is_bound: bool) -> RecordRow:
     mark = {name: getattr(row, f"confidentiality_{name}") for name in ("provision", "authority", "marked_on")}
-    return db.from_row(RecordRow, row, files=files, is_bound=is_bound, is_followed=is_followed, **mark)
+    return db.from_row(RecordRow, row, files=files, is_bound=is_bound, **mark)
 
 
 def get_record(session: Session, *, case_id: int, serial: int) -> Record:
@@ -398,12 +366,6 @@ def _build_is_bound() -> ColumnElement[bool]:
         *map(Record.id.in_, _select_references(Record, RecordMove)),
         Record.moved_in & or_(*map(Record.case_id.in_, _select_references(Case, CaseLink))),
     )
-
-
-@cache
-def _build_is_followed() -> ColumnElement[bool]:
-    columns = (column for table in Base.metadata.tables.values() for column in table.c if FOLLOWS_RECORD in column.info)
-    return or_(false(), *(select(column).where(column == Record.id).exists() for column in columns))
 
 
 class Move(NamedTuple):

@@ -12,7 +12,6 @@ from app.association.register.domain import CaseDeadline, CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
-from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.routes import between
 from app.decisions.matters.services.between import find_undecided_matter, get_matter
 from app.kernel.core import clock
@@ -174,7 +173,7 @@ def build_notification_panel(session: Session, meeting: Meeting, actor: Actor) -
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the decisions outside meetings in a case, for the case's page."""
-    if not (actor.may(domain.READ_DELEGATED) and get_contents(session, case.id).has_delegated):
+    if not actor.may(domain.READ_DELEGATED):
         return CasePanel()
     links = tuple(
         PanelLink(

@@ -8,7 +8,6 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.domain import READ_REGISTER, DecisionCited
-from app.association.register.queries import may_have_row
 from app.decisions.governing.domain import GoverningKind, Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.matters.domain import DoubtKind, classify_appeal
@@ -66,8 +65,6 @@ def get_document(session: Session, reader: Actor, document_id: int) -> Governing
 
 
 def find_by_case(session: Session, case_id: int) -> GoverningDocument | None:
-    if not may_have_row(session, GoverningDocument, case_id):
-        return None
     return session.scalar(select(GoverningDocument).filter_by(case_id=case_id))
 
 

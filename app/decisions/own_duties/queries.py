@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Record
-from app.association.register.queries import may_have_row
 from app.decisions.own_duties import domain
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
 from app.kernel.core import clock
@@ -49,8 +48,6 @@ def list_active(session: Session) -> Sequence[OwnDuty]:
 
 
 def list_for_case(session: Session, case_id: int) -> Sequence[OwnDuty]:
-    if not may_have_row(session, OwnDuty, case_id):
-        return []
     return session.scalars(_select_duties().where(OwnDuty.case_id == case_id)).unique().all()
 
 

@@ -14,7 +14,6 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.services import build_case_choices
-from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.routes import between
 from app.decisions.matters.services.between import find_undecided_matter, review_ruling
 from app.decisions.per_capsulam import forms, policies, queries, services
@@ -375,7 +374,7 @@ def _list_missing_voter_tasks(session: Session, question: PerCapsulamDecision) -
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the questions per capsulam in a case, for the case's page."""
-    if not (actor.may(policies.READ_PER_CAPSULAM) and get_contents(session, case.id).has_per_capsulam):
+    if not actor.may(policies.READ_PER_CAPSULAM):
         return CasePanel()
     links = tuple(
         PanelLink(

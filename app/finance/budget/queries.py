@@ -12,7 +12,6 @@ from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import MeetingAhead
-from app.association.register.queries import may_have_row
 from app.finance.activities.queries import list_counted_project_ids, read_activities
 from app.finance.books import queries as books
 from app.finance.books.models import Book
@@ -85,8 +84,6 @@ def find_budget_year(session: Session, year: int) -> BudgetYear | None:
 
 def find_budget_year_by_case(session: Session, case_id: int) -> BudgetYear | None:
     """Return the year whose budget a case is about."""
-    if not may_have_row(session, BudgetYear, case_id):
-        return None
     return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
 
 

@@ -139,9 +139,9 @@ def new_case() -> ViewResponse:
 def case(case_id: int) -> ViewResponse:
     """Show one case with its records."""
     session, actor = db.session(), require_actor()
-    stored_case, is_tied = queries.get_case_for_page(session, case_id)
+    stored_case = queries.get_case(session, case_id)
     records = queries.list_records(session, case_id, with_bonds=actor.may(domain.KEEP_REGISTER))
-    moves = queries.list_moves(session, case_id) if is_tied else []
+    moves = queries.list_moves(session, case_id)
     entries = audit_log.list_entries(session, stored_case)
     files = [file.id for record in records for file in record.files]
     messages = {file.sha256: file.size for record in records for file in record.files if file.is_email}
@@ -155,10 +155,10 @@ def case(case_id: int) -> ViewResponse:
         ),
         state_word=domain.STATE_WORDS[stored_case.state],
         records=records,
-        report_notes=map_report_notes(session, [record.id for record in records if record.is_followed]),
+        report_notes=map_report_notes(session, [record.id for record in records]),
         moved_out=[move for move in moves if move.from_case_id == case_id],
         moved_in={move.to_serial: move for move in moves if move.to_case_id == case_id},
-        linked_cases=queries.list_linked_cases(session, case_id) if is_tied else [],
+        linked_cases=queries.list_linked_cases(session, case_id),
         upload_limit=settings().max_upload,
         screenings=screen_messages(session, messages),
         signed=hooks.map_signed_copies(session, files),

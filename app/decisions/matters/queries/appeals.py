@@ -141,6 +141,13 @@ def has_annulled_decision(session: Session, case_id: int) -> bool:
     return bool(_list_appeals(session, Appeal.case_id == case_id, _STANDS_ANNULLED))
 
 
+def has_decision_between_meetings(session: Session, case_id: int) -> bool:
+    """Return whether a case has a delegated decision or a question per capsulam."""
+    has_delegated = exists().where(DelegatedDecision.case_id == case_id)
+    has_per_capsulam = exists().where(PerCapsulamDecision.case_id == case_id)
+    return bool(session.scalar(select(has_delegated | has_per_capsulam)))
+
+
 def list_awaiting_remedy(session: Session) -> list[Appeal]:
     """List the final annulments that the office has yet to bring to the board (13 kap. 15 § kommunallagen)."""
     appeals = _list_appeals(session, _STANDS_ANNULLED, Appeal.final_on.is_not(None), Appeal.remedied_on.is_(None))

@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import CompoundSelect, and_, false, null, or_, select, type_coerce
+from sqlalchemy import and_, false, null, or_, select, type_coerce
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
@@ -76,10 +76,6 @@ def list_releases(session: Session, case_ids: Collection[int]) -> Sequence[Recus
 
 @prepared
 def _select_entries(*, case_ids: Sequence[int]) -> Statement:
-    return select_entries(case_ids)
-
-
-def select_entries(case_ids: Sequence[int]) -> CompoundSelect[Any]:
     first = aliased(Paragraph)
     last = aliased(Paragraph)
     covers = and_(first.position <= Paragraph.position, or_(last.id.is_(None), Paragraph.position <= last.position))

@@ -18,7 +18,6 @@ from app.decisions.matters.forms import AppealForm, NewAppealForm
 from app.decisions.matters.models import Appeal
 from app.decisions.matters.queries import appeals as queries
 from app.decisions.matters.queries.appeals import Appealable
-from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.queries.findings import find_pending
 from app.decisions.matters.services import appeals as services
 from app.kernel.core.actor import Actor
@@ -170,11 +169,8 @@ def render_section(session: Session, meeting: Meeting, actor: Actor, _forms: Map
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if not actor.may(RECORD_APPEAL):
         return CasePanel()
-    contents = get_contents(session, case.id)
-    links = (
-        [_build_link(appeal) for appeal in queries.list_case_appeals(session, case.id)] if contents.has_appeals else []
-    )
-    if contents.has_delegated or contents.has_per_capsulam:
+    links = [_build_link(appeal) for appeal in queries.list_case_appeals(session, case.id)]
+    if queries.has_decision_between_meetings(session, case.id):
         links.append(PanelLink("Registrera överklagande", url_for("appeals.new_in_case", case_id=case.id)))
     return CasePanel("Överklaganden", tuple(links)) if links else CasePanel()
 

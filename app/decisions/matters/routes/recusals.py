@@ -12,7 +12,6 @@ from app.association.register import queries as register
 from app.association.register.domain import CasePanel
 from app.decisions.matters.domain import RELEASE_RECUSAL
 from app.decisions.matters.forms import ReleaseForm
-from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.queries.recusals import list_recusals, list_releases
 from app.decisions.matters.services import recusals
 from app.kernel.core.actor import Actor
@@ -46,7 +45,7 @@ def index(case_id: int) -> ViewResponse:
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    if not (actor.may(RELEASE_RECUSAL) and get_contents(session, case.id).has_recusals):
+    if not actor.may(RELEASE_RECUSAL):
         return CasePanel()
     notes = [recusal.sentence for recusal in list_recusals(session, [case.id])]
     if not notes and not list_releases(session, [case.id]):

@@ -15,7 +15,6 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import Verdict
 from app.association.register.models import Record
-from app.association.register.queries import may_have_row
 from app.documents.files.models import FileVersion
 from app.documents.sealing import queries as sealing
 from app.documents.sealing.models import PdfExport
@@ -97,8 +96,6 @@ def find_previous_document(session: Session, kind: PaperKind, year: int) -> Year
 
 def find_document_by_case(session: Session, case_id: int) -> YearDocument | None:
     """Return the document that a case is about, if any."""
-    if not may_have_row(session, YearDocument, case_id):
-        return None
     return session.scalar(select(YearDocument).filter_by(case_id=case_id))
 
 
