@@ -11,10 +11,6 @@ from sqlalchemy.orm import Session
 R = TypeVar("R")
 
 
-def is_memoizing(session: Session) -> bool:
-    return session.info.get("remembered") is not None
-
-
 def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
     """Call ``load`` once per read-only session and cache its result under ``key``.
 

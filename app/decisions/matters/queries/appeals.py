@@ -16,7 +16,8 @@ from app.decisions.matters.domain import AppealOutcome, Doubt, DoubtKind, Findin
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.decisions.matters.queries import findings, list_applied
 from app.decisions.per_capsulam.models import PerCapsulamDecision
-from app.kernel.database import db
+from app.kernel.database import db, memo
+from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.corrections.models import CorrectionProposal
@@ -179,6 +180,23 @@ def _is_before_board(session: Session, appeal: Appeal) -> bool:
     in_case = select(WaitingMatter).filter_by(case_id=appeal.case_id, kind=ItemKind.DECISION)
     is_waiting = any(matter.waits for matter in session.scalars(in_case))
     return is_waiting or bool(minutes.list_open_treatments(session, appeal.case_id))
+
+
+def may_have_doubts(session: Session) -> bool:
+    """Return whether any of the three sources of ``list_decision_doubts`` has a row, in any case.
+
+    Without this check, a page that lists applications would run several statements for each of them.
+    """
+    return memo.memoize(
+        session, "may have doubts", lambda: bool(db.fetch_rows(session, _select_may_have_doubts()).scalar())
+    )
+
+
+@prepared
+def _select_may_have_doubts() -> Statement:
+    has_finding = exists().where(findings.IS_OPEN)
+    has_waiting_correction = exists().where(CorrectionProposal.closed_at.is_(None))
+    return select(has_finding | has_waiting_correction | select(Appeal.id).exists())
 
 
 def list_decision_doubts(session: Session, case_id: int, record_id: int | None, reference: str) -> list[Doubt]:

@@ -2,49 +2,21 @@
 
 from collections.abc import Sequence
 from datetime import date
-from typing import Any, NamedTuple
+from typing import Any
 
-from sqlalchemy import and_, exists, func, or_, select
+from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.decisions.assignments.models import Commission
 from app.decisions.matters.domain import FindingKind
-from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
-from app.kernel.database import db, memo
+from app.decisions.matters.models import DecisionFinding, SignedRuling
+from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 
 IS_OPEN = DecisionFinding.closed_at.is_(None)
-
-
-class Pending(NamedTuple):
-    has_findings: bool
-    has_unconfirmed: bool
-    has_appeals: bool
-    has_waiting_corrections: bool
-
-    @property
-    def may_have_doubts(self) -> bool:
-        return self.has_findings or self.has_appeals or self.has_waiting_corrections
-
-
-def find_pending(session: Session) -> Pending:
-    """Check in one query for open findings, unconfirmed rulings, appeals and rättelser; usually there are none."""
-    return memo.memoize(session, "pending rulings", lambda: Pending(*db.fetch_rows(session, _select_pending()).one()))
-
-
-@prepared
-def _select_pending() -> Statement:
-    return select(
-        exists().where(IS_OPEN),
-        exists().where(SignedRuling.applied_at.is_(None)),
-        select(Appeal.id).exists(),
-        exists().where(CorrectionProposal.closed_at.is_(None)),
-    )
 
 
 def list_open(session: Session, *, locked: bool = False) -> Sequence[DecisionFinding]:

@@ -13,7 +13,7 @@ from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
 from app.decisions.matters.queries.between import Note, list_notes
-from app.decisions.matters.queries.findings import find_frozen_row, find_pending
+from app.decisions.matters.queries.findings import find_frozen_row
 from app.decisions.matters.services import audit, lifecycle, stating
 from app.decisions.matters.services.between import find_undecided_matter
 from app.decisions.matters.services.matter import Matter, find_matter
@@ -153,13 +153,13 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the stated rulings that this person could confirm."""
-    is_wanted = actor.may(CONFIRM_RULING) and find_pending(session).has_unconfirmed
-    waiting = queries.list_unconfirmed(session) if is_wanted else ()
+    if not actor.may(CONFIRM_RULING):
+        return []
     return [
         Task(
             f"Bekräfta beslutet om {matter.title}, som {row.stated_by} har angett",
             url_for("matters.ruling", case_id=row.case_id, record_id=row.record_id),
         )
-        for row in waiting
+        for row in queries.list_unconfirmed(session)
         if row.stated_by_id != actor.person_id and (matter := find_matter(session, row.case_id))
     ]

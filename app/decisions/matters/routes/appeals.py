@@ -18,7 +18,6 @@ from app.decisions.matters.forms import AppealForm, NewAppealForm
 from app.decisions.matters.models import Appeal
 from app.decisions.matters.queries import appeals as queries
 from app.decisions.matters.queries.appeals import Appealable
-from app.decisions.matters.queries.findings import find_pending
 from app.decisions.matters.services import appeals as services
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -177,7 +176,8 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the annulled decisions to bring back to the board."""
-    is_wanted = actor.may(RECORD_APPEAL) and find_pending(session).has_appeals
+    if not actor.may(RECORD_APPEAL):
+        return []
     return [
         Task(
             f"Ta upp det upphävda beslutet i styrelsen: {appeal.reference}",
@@ -185,5 +185,5 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             appeal.final_on,
             "utan oskäligt dröjsmål",
         )
-        for appeal in (queries.list_awaiting_remedy(session) if is_wanted else ())
+        for appeal in queries.list_awaiting_remedy(session)
     ]

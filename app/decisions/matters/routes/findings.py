@@ -139,8 +139,9 @@ def _build_url(session: Session, meeting_id: int, number: int | None, signed: De
 
 def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List one task for each § with open findings. A violation is due at once, before more is paid or signed."""
-    is_wanted = actor.may(REVIEW_FINDINGS) and queries.find_pending(session).has_findings
-    rows = queries.list_open(session) if is_wanted else ()
+    if not actor.may(REVIEW_FINDINGS):
+        return []
+    rows = queries.list_open(session)
     return [
         Task(
             ", ".join(filter(None, (f"Kontrollera beslutet: {first.title}", first.reference))),

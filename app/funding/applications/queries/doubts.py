@@ -9,8 +9,7 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.decisions.matters.domain import Doubt
-from app.decisions.matters.queries.appeals import list_decision_doubts
-from app.decisions.matters.queries.findings import find_pending
+from app.decisions.matters.queries.appeals import list_decision_doubts, may_have_doubts
 from app.funding.applications.domain import GRANTED
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
@@ -25,7 +24,7 @@ def list_doubts(session: Session, application_ids: Iterable[int]) -> list[Doubt]
 
     For a grant, pass all of its ``application_ids``: a doubt about one of its decisions stops all of its payments.
     """
-    if not find_pending(session).may_have_doubts:
+    if not may_have_doubts(session):
         return []
     doubts = []
     for application in _list_with_changed_grants(session, application_ids):

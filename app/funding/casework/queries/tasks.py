@@ -3,25 +3,17 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import Any, NamedTuple
+from typing import Any
 
 from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.models import (
-    Application,
-    Collaborator,
-    CompletionRequest,
-    EarlierCall,
-    GroupMeeting,
-    Preparation,
-)
+from app.funding.applications.models import Application, Collaborator, CompletionRequest
 from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
-from app.funding.preparation.queries.summonses import NOTES_TASK_TERM, may_need_sending
-from app.kernel.database import db, memo
+from app.kernel.database import db
 from app.kernel.database.prepared import Statement, execute, prepared
 
 
@@ -34,33 +26,6 @@ def list_case_ids(session: Session, ids: Collection[int]) -> Sequence[tuple[int,
 def select_unregistered_case_ids() -> Select[int | None]:
     """Select the case ids of submitted applications that are not yet registered."""
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
-
-
-class RareTasks(NamedTuple):
-    """Whether there may be any task of each kind."""
-
-    questions: bool
-    changed_calls: bool
-    summonses: bool
-    rounds: bool
-
-
-def check_rare_tasks(session: Session, today: date) -> RareTasks:
-    statement = _select_rare_tasks(today=today, since=today - NOTES_TASK_TERM)
-    return memo.memoize(session, f"rare tasks {today}", lambda: RareTasks(*db.fetch_rows(session, statement).one()))
-
-
-@prepared
-def _select_rare_tasks(*, today: date, since: date) -> Statement:
-    questions = select(Question.id).where(Question.answered_at.is_(None))
-    unsettled = (
-        select(EarlierCall.id)
-        .join(EarlierCall.application)
-        .where(~EarlierCall.is_settled, Application.state.in_(sorted(domain.ONGOING)))
-    )
-    summoned = select(GroupMeeting.id).where(may_need_sending(today, since))
-    rounds = select(Preparation.id).where(Preparation.closed_at.is_(None))
-    return select(questions.exists(), unsettled.exists(), summoned.exists(), rounds.exists())
 
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:

@@ -20,7 +20,6 @@ from app.funding.calls.services.notices import map_untold
 from app.funding.casework.queries import after_decision
 from app.funding.casework.queries.tasks import (
     WaitingRow,
-    check_rare_tasks,
     list_case_ids,
     list_own_open_completions,
     list_unanswered_questions,
@@ -53,13 +52,9 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
             tasks += differences.list_tasks(session)
         office_tasks = [_build_office_task(session, row, today) for row in waiting]
         tasks += [task for task in office_tasks if task is not None]
-        rare = check_rare_tasks(session, today)
-        if rare.questions:
-            tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
-        if rare.changed_calls:
-            tasks += _list_changed_call_tasks(session, today)
-        if rare.summonses:
-            tasks += list_sending_tasks(session, today)
+        tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
+        tasks += _list_changed_call_tasks(session, today)
+        tasks += list_sending_tasks(session, today)
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks
@@ -229,7 +224,7 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
     if group_seat(actor, None):
         requested = preparation_queries.list_requested_opinions(session, actor.person_id, today)
         tasks = [_build_opinion_task(row) for row in requested if row.waits]
-    if is_office(actor, None) and check_rare_tasks(session, today).rounds:
+    if is_office(actor, None):
         open_rounds = preparation_queries.list_open_rounds(session)
         stranded = [round_ for round_ in open_rounds if _is_left_by_group(round_)]
         tasks += map(_build_stranded_task, stranded)

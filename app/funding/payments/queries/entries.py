@@ -2,9 +2,8 @@
 
 from collections.abc import Sequence
 from datetime import date
-from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, exists, func, select
+from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, defaultload, joinedload, selectinload
 
 from app.funding.applications.models import Application
@@ -12,40 +11,10 @@ from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import models
-from app.funding.payments.domain import WITH_ASSOCIATION, PaymentKind, RequestState
+from app.funding.payments.domain import PaymentKind
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, execute, prepared
-
-_IS_TO_BE_VOIDED = Payment.doubted_by_id.is_not(None) & Payment.struck_on.is_(None)
-HAS_DOUBTFUL_ACCOUNT = PaymentRequest.is_account_in_doubt & PaymentRequest.sent_on.is_not(None)
-
-
-class RareWork(NamedTuple):
-    """Whether there is any row of each kind. Most days there is none, and loading none still costs."""
-
-    requests: bool  # that are with the association, or approved
-    payments_to_void: bool
-    missing_payments: bool
-    claims: bool
-    doubtful_accounts: bool
-
-
-def check_rare_work(session: Session) -> RareWork:
-    return memo.memoize(
-        session, "rare money work", lambda: RareWork(*db.fetch_rows(session, _select_rare_work()).one())
-    )
-
-
-@prepared
-def _select_rare_work() -> Statement:
-    return select(
-        exists().where(PaymentRequest.state.in_(sorted({*WITH_ASSOCIATION, RequestState.APPROVED}))),
-        exists().where(_IS_TO_BE_VOIDED),
-        exists().where(Initiative.payments_missing.is_(True)),
-        exists().select_from(models.RepaymentClaim),
-        exists().where(HAS_DOUBTFUL_ACCOUNT),
-    )
 
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
@@ -70,7 +39,7 @@ def list_payments_to_void(session: Session) -> Sequence[Payment]:
 
 @prepared
 def _select_doubted() -> Statement:
-    return _select_payments(_IS_TO_BE_VOIDED)
+    return _select_payments(Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
 
 
 def list_line_changes(session: Session, initiative: Initiative) -> Sequence[LineChange]:

@@ -13,7 +13,6 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments.domain import GIROS, RequestState
 from app.funding.payments.models import PaymentRequest
-from app.funding.payments.queries.entries import HAS_DOUBTFUL_ACCOUNT
 from app.funding.payments.queries.requests import list_requests
 from app.kernel.core import clock
 
@@ -87,6 +86,7 @@ def _list_approved_to(session: Session, initiative: Initiative, name: str) -> li
 def list_doubtful_accounts(session: Session) -> Sequence[PaymentRequest]:
     """List the first request to each account that may be another party's."""
     first: dict[tuple[int, str], PaymentRequest] = {}
-    for request in session.scalars(select(PaymentRequest).where(HAS_DOUBTFUL_ACCOUNT).order_by(PaymentRequest.id)):
+    is_doubtful = PaymentRequest.is_account_in_doubt & PaymentRequest.sent_on.is_not(None)
+    for request in session.scalars(select(PaymentRequest).where(is_doubtful).order_by(PaymentRequest.id)):
         first.setdefault((request.initiative_id, request.giro), request)
     return list(first.values())

@@ -24,7 +24,6 @@ from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import Citation, map_citations
 from app.funding.payments.queries.costs import read_balance
-from app.funding.payments.queries.entries import check_rare_work
 from app.funding.payments.queries.payees import list_doubtful_accounts
 from app.funding.payments.services.reviewing import needs_reconfirmation
 from app.funding.reports import queries as reports
@@ -73,17 +72,16 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
         return
     handles = actor.may(HANDLE_MONEY)
     states = domain.WITH_ASSOCIATION | {RequestState.APPROVED}
-    work = check_rare_work(session)
-    for payment_request in queries.list_requests_in_states(session, states) if work.requests else ():
+    for payment_request in queries.list_requests_in_states(session, states):
         if task := _build_request_task(session, actor, payment_request):
             yield payment_request.initiative_id, task
-    for payment in queries.list_payments_to_void(session) if work.payments_to_void else ():
+    for payment in queries.list_payments_to_void(session):
         if any(seat.person_id == actor.person_id for seat in queries.list_void_confirmers(session, payment)):
             url_args: dict[str, Any] = {"initiative_id": payment.initiative_id, "entry_id": payment.id}
             text = f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} för {payment.initiative.name}"
             href = url_for("money.strike", kind="betalning", **url_args)
             yield payment.initiative_id, Task(text, href, mine=True)
-    for row in list_doubtful_accounts(session) if handles and work.doubtful_accounts else ():
+    for row in list_doubtful_accounts(session) if handles else ():
         href = url_for("payees.account_holder", initiative_id=row.initiative_id, number=row.number)
         yield row.initiative_id, Task(f"Ange vem {row.giro.lower()} tillhör i {row.initiative.name}", href)
     yield from _iter_office_tasks(session) if handles else ()
@@ -91,7 +89,7 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
 
 def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     """Yield (initiative id, task) for earlier payments, settling, closing and claims."""
-    for initiative in queries.list_with_missing_payments(session) if check_rare_work(session).missing_payments else ():
+    for initiative in queries.list_with_missing_payments(session):
         href = url_for("money.earlier", initiative_id=initiative.id)
         yield (initiative.id, Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href))
     unclaimed = dict(debts.list_unclaimed(session))
@@ -124,7 +122,7 @@ def _iter_debt_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     for initiative, number, ore in debts.list_unreported(session):
         text = f"Begär slutrapporten igen för {initiative.name}: {format_kronor(ore)} är inte slutredovisat"
         yield initiative.id, Task(text, url_for("reports.report", initiative_id=initiative.id, number=number))
-    for claim in queries.list_outstanding_claims(session) if check_rare_work(session).claims else ():
+    for claim in queries.list_outstanding_claims(session):
         text = f"Bevaka återbetalningen av {claim.amount_words} för {claim.initiative.name}"
         text += "" if claim.giro else ", och meddela vilket konto som gäller"
         href = url_for("money.show", initiative_id=claim.initiative_id)

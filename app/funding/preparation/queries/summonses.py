@@ -76,10 +76,10 @@ def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeti
 
 @prepared
 def _select_summoned(*, today: date, since: date) -> Statement:
-    return select_meetings().where(may_need_sending(today, since))
+    return select_meetings().where(_may_need_sending(today, since))
 
 
-def may_need_sending(today: date, since: date) -> ColumnElement[bool]:
+def _may_need_sending(today: date, since: date) -> ColumnElement[bool]:
     """Build a condition: a summoned meeting is coming, or was held lately with points and has no notes sent."""
     lacks_notes = and_(
         GroupMeeting.held_on >= since,
