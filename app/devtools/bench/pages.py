@@ -122,7 +122,7 @@ def measure_papers(installation: Installation) -> BenchRow:
     with app.app_context():
         while read_next_file():
             pass
-    return _measure_meeting_page(PAPERS, budgets.PAPERS, installation)
+    return _measure_meeting_page(PAPERS, budgets.PAGE, installation)
 
 
 def measure_writing(folder: Path) -> Iterator[BenchRow]:
@@ -134,8 +134,8 @@ def measure_writing(folder: Path) -> Iterator[BenchRow]:
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(writing, meeting, None)
     [minutes] = measure_page(*MINUTES, (app, client))
-    for page, budget in ((agenda, budgets.AGENDA), (minutes, budgets.MINUTES)):
-        yield BenchRow(page.label, page.floor_ms, page.own_ms, budget, page.note)
+    for page in (agenda, minutes):
+        yield BenchRow(page.label, page.floor_ms, page.own_ms, budgets.PAGE, page.note)
 
 
 def measure_years(folder: Path) -> Iterator[BenchRow]:
@@ -154,7 +154,7 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
 
 def _measure_growth(year_count: int, label: str, path: str, installations: Sequence[Installation]) -> BenchRow:
     young, old = measure_page(label, path, *installations)
-    if label in budgets.LISTS and old.own_ms > CLOSE_SHARE * min(budgets.GROWTH * young.own_ms, budgets.LISTS[label]):
+    if label not in dict(SEARCHES) and old.own_ms > CLOSE_SHARE * min(budgets.GROWTH * young.own_ms, budgets.PAGE):
         young, old = measure_page(label, path, *installations, rounds=CLOSE_ROUNDS)
     return _build_growth_row(year_count, young, old)
 
@@ -165,7 +165,7 @@ def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
     if old.label in dict(SEARCHES):  # it may grow, since it counts all that it finds
         return BenchRow(label, old.floor_ms, old.own_ms, budgets.SEARCH, note)
     note += f" (budget {budgets.GROWTH})"
-    return BenchRow(label, old.floor_ms, old.own_ms, budgets.LISTS[old.label], note, growth <= budgets.GROWTH)
+    return BenchRow(label, old.floor_ms, old.own_ms, budgets.PAGE, note, growth <= budgets.GROWTH)
 
 
 def _build_installation(folder: Path, items: int = ITEMS, outcome_years: int = 0) -> Installation:

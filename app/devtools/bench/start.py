@@ -67,7 +67,7 @@ def _measure_start(env: dict[str, str], cookie: str, load_ms: float) -> Iterator
             view = partial(_time_view, web_pid, port, path, cookie)
             first, *later = (reference.measure_scaled(view) for _ in range(1 + ROUNDS))
             label, note = f"first view in a new process: {name}", "floor: a later view"
-            yield BenchRow(label, statistics.median(later), first, budgets.FIRST_VIEWS[name], note)
+            yield BenchRow(label, statistics.median(later), first, budgets.PAGE, note)
 
 
 def _time_command(env: dict[str, str], argument: str, rounds: int = ROUNDS) -> float:
