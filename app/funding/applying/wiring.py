@@ -23,9 +23,7 @@ from app.funding.applying.routes import (
     submissions,
 )
 from app.funding.applying.services import attachments, board_day, completions_by_mail, declines, detaching, handover
-from app.funding.applying.services.completions import on_overtaken
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
-from app.funding.preparation.services.taking_up import completion_overtaken
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 from app.meetings.agenda.queries.holders import other_recipients
@@ -51,6 +49,5 @@ def init_app(app: Flask) -> None:
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
-    completion_overtaken.subscribe(on_overtaken)
     deeds.offered.subscribe(completions_by_mail.list_deeds)
     exposures.subscribe(completions_by_mail.list_exposures)

@@ -31,6 +31,7 @@ from app.funding.ledger.queries import (
     read_initiative,
     sum_granted,
 )
+from app.funding.payments.queries import debts
 from app.funding.reports.queries import get_schedule
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
@@ -384,7 +385,7 @@ def _end(grant: Initiative) -> ViewResponse:
         "initiative": grant,
         "is_early": services.is_before_last_day(grant),
         "warnings": services.list_ending_warnings(db.session(), grant),
-        "unclaimed": sum(services.unclaimed(db.session(), grant)),
+        "unclaimed": debts.sum_unclaimed(db.session(), grant),
     }
     template = "funding/initiatives/end.html"
     return form.render(template, **values) if is_confirmed else render_template(template, form=form, **values)

@@ -24,6 +24,7 @@ from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, Ini
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.ledger.queries import build_initiative_activity, sum_granted
+from app.funding.payments.queries import debts, list_payments
 from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -49,15 +50,6 @@ last_day_changed: Hook[[Session, Actor, Initiative], None] = Hook()
 
 reopened: Hook[[Session, Actor], None] = Hook()
 """Tells the budget, which gives a standing initiative nothing while it is ended."""
-
-settled: Hook[[Session, Initiative], bool] = Hook()
-"""Answers whether a grant's money has been settled."""
-
-unclaimed: Hook[[Session, Initiative], int] = Hook()
-"""Answers with the öre that a grant's owner owes, and that are neither claimed nor waived."""
-
-ending_warnings: Hook[[Session, Initiative], list[str]] = Hook()
-"""Answers with what the office should know before it ends a grant early."""
 
 _CASE_HEADING = "Eget projekt: {}"
 
@@ -385,7 +377,7 @@ def end_initiative(session: Session, *, actor: Actor, initiative_id: int, last_d
     initiative = _lock_initiative(session, initiative_id)
     facts = load_initiative_facts(session, initiative)
     if not is_before_last_day(initiative):
-        facts = replace(facts, has_unclaimed_debt=any(unclaimed(session, initiative)))
+        facts = replace(facts, has_unclaimed_debt=debts.sum_unclaimed(session, initiative) != 0)
         _transition(session, actor, initiative, InitiativeEvent.END, "avslutade insatsen", facts)
         return initiative
     if last_day is None or not initiative.starts_on <= last_day <= facts.today:
@@ -399,7 +391,13 @@ def end_initiative(session: Session, *, actor: Actor, initiative_id: int, last_d
 
 
 def list_ending_warnings(session: Session, initiative: Initiative) -> list[str]:
-    warnings = [warning for answer in ending_warnings(session, initiative) for warning in answer]
+    """List the payments that an early end cannot stop, and the reports that it may contradict."""
+    warnings = [
+        f"Rekvisition {payment.request.number} på {format_kronor(payment.ore)} står på utbetalningslista "
+        f"{payment.listed.number}. Kontakta den som betalar listan, om betalningen ska stoppas."
+        for payment in list_payments(session, initiative)
+        if payment.request and payment.listed and not (payment.paid_on or payment.struck_on)
+    ]
     schedule = report_queries.get_schedule(session, initiative)
     if reported_to := max((schedule.rows[number].ends_on for number in schedule.accepted), default=None):
         warnings.append(
@@ -442,7 +440,7 @@ def _load_reopening_facts(session: Session, initiative: Initiative) -> Initiativ
         agreement_signed=True,
         starts_on=initiative.starts_on,
         today=clock.today(),
-        is_settled=any(settled(session, initiative)),
+        is_settled=debts.is_settled(session, initiative),
         is_revoked=initiative.first_application.outcome not in GRANTED,
     )
 

@@ -5,16 +5,13 @@ from flask import Flask
 from app.association.register.services.hooks import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
-from app.funding.initiatives.services import ending_warnings, initiative_panels, last_day_changed, settled, unclaimed
+from app.funding.initiatives.services import initiative_panels, last_day_changed
 from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
-from app.funding.payments.queries import debts
 from app.funding.payments.routes import accounts, payees, paying, requesting
-from app.funding.payments.services import accepting, adjusting, waivers
+from app.funding.payments.services import adjusting
 from app.funding.reports.queries.acceptance import claimed_costs, settled_versions
-from app.funding.reports.services import costs_accepted, costs_changing, taken
-from app.funding.reports.services.statements import costs_stated
 from app.kernel.core import errors
 from app.kernel.core.todo import tasks
 
@@ -27,14 +24,7 @@ def init_app(app: Flask) -> None:
     agreement_signed.subscribe(adjusting.on_agreement_signed)
     claimed_costs.subscribe(queries.list_claimed_costs)
     settled_versions.subscribe(queries.is_settled_against)
-    costs_stated.subscribe(accepting.on_costs_stated)
-    costs_changing.subscribe(waivers.lower_groundless_waivers)
-    costs_accepted.subscribe(waivers.require_ground_for_waivers)
-    taken.subscribe(debts.sum_taken)
-    ending_warnings.subscribe(accounts.list_ending_warnings)
     last_day_changed.subscribe(adjusting.on_last_day_changed)
-    settled.subscribe(debts.is_settled)
-    unclaimed.subscribe(debts.sum_unclaimed)
     awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(routes.list_payment_tasks)
     initiative_panels.subscribe(routes.build_money_panel)

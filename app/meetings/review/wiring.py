@@ -7,7 +7,6 @@ from app.kernel.core import errors
 from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes import services as minutes
-from app.meetings.minutes.services.taking_back import minutes_dropped
 from app.meetings.review import domain, routes, services
 from app.meetings.review.domain import word_edits
 from app.meetings.review.routes import drafts as draft_pages
@@ -21,7 +20,6 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     minutes.unlocked.subscribe(services.notify_earlier_signers)
     minutes.paragraph_leaving.subscribe(drafts.on_paragraph_removed)
-    minutes_dropped.subscribe(drafts.on_minutes_dropped)
     workspace_panels.subscribe(routes.build_review_panel)
     tasks.subscribe(routes.list_review_tasks)
     urgently_awaited.subscribe(reminders.list_awaited)

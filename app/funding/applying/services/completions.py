@@ -237,11 +237,6 @@ def withdraw_request(session: Session, *, actor: Actor | None, application_id: i
     return completion
 
 
-def on_overtaken(session: Session, actor: Actor | None, application_id: int, number: int) -> None:
-    """Withdraw a request whose answer the board did not wait for."""
-    withdraw_request(session, actor=actor, application_id=application_id, number=number)
-
-
 def move_due_date(session: Session, *, actor: Actor, application_id: int, number: int, due_on: date) -> None:
     """Give an open request another last day, register that and e-mail the applicant.
 

@@ -6,7 +6,6 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, abort, flash, render_template, request
-from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.domain import clean_filename_part
@@ -298,16 +297,6 @@ def settle(initiative_id: int) -> ViewResponse:
         offset=offset,
         balance=read_balance(db.session(), initiative),
     )
-
-
-def list_ending_warnings(session: Session, initiative: Initiative) -> list[str]:
-    """Name the money that an early end cannot stop by itself."""
-    return [
-        f"Rekvisition {payment.request.number} på {format_kronor(payment.ore)} står på utbetalningslista "
-        f"{payment.listed.number}. Kontakta den som betalar listan, om betalningen ska stoppas."
-        for payment in queries.list_payments(session, initiative)
-        if payment.request and payment.listed and not (payment.paid_on or payment.struck_on)
-    ]
 
 
 def _is_secret(initiative: Initiative) -> bool:

@@ -17,7 +17,8 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 
-def on_costs_stated(session: Session, actor: Actor, initiative: Initiative, years: Collection[int]) -> None:
+def take_over_claimed_costs(session: Session, actor: Actor, initiative: Initiative, years: Collection[int]) -> None:
+    """Let a statement of accepted costs replace the costs that claims disallow in these years."""
     queries.lock_initiative(session, initiative)
     for part in claimed_costs.list_not_taken_over(session, initiative):
         if part.year in years:

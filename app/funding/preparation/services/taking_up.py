@@ -6,20 +6,17 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
+from app.funding.applying.services import completions
 from app.funding.preparation import queries
 from app.funding.preparation.services import links, notices
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Hook
-
-completion_overtaken: Hook[[Session, Actor | None, int, int], None] = Hook()
-"""Withdraws an application's (its id) open request for completion (its number)."""
 
 
 def end_preparation(session: Session, actor: Actor | None, application: Application) -> None:
     """Make the application ready for the board, and withdraw any open request for completion or for opinions."""
     if completion := application_queries.find_open_completion_request(session, application.id):
-        completion_overtaken(session, actor, application.id, completion.number)
+        completions.withdraw_request(session, actor=actor, application_id=application.id, number=completion.number)
     if application.state is ApplicationState.SUBMITTED:
         advance_application(
             session, actor, application, ApplicationEvent.REGISTER, "registrerade ansökan", completion_open=False

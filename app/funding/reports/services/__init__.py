@@ -19,6 +19,8 @@ from app.documents.kinds.reports import INSATSRAPPORT
 from app.funding.figures import services as figures
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
+from app.funding.payments.queries import debts
+from app.funding.payments.services import waivers
 from app.funding.payments.services.carrying import carry_unused_money
 from app.funding.reports import documents, domain, notifications, queries
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
@@ -31,22 +33,12 @@ from app.funding.reports.services import corrections, statements
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.sensitive import truncated_personal_numbers
 from app.kernel.text.stored_text import pack_texts, spell_out_links
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
-
-taken: Hook[[Session, Initiative], int] = Hook()
-"""Answers with the öre of a grant that are paid or approved, and not repaid."""
-
-costs_changing: Hook[[Session, Initiative], None] = Hook()
-"""A report or a statement is about to change which costs are accepted."""
-
-costs_accepted: Hook[[Session, Initiative], None] = Hook()
-"""Tells that other accepted costs apply from now on. A subscriber may refuse them."""
 
 _record_audit = audit_log.Recorder("report")
 _transition = audit_log.Transitioner(REPORT_MACHINE)
@@ -199,7 +191,7 @@ def accept_report(
     statement: Mapping[Line, Refusal] | None = None,
 ) -> None:
     """Accept a report, except for the costs in ``statement``, and e-mail the owner; start the initiative if due."""
-    costs_changing(session, initiative)
+    waivers.lower_groundless_waivers(session, initiative)
     schedule = queries.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     is_sent = row.state is ReportState.SENT
@@ -209,7 +201,7 @@ def accept_report(
         raise DomainError("report.costs_closed")
     _mark_accepted(session, actor, row)
     carry_unused_money(session, actor, initiative)
-    costs_accepted(session, initiative)
+    waivers.require_ground_for_waivers(session, initiative)
     has_begun = max(initiative.starts_on, initiative.grant.signed_on) <= clock.today()
     if has_begun and initiative.state is InitiativeState.AGREED:
         initiatives.start_initiative(session, actor=actor, initiative_id=initiative.id)
@@ -229,14 +221,14 @@ def restate_costs(
     statement: Mapping[Line, Refusal],
 ) -> None:
     """Change what is not accepted of the report that applies, until the settlement, and e-mail the owner."""
-    costs_changing(session, initiative)
+    waivers.lower_groundless_waivers(session, initiative)
     schedule = queries.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     review = load_review(session, schedule, number, to_accept=False)
     if review is None:
         raise DomainError("report.costs_closed")
     if statements.save_statement(session, actor, schedule, review, statement):
-        costs_accepted(session, initiative)
+        waivers.require_ground_for_waivers(session, initiative)
         session.refresh(row)
         flag_modified(row, "state")  # outdates the pages that show the earlier statement
         _record_audit(session, actor, row, "restated", "ändrade vilka kostnader som godtas")
@@ -285,7 +277,9 @@ def waive_report(session: Session, *, actor: Actor, initiative: Initiative, numb
 
 def is_needed_for_settlement(session: Session, schedule: queries.Schedule, number: int) -> bool:
     """Return whether this is the final report of a grant that has money to account for."""
-    return schedule.period(number).final and not schedule.initiative.is_own and any(taken(session, schedule.initiative))
+    if not schedule.period(number).final or schedule.initiative.is_own:
+        return False
+    return debts.sum_taken(session, schedule.initiative) != 0
 
 
 def fit_final_deadline(session: Session, initiative: Initiative) -> date | None:

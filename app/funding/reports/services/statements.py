@@ -2,24 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sqlalchemy.orm import Session
 
+from app.funding.payments.services import accepting
 from app.funding.reports.domain.acceptance import Line, Refusal, validate_nothing_after, validate_statement
 from app.funding.reports.models import DisallowedCost, ReportVersion
 from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.acceptance import Review, describe_claim, find_governing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Hook
-
-if TYPE_CHECKING:
-    from app.funding.initiatives.models import Initiative
-
-costs_stated: Hook[[Session, Actor, Initiative, Collection[int]], None] = Hook()
-"""Called with the years whose refused costs have been stated or changed."""
 
 
 def save_statement(
@@ -51,7 +44,7 @@ def save_statement(
             _add_row(actor, version, question.line, answer)
         changed_years.add(question.line[1])
     if changed_years:
-        costs_stated(session, actor, schedule.initiative, changed_years)
+        accepting.take_over_claimed_costs(session, actor, schedule.initiative, changed_years)
     return bool(changed_years)
 
 

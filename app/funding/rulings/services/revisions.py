@@ -23,6 +23,7 @@ from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payment_queries
+from app.funding.payments.queries import debts
 from app.funding.payments.services import revising as payment_revising
 from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.funding.rulings import queries
@@ -203,7 +204,7 @@ def _check_signed(session: Session, application: Application, current: Applicati
 def _check_revocation_is_annulled(session: Session, application: Application) -> None:
     """A revoked grant comes back only after a court has annulled the revocation, and before the settlement."""
     initiative = _find_initiative(session, application)
-    is_settled = initiative is not None and any(initiative_services.settled(session, initiative))
+    is_settled = initiative is not None and debts.is_settled(session, initiative)
     record_id = application.decision_record_id
     if is_settled or record_id is None or not is_record_annulled(session, record_id):
         raise DomainError("revision.revoked")

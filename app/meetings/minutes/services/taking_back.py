@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState, SummonsKind
@@ -33,12 +32,10 @@ from app.meetings.minutes.services.adjournments import delete_adjournment
 from app.meetings.minutes.services.roster import delete_roster
 from app.meetings.minutes.services.session import format_closing_sentence
 from app.meetings.minutes.services.writing import log_removed_paragraph
+from app.meetings.review.services import drafts
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
-
-minutes_dropped: Hook[[Session, int], None] = Hook()
-"""Called with a meeting's id when its draft minutes are deleted."""
 
 # Each table comes before those that it refers to.
 _ACTS: tuple[type[Any], ...] = (
@@ -132,7 +129,7 @@ def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, not
         log_removed_paragraph(session, actor, meeting, session.get_one(models.Paragraph, paragraph.id), beside)
     for row in rows:
         access.paragraph_leaving(session, row.id)
-    minutes_dropped(session, meeting.id)
+    drafts.delete_draft_requests(session, meeting.id)
     for annex in item_queries.list_annex_entities(session, meeting.id):
         if annex.ruling_digest and annex.agenda_item_id:
             item_id = annex.agenda_item_id

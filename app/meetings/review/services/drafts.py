@@ -143,7 +143,7 @@ def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
     _record_audit(session, actor, meeting, "draft_read", "läste klart utkastet till protokoll")
 
 
-def on_minutes_dropped(session: Session, meeting_id: int) -> None:
+def delete_draft_requests(session: Session, meeting_id: int) -> None:
     """Stop asking anybody to read a draft that is gone. Its comments stay for the next one."""
     session.execute(delete(DraftRequest).filter_by(meeting_id=meeting_id))
 
