@@ -1,4 +1,7 @@
-"""Stored payments, payment lists, moves, waivers and claims."""
+"""Queries for an initiative's stored money entries: payments, payment lists, moves, releases, waivers and claims.
+
+A wrong entry is never deleted. It is voided, which sets ``struck_on``.
+"""
 
 from collections.abc import Sequence
 from datetime import date
@@ -33,12 +36,13 @@ def _select_payments_missing() -> Statement:
 
 
 def list_payments_to_void(session: Session) -> Sequence[Payment]:
-    """List the entered payments that somebody has asked to have voided."""
-    return execute(session, _select_doubted()).scalars().unique().all()
+    """List the payments whose voiding waits for a second person."""
+    return execute(session, _select_to_be_voided()).scalars().unique().all()
 
 
 @prepared
-def _select_doubted() -> Statement:
+def _select_to_be_voided() -> Statement:
+    # ``doubted_by_id`` is the first of the two people, who has asked for the voiding.
     return _select_payments(Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
 
 
@@ -85,7 +89,7 @@ def list_paid_in_year(session: Session, year: int) -> Sequence[Payment]:
 
 
 def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
-    """List the payments made during a year, or at another time from that year's grants, with what a list shows."""
+    """List the payments made during a year, or at another time from that year's grants."""
     statement = _select_paid_in_or_for(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
     return execute(session, statement).unique().scalars().all()
 
@@ -141,28 +145,24 @@ def _select_claims() -> Statement:
 
 
 def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple[str, int], models.VoidableEntry]:
-    """Map (URL kind, id) to each of the office's own entries that can still be voided."""
-    manual_kinds = {PaymentKind.EARLIER, PaymentKind.REPAID}
+    """Map (the kind's name in URLs, id) to each entry that the office has made by hand and can still void."""
+    entries: dict[tuple[str, int], models.VoidableEntry] = {}
     last_signed_day = grant_queries.get_last_signed_move_day(initiative)
-    changes = [
-        line_change
-        for line_change in list_line_changes(session, initiative)
-        if not line_change.target or line_change.made_on > last_signed_day
-    ]
-    entries: dict[tuple[str, int], models.VoidableEntry] = {
-        **{
-            ("betalning", payment.id): payment
-            for payment in list_payments(session, initiative)
-            if payment.kind in manual_kinds
-        },
-        **{("andring", line_change.id): line_change for line_change in changes},
-        **{("eftergift", waiver.id): waiver for waiver in list_waivers(session, initiative)},
-        **{("aterkrav", claim.id): claim for claim in list_outstanding_claims(session, initiative)},
-    }
+    changes = list_line_changes(session, initiative)
+    for payment in list_payments(session, initiative):
+        if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID}:
+            entries["betalning", payment.id] = payment
+    for change in changes:
+        if not change.target or change.made_on > last_signed_day:  # a move stays once an agreement includes it
+            entries["andring", change.id] = change
+    for waiver in list_waivers(session, initiative):
+        entries["eftergift", waiver.id] = waiver
+    for claim in list_outstanding_claims(session, initiative):
+        entries["aterkrav", claim.id] = claim
     return {key: entry for key, entry in entries.items() if not entry.struck_on}
 
 
 def get_association_giro(session: Session) -> str:
-    """Return the account that the association named in its latest claim."""
+    """Return the bank account that the association named in its latest claim."""
     latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
     return session.scalar(latest.where(models.RepaymentClaim.giro != "")) or ""

@@ -1,4 +1,4 @@
-"""The parties that an initiative's money is paid to, and the accounts that each is known to have."""
+"""The parties that an initiative's money is paid to, and their known bank accounts (``giro``)."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -54,18 +54,18 @@ def load_payee(session: Session, initiative: Initiative, name: str = "") -> Paye
     owner_side = initiatives.load_access(session, initiative).owner_side
     approved = _list_approved_to(session, initiative, name)
     giros = [request.giro for request in approved]
-    certain = [request.giro for request in approved if request.is_other_party or request.written_by_id in owner_side]
+    trusted = [request.giro for request in approved if request.is_other_party or request.written_by_id in owner_side]
     numbers = [request.organisation_number for request in approved if request.is_other_party and request.payee == name]
     agreed_signatories = []
     for grant in reversed(grant_queries.list_grants(session, initiative)):
         if grant.application.organisation == name:
             answers = applications.get_answers(session, grant.application.id).get("organisation", {})
-            stated = [f"{kind} {answers[kind.lower()]}" for kind in GIROS if answers.get(kind.lower())]
-            giros += stated
-            certain += stated
+            stated_giros = [f"{kind} {answers[kind.lower()]}" for kind in GIROS if answers.get(kind.lower())]
+            giros += stated_giros
+            trusted += stated_giros
             agreed_signatories.append(grant.agreement.owner_signatory)
             numbers.append(answers.get("organisation_number") or "")
-    proposed = _get_first(giros if len(set(giros)) == 1 else certain)
+    proposed = _get_first(giros if len(set(giros)) == 1 else trusted)
     signatories = [request.signatory for request in approved if request.giro == proposed]
     return Payee(name, _get_first(numbers), tuple(giros), proposed, _get_first(signatories + agreed_signatories))
 
@@ -85,8 +85,8 @@ def _list_approved_to(session: Session, initiative: Initiative, name: str) -> li
 
 def list_doubtful_accounts(session: Session) -> Sequence[PaymentRequest]:
     """List the first request to each account that may be another party's."""
-    first: dict[tuple[int, str], PaymentRequest] = {}
+    first_by_account: dict[tuple[int, str], PaymentRequest] = {}
     is_doubtful = PaymentRequest.is_account_in_doubt & PaymentRequest.sent_on.is_not(None)
     for request in session.scalars(select(PaymentRequest).where(is_doubtful).order_by(PaymentRequest.id)):
-        first.setdefault((request.initiative_id, request.giro), request)
-    return list(first.values())
+        first_by_account.setdefault((request.initiative_id, request.giro), request)
+    return list(first_by_account.values())

@@ -1,4 +1,4 @@
-"""What happens to an initiative's money when the office says which costs it does not accept."""
+"""Update an initiative's money when the office has stated which reported costs it refuses."""
 
 from __future__ import annotations
 
