@@ -20,10 +20,13 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.reports import queries as reports
+from app.funding.reports.queries.acceptance import load_reported_costs
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import memo
+from app.kernel.core.money import format_kronor
+from app.kernel.database import db, memo
+from app.kernel.text.swedish import join_words
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +55,11 @@ class InForce:
     # The initiative is in a finished state.
     over: bool
     is_standing: bool = False
+
+    @property
+    def carries_from(self) -> int:
+        """The first year whose unused money an extension that is begun today may carry."""
+        return min(clock.today(), self.grant.ends_on).year
 
     def moved_since(self, change: Change) -> dict[Line, int]:
         """Return the öre per line that the office has moved since the change was begun."""
@@ -153,6 +161,35 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
 
 def _without_zeros(amounts: Mapping[Line, int]) -> dict[Line, int]:
     return {line: ore for line, ore in amounts.items() if ore}
+
+
+def describe_money_left_behind(session: Session, current: InForce, grant: Grant, carries_from: int) -> str:
+    """Warn of the money that ``grant`` leaves unused in years that no extension carries; empty if there is none."""
+    initiative = db.require(initiatives.find_initiative_for_application(session, current.applications[0].id))
+    costs = load_reported_costs(session, initiative, always=True)
+    carried_years = carrying.map_carrying_years(session, initiative)
+    unused = Counter(grant.amounts)
+    unused.subtract(costs.reported)
+    unused.subtract(current.released)
+    amounts = []
+    for year, ore in changes.sum_by_year(unused).items():
+        if ore > 0 and year < carries_from and year not in carried_years:
+            amount = f"{format_kronor(ore)} för {year}"
+            amounts.append(amount if costs.covers(year) else f"högst {amount} (året är inte färdigrapporterat)")
+    if not amounts:
+        return ""
+    return (
+        f"oförbrukade medel från tidigare år följer inte med förlängningen: {join_words(amounts)}. "
+        "Ska de användas behöver ansökan sänka det årets belopp och höja ett senare års lika mycket. "
+        "Styrelsen kan också flytta dem senare, efter en ansökan om Flytt till andra år."
+    )
+
+
+def describe_change_leaving_money(session: Session, current: InForce, change: Change, after: Grant) -> str:
+    """Return :func:`describe_money_left_behind` for an extension without new money, and "" for other changes."""
+    if change.topic is not Topic.TIME or change.carries_from is None:
+        return ""
+    return describe_money_left_behind(session, current, after, change.carries_from)
 
 
 def find_replacing_change(session: Session, application: Application) -> Application | None:

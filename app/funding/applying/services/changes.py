@@ -7,7 +7,6 @@ from app.funding.applications import queries, services
 from app.funding.applications.domain.changes import Change, Topic
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
-from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -34,7 +33,7 @@ def begin_change(
         current.begun,
         moved=tuple(current.moved.items()),
         carried=tuple(current.carried.items()),
-        carries_from=min(clock.today(), current.grant.ends_on).year,
+        carries_from=current.carries_from,
     )
     draft = drafts.create_draft(
         session,

@@ -14,7 +14,7 @@ from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.documents import kinds
 from app.documents.files import services as file_services
-from app.funding.agreements.queries.in_force import find_in_force_in_chain
+from app.funding.agreements.queries.in_force import describe_change_leaving_money, find_in_force_in_chain
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
@@ -46,7 +46,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.mail.templating import render_email
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.minutes.services import leaving_out
@@ -181,11 +181,12 @@ def _check_change(
     if obstacle := check_change_submittable(session, application, current):
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:
-        minimums = (
-            current.compute_minimum_amounts(change, changes.compute_requested_grant(change, content)) if current else {}
-        )
+        after = changes.compute_requested_grant(change, content)
+        minimums = current.compute_minimum_amounts(change, after) if current else {}
         yield from changes.check_change(change, content, minimums)
         yield from changes.list_change_warnings(change, content, current.used if current else {})
+        if current and (sentence := describe_change_leaving_money(session, current, change, after)):
+            yield build_warning(changes.AMOUNTS, "", "change.left_behind", capfirst(sentence))
         if current and change.topic is changes.Topic.OWNER:
             initiative = db.require(find_initiative_for_application(session, current.applications[0].id))
             if (balance := read_balance(session, initiative)).ore:

@@ -44,7 +44,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, download, show_inline
 from app.kernel.text.emails import Attachment
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import capfirst, format_day
 
 pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
 
@@ -236,6 +236,10 @@ def _render_form(
 ) -> ViewResponse:
     session, message, checksum = db.session(), received.message, received.message_sha256
     group_ids = [body.id for body in preparation.list_groups(session)]
+    continued = in_force.find_in_force(session, form.extends_id) if form.extends_id else None
+    left_behind = ""
+    if continued and not amended:
+        left_behind = in_force.describe_money_left_behind(session, continued, continued.grant, continued.carries_from)
     return form.render(
         "funding/casework/amend.html" if amended else "funding/casework/register.html",
         amended=amended,
@@ -249,7 +253,8 @@ def _render_form(
         kinship=message and find_kinship(session, checksum, message),
         duplicates=queries.list_applications_with_bytes(session, received.checksums),
         grants=queries.list_running_grants(session),
-        continued=form.extends_id and in_force.find_in_force(session, form.extends_id),
+        continued=continued,
+        left_behind=capfirst(left_behind),
         has_groups=bool(group_ids),
         coming=meeting_queries.list_meetings_since(session, group_ids, clock.today()),
     )

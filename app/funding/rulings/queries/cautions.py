@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from app.funding.agreements.queries.in_force import find_in_force_in_chain
+from app.funding.agreements.queries.in_force import describe_change_leaving_money, find_in_force_in_chain
 from app.funding.applications.models import Application
 from app.funding.rulings.domain import GRANTING, AppliedLine, Ruling, compute_grant_after, describe_unfunded_end
 from app.funding.rulings.queries import build_matter
@@ -18,7 +18,7 @@ _BELOW_PAID = (
 def list_ruling_cautions(
     session: Session, application: Application, ruling: Ruling, lines: Sequence[AppliedLine]
 ) -> list[str]:
-    """Warn if the grant's last years get no money, or if a change cuts a line below what is paid (rule CHANGE)."""
+    """Warn of last years without money, a line cut below what is paid (rule CHANGE), and money left behind."""
     matter = build_matter(application)
     if sentence := describe_unfunded_end(ruling, matter, lines):
         return [sentence]
@@ -29,4 +29,7 @@ def list_ruling_cautions(
     if current is None or application in current.applications:  # once agreed, its baseline is out of date
         return []
     after = compute_grant_after(change, matter, ruling, lines)
-    return [_BELOW_PAID.format(**details) for details in current.list_shortfalls(change, after)]
+    cautions = [_BELOW_PAID.format(**details) for details in current.list_shortfalls(change, after)]
+    if sentence := describe_change_leaving_money(session, current, change, after):
+        cautions.append(sentence)
+    return cautions

@@ -1,11 +1,13 @@
 """A grant's balance, and unspent money across New Year. Each year has 80 000 kr for staff and 20 000 kr for rent."""
 
+import re
 from datetime import date
 
 import pytest
 
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements.domain.operations import build_initiative_amounts_table
+from app.funding.agreements.queries import in_force
 from app.funding.initiatives.queries.granted import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
@@ -17,9 +19,11 @@ from app.funding.reports.queries import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.kernel.core.errors import DomainError
+from tests.factories import board
 from tests.factories.changes import Story, collapse_whitespace
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
+from tests.integration.funding.casework.test_registering import drop, find_latest, submit
 from tests.integration.funding.payments.cashier import TODAY, Cashier, read_column
 
 pytestmark = pytest.mark.slow
@@ -258,3 +262,53 @@ def test_an_extension_that_is_decided_after_new_year_carries_the_rest(paid_grant
     at_year_end = Ledger.on(read_entries(grant.session), date(2017, 12, 31))
     table = build_initiative_amounts_table(at_year_end, 2017, row.activity, row.balance)
     assert [line.cells[0].value // KR for line in table.rows] == [100_000, -30_000, 70_000]
+
+
+def read_left_behind(page):
+    """Return the amounts that a page says do not follow the extension."""
+    return re.findall(r"följer inte med förlängningen: (.*?)\.", collapse_whitespace(page.words))
+
+
+def test_an_extension_begun_after_new_year_warns_of_last_years_unused_money(paid_grant):
+    grant = paid_grant(2018)
+    story = grant.story
+    story.on("2018-01-10")
+    application = story.write("time", ends_on="2019-03-31")
+    unreported = read_left_behind(story.owner.get(f"/ansokningar/{application.id}/kontroll"))
+    assert unreported == ["högst 85 000 kr för 2017 (året är inte färdigrapporterat)"]
+
+    grant.report("2018-01-20", 50_000)
+    story.send(application)
+    board.propose(grant.session, grant.world, application)
+
+    proposal = story.office.get(f"/ansokningar/{application.id}/forslag")
+    assert read_left_behind(proposal) == ["30 000 kr för 2017"]
+
+
+def test_the_office_is_warned_of_unused_money_and_can_register_its_move_with_the_extension(paid_grant):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    story = grant.story
+    url = drop(story.office, query=f"?insats={story.first.id}")
+    assert read_left_behind(story.office.get(url)) == ["30 000 kr för 2017"]
+
+    moved = {"ore_2017_1": "50 000", "ore_2018_1": "110 000"}
+    submit(story.office, url, {"received_on": "2018-01-20", "ends_on": "2019-03-31", **moved}, do="agenda")
+
+    application = find_latest(grant.session)
+    proposal = story.office.get(f"/ansokningar/{application.id}/forslag")
+    assert (proposal.status_code, read_left_behind(proposal)) == (200, [])
+    story.decide(application)
+    story.agree(application)
+    grant.session.expire_all()
+    assert grant.years[:2] == [(70_000, 70_000, 70_000), (130_000, 0, 30_000)]
+
+
+def test_no_warning_of_money_that_an_earlier_extension_will_carry(paid_grant):
+    grant = paid_grant(2018)
+    grant.change("time", ends_on="2019-03-31")
+    grant.story.on("2018-01-10")
+
+    current = in_force.find_in_force(grant.session, grant.story.first.id)
+
+    assert in_force.describe_money_left_behind(grant.session, current, current.grant, current.carries_from) == ""
