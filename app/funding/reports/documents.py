@@ -17,7 +17,7 @@ from app.funding.ledger.domain import Ledger
 from app.funding.ledger.domain import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
-from app.funding.reports.domain.sheet import Sheet, list_report_warnings
+from app.funding.reports.domain.sheet import Sheet, list_report_warnings, sum_unused
 from app.funding.reports.queries import InitiativeYear, Schedule, Situation
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -149,12 +149,16 @@ def _build_money_context(sheet: Sheet) -> Context:
     notes = []
     if question := sheet.questions.get("forecast"):
         notes.append(f"{question.label}: {format_kronor(sheet.count('forecast'))}.")
-    if sheet.period.final and used < granted:
+    if sheet.period.final and (unused := sum_unused(sheet)):
         notes.append(
-            f"{format_kronor(granted - used)} av det beviljade är inte använt. "
-            "Det som är utbetalt men "
-            "inte använt betalas tillbaka."
+            f"{format_kronor(unused)} av det beviljade är inte använt. "
+            "Det som är utbetalt men inte använt betalas tillbaka."
         )
+        if (overspent := unused - (granted - used)) > 0:
+            notes.append(
+                f"På andra rader är {format_kronor(overspent)} mer än beviljat använt. "
+                "Det räknas bara av om medel flyttas dit."
+            )
     return {
         "pengar": [
             build_row(f"{line.text} {line.year}", line.ore, sheet.count(name)) for name, line in sheet.lines.items()

@@ -449,6 +449,15 @@ def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
         yield DomainError("report.forecast", field="forecast", year=year, used=format_kronor(used_ore))
 
 
+def sum_unused(sheet: Sheet) -> int:
+    """Sum the öre that the budget lines have left. A line that is overspent takes nothing from the others."""
+    left = {(line.text, line.year): line.ore - sheet.count(name) for name, line in sheet.lines.items()}
+    for text, year in sorted(left):
+        if year in sheet.carrying_years and left[text, year] > 0 and (text, year + 1) in left:
+            left[text, year + 1] += left.pop((text, year))
+    return sum(ore for ore in left.values() if ore > 0)
+
+
 def iter_money_warnings(sheet: Sheet) -> Iterator[str]:
     """Yield warnings for amounts above the grant, or below the previous report's."""
     to_be_carried: dict[tuple[str, int], int] = {}

@@ -1,6 +1,7 @@
 """A grant's balance, and unspent money across New Year. Each year has 80 000 kr for staff and 20 000 kr for rent."""
 
 import re
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -14,7 +15,7 @@ from app.funding.ledger.queries import read_entries
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
-from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field
+from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field, sum_unused
 from app.funding.reports.queries import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.rulings.queries.invariants import list_money_violations
@@ -312,3 +313,35 @@ def test_no_warning_of_money_that_an_earlier_extension_will_carry(paid_grant):
     current = in_force.find_in_force(grant.session, grant.story.first.id)
 
     assert in_force.describe_money_left_behind(grant.session, current, current.grant, current.carries_from) == ""
+
+
+def read_final_amounts(grant, row):
+    """Return the kronor that the final report's page gives as unused and as overspent."""
+    words = collapse_whitespace(grant.story.office.get(f"/insatser/{grant.initiative.id}/rapporter/{row.number}").words)
+    return re.findall(r"(\d{1,2} 000) kr (av det beviljade är inte använt|mer än beviljat använt)", words)
+
+
+def test_the_final_report_does_not_set_one_years_overspending_against_anothers_unused_money(paid_grant):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    grant.report("2018-08-10", 50_000, next_staff=30_000)
+
+    row = grant.report("2019-01-20", 50_000, next_staff=85_000)
+
+    # 30 000 kr for staff in 2017 and the 20 000 kr for rent in 2018.
+    assert read_final_amounts(grant, row) == [
+        ("50 000", "av det beviljade är inte använt"),
+        ("5 000", "mer än beviljat använt"),
+    ]
+
+
+def test_the_final_report_counts_carried_money_in_the_year_that_it_is_carried_to(paid_grant):
+    grant = paid_grant(2017)
+    grant.change("time", ends_on="2018-05-31")
+    grant.story.on("2018-01-20")
+    send_report(grant.session, grant.director, grant.initiative, {STAFF: 50_000 * KR, RENT: 20_000 * KR})
+    final = build_sheet(grant.session, get_schedule(grant.session, grant.initiative), 3)
+
+    answers = final.answers | {name_used_field(*NEXT_STAFF): 25_000 * KR}
+
+    assert sum_unused(replace(final, answers=answers)) == 5_000 * KR
