@@ -192,6 +192,24 @@ def describe_change_leaving_money(session: Session, current: InForce, change: Ch
     return describe_money_left_behind(session, current, after, change.carries_from)
 
 
+def list_sharing_contacts(session: Session, application: Application) -> list[Application]:
+    """List the other applications that have the same contacts as this one.
+
+    The owner's people belong to one application, and a short change under way has a copy of them. A change of owner
+    is left out, since its people become the new owner's.
+    """
+    current = find_in_force_in_chain(session, application)
+    if current is None:
+        return []
+    initiative = db.require(initiatives.find_initiative_for_application(session, current.applications[0].id))
+    under_way = list_changes_under_way(session, initiative.application_ids)
+    borrowing = [change for change in under_way if change.topic not in {None, Topic.OWNER}]
+    group = [initiatives.get_current_owner_application(initiative), *borrowing]
+    if application not in group:
+        return []
+    return [other for other in group if other is not application]
+
+
 def find_replacing_change(session: Session, application: Application) -> Application | None:
     """Return the latest change whose agreement has replaced this application's."""
     current = find_in_force_in_chain(session, application)

@@ -4,6 +4,7 @@ from typing import Any
 
 from flask import flash
 
+from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import policies
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
@@ -125,7 +126,8 @@ def change_contact(application_id: int) -> ViewResponse:
         replace_contact, leaving_id=form.leaving.data or None, **_build_invitation_kwargs(application.id)
     ):
         return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, form.mailed)
-    return form.render("funding/applying/contact.html", application=application)
+    sharing = list_sharing_contacts(session, application)
+    return form.render("funding/applying/contact.html", application=application, sharing=sharing)
 
 
 def load_comments_context(application_id: int, key: str) -> dict[str, object]:

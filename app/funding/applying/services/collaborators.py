@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
+from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PART_WORDS, WriterPart
@@ -121,25 +122,45 @@ def replace_contact(
 ) -> Collaborator:
     """Make a person a submitter, inviting them if needed; optionally remove another.
 
-    Everybody on the applicant's side is notified, including the one who leaves.
+    An initiative and its change under way get the same replacement. Everybody on the applicant's side is notified,
+    including the one who leaves.
 
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    earlier_recipients = notifications.list_recipients(session, application)
+    sharing = list_sharing_contacts(session, application)
+    earlier_recipients = [
+        recipient for each in (application, *sharing) for recipient in notifications.list_recipients(session, each)
+    ]
     person = ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
+    new_contact, log_text = _set_contact(session, actor, application, person, leaving_id)
+    for other in sharing:
+        _set_contact(session, actor, other, person, leaving_id)
+    notify_added_collaborator(session, application, person, colleague, page, actor=actor)
+    email = render_email(
+        "funding/applying/email/contact_replaced.txt", application=application, editor=actor.name, change=log_text
+    )
+    others = [row for row in earlier_recipients if row.email.lower() != (person.email or "").lower()]
+    notifications.queue_emails(session, application, email, to=others)
+    return new_contact
+
+
+def _set_contact(
+    session: Session, actor: Actor, application: Application, person: Person, leaving_id: int | None
+) -> tuple[Collaborator, str]:
+    """Make the replacement in one application; return the new contact and the log's text."""
     collaborator_by_person = {
         collaborator.person_id: collaborator
-        for collaborator in application_queries.list_collaborators(session, application_id)
+        for collaborator in application_queries.list_collaborators(session, application.id)
     }
     new_contact = collaborator_by_person.get(person.id) or add_collaborator(
         session, actor, application, person, WriterPart.SUBMIT
     )
     new_contact.part = WriterPart.SUBMIT
-    if new_contact not in application_queries.list_remaining_collaborators(session, application_id):
+    if new_contact not in application_queries.list_remaining_collaborators(session, application.id):
         new_contact.added_at = clock.now()  # she had left, and is back
     leaving = collaborator_by_person.get(leaving_id or 0)
     replacement_text = ""
@@ -150,13 +171,7 @@ def replace_contact(
     log_text = f"gjorde {person.name} till kontakt för {subject_word}{replacement_text}"
     details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
     record_audit(session, actor, application, "replace_contact", log_text, **details)
-    notify_added_collaborator(session, application, person, colleague, page, actor=actor)
-    email = render_email(
-        "funding/applying/email/contact_replaced.txt", application=application, editor=actor.name, change=log_text
-    )
-    others = [row for row in earlier_recipients if row.email.lower() != (person.email or "").lower()]
-    notifications.queue_emails(session, application, email, to=others)
-    return new_contact
+    return new_contact, log_text
 
 
 def get_comments_place(application_id: int) -> str:

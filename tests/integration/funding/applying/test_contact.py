@@ -4,14 +4,19 @@ from __future__ import annotations
 
 from datetime import date
 
+import pytest
+
 from app.association.accounts.models import Person
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.services import leaving
+from app.association.register.services.cases import open_case
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.changes import Topic
 from app.funding.applications.services import Colleague, add_collaborator
 from app.funding.applying.services import collaborators, handover
 from tests.factories.applications import create_application
+from tests.factories.changes import Story
 from tests.factories.leaving import record_leaving
 
 
@@ -112,3 +117,27 @@ def test_a_handover_leaves_an_application_alone_that_the_leaver_is_no_longer_in(
     duty.slot.put(db_session, director, application.id, leaver.id, None)
 
     assert (list_parts(db_session, application), outbox()) == ([(contact.id, WriterPart.SUBMIT)], [])
+
+
+@pytest.mark.parametrize(
+    ("topic", "state"),
+    [
+        (Topic.OWNER, ApplicationState.SUBMITTED),
+        (Topic.TIME, ApplicationState.DRAFT),
+        (Topic.TIME, ApplicationState.WITHDRAWN),
+    ],
+)
+def test_the_contact_of_another_change_gets_no_right_to_the_initiative(
+    db_session, clock, new_client, sign_in, topic, state
+):
+    story = Story(db_session, clock, new_client, sign_in)
+    change = story.write(topic)
+    change.case = open_case(db_session, actor=story.actor, heading="Ändring", responsible_id=story.actor.person_id)
+    change.state = state
+    db_session.flush()
+    nils = {"given_name": "Nils", "family_name": "Nyström", "email": "nils@medlefors.example", "leaving": "0"}
+
+    assert story.office.post(f"/ansokningar/{change.id}/byt-kontakt", data=nils).status_code == 303
+
+    assert len(list_parts(db_session, change)) == 2
+    assert list_parts(db_session, story.first) == [(story.user.person_id, WriterPart.SUBMIT)]

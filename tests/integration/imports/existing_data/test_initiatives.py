@@ -15,6 +15,7 @@ from app.association.reminders.services import send_due_reminders
 from app.finance.activities.queries import read_activities
 from app.finance.activities.services import store_activity
 from app.funding.agreements.queries import find_agreement
+from app.funding.applications import notifications
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries
 from app.funding.ledger.domain.activities import Activity, ActivityKind
@@ -31,6 +32,7 @@ from tests.factories.changes import Story
 from tests.factories.moving import DATA, submit_review, upload_for_import
 from tests.factories.people import create_login, create_person, create_seat, create_world
 from tests.factories.reports import send_report
+from tests.integration.funding.casework.test_registering import drop, find_latest, submit
 
 LIST = DATA / "4-beviljade-insatser" / "beviljade_insatser.csv"
 TEXT = DATA / "4-beviljade-insatser" / "Pågående insatser.docx"
@@ -190,6 +192,34 @@ def test_contact_of_imported_initiative_can_report_request_and_change(db_session
     assert "2019-06-30" in new_client().get(f"/beviljade-insatser/{story.initiative.id}").words
     undo_import(office, story.done)
     assert story.frame == dict.fromkeys((2016, 2017, 2018), 150_000)
+
+
+@pytest.mark.parametrize("is_added_to_extension", [True, False])
+def test_a_contact_is_the_same_for_the_initiative_and_its_extension(
+    db_session, clock, new_client, sign_in, is_added_to_extension
+):
+    story = ImportedStory(db_session, clock, new_client, sign_in)
+    url = drop(story.office, query=f"?insats={story.first.id}")
+    submit(story.office, url, {"received_on": "2017-10-02", "ends_on": "2019-06-30"}, do="agenda")
+    extension = find_latest(db_session)
+    page = f"/ansokningar/{(extension if is_added_to_extension else story.first).id}/byt-kontakt"
+
+    def read_addresses():
+        db_session.expire_all()
+        return (
+            [recipient.email for recipient in notifications.list_recipients(db_session, extension)],
+            [email for _, email in reports.list_initiative_recipients(db_session, story.initiative)],
+        )
+
+    assert "gäller både insatsen och" in story.office.get(page).words
+    story.fill(story.office, page, leaving="0", given_name="Fatima", family_name="Hadad", email=story.user.email)
+    assert read_addresses() == ([story.user.email], [story.user.email])
+    assert story.owner.get(story.home).status_code == 200
+
+    nora = {"given_name": "Nora", "family_name": "Ek", "email": "nora@alvby.example"}
+    story.fill(story.office, page, leaving=str(story.user.person_id), **nora)
+    assert read_addresses() == ([nora["email"]], [nora["email"]])
+    assert story.owner.get(story.home).status_code == 404
 
 
 @pytest.mark.parametrize("register_first", [True, False])
