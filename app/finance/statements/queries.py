@@ -417,7 +417,15 @@ def _load_participation(
         for row in year_situation.initiative_years
     }
     return Participation(
-        year, initiatives, year_situation.results, summary, year_situation.outside, previous, unaccepted, attended
+        year,
+        initiatives,
+        year_situation.results,
+        summary,
+        year_situation.outside,
+        previous,
+        unaccepted,
+        attended,
+        late_start_note=reports.describe_late_starts(schedules, year),
     )
 
 

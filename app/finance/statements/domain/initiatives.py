@@ -66,6 +66,7 @@ class Participation:
     unaccepted_note: str = ""
     # People at courses and other activities, by initiative id; None for a small group.
     attended: Mapping[int, int | None] = field(default_factory=dict)
+    late_start_note: str = ""  # names the initiatives whose participants are counted for only the year's last part
 
     @property
     def attended_total(self) -> str | None:
@@ -229,10 +230,13 @@ def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exh
 
 
 def list_incomplete_reports(participation: Participation, until: date) -> Iterator[MissingInput]:
-    """Yield the initiatives whose accepted reports do not reach the end of a document's period.
+    """Yield the initiatives whose accepted reports do not cover a document's period.
 
     Part of a year needs only the reports whose periods have ended within it.
     """
+    if participation.late_start_note:
+        text = f"{participation.late_start_note} Det står i bilagan, men skriv det också där texten nämner antalet."
+        yield MissingInput(text, f"/rapporter/laget?ar={participation.year}", stops=False)
     is_annual = is_year_end(until)
     for initiative in participation.initiatives:
         due_to = until if is_annual else min(until, initiative.reportable_to)

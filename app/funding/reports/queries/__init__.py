@@ -461,7 +461,8 @@ def load_situation(
         _closes_year(initiative_year.latest) for initiative_year in initiative_years if initiative_year.latest
     )
     is_complete = is_closed and not list_unreported_names(relevant_schedules, year)
-    before = compute_year_results(year - 1) if is_complete else None
+    begins_late = any(describe_late_starts(relevant_schedules, each) for each in (year - 1, year))
+    before = compute_year_results(year - 1) if is_complete and not begins_late else None
     outside = [
         report_schedule.initiative.name
         for report_schedule in all_schedules
@@ -520,17 +521,31 @@ def describe_unaccepted(all_schedules: Sequence[Schedule], year: int) -> str:
     return f"Deltagaruppgifterna från {names} är medräknade, men inte godkända av förbundet ännu." if names else ""
 
 
+def describe_late_starts(all_schedules: Sequence[Schedule], year: int) -> str:
+    """Return what to print beside a year's participants if its first months were reported outside Klubba."""
+    names_by_day: dict[date, list[str]] = {}
+    for schedule in all_schedules:
+        sent = _list_sent_for_year(schedule, year)
+        if schedule.individual and sent and sent[0].starts_on > max(date(year, 1, 1), schedule.initiative.starts_on):
+            names_by_day.setdefault(sent[0].starts_on, []).append(schedule.initiative.name)
+    return " ".join(
+        f"Deltagarna i {join_words(names)} är bara räknade från och med {format_day(day)}."
+        for day, names in sorted(names_by_day.items())
+    )
+
+
 def describe_reach(all_schedules: Sequence[Schedule], year: int, as_of: date | None) -> str:
-    """Return what to print beside a year's participants if some reports end before the document's period does."""
+    """Return what to print beside a year's participants if some reports cover only part of the document's period."""
     names_by_day: dict[date, list[str]] = {}
     for schedule in all_schedules:
         sent = _list_sent_for_year(schedule, year)
         if schedule.individual and sent and not sent[-1].final and sent[-1].ends_on < (as_of or date(year, 12, 31)):
             names_by_day.setdefault(sent[-1].ends_on, []).append(schedule.initiative.name)
-    return " ".join(
+    early_ends = [
         f"Deltagarna i {join_words(names)} är bara räknade till och med {format_day(day)}."
         for day, names in sorted(names_by_day.items())
-    )
+    ]
+    return " ".join([describe_late_starts(all_schedules, year), *early_ends]).strip()
 
 
 def _are_accepted(report_schedule: Schedule, sent: Sequence[Period]) -> bool:

@@ -51,7 +51,7 @@ class InitiativeFacts:
     has_secret_papers: bool = False  # then it has no texts, and its goals are not printed
     activity: Activity | None = None
     is_own: bool = False  # the association's own project, which has no application
-    unaccepted_note: str = ""  # printed after its participants
+    participants_note: str = ""  # says that they cover part of the year, or are not accepted
 
     @property
     def checksum(self) -> str:
@@ -155,7 +155,7 @@ class InitiativePage:
         ]
         if not facts.has_secret_papers:
             if sentences := " ".join(_describe_participants(self.participants, self.attended)):
-                parts.append(f"# Deltagare\n{sentences} {facts.unaccepted_note}".rstrip())
+                parts.append(f"# Deltagare\n{sentences} {facts.participants_note}".rstrip())
             parts += [self.goals] if self.goals else []
         parts += [self.amounts] if self.amounts else []
         return Chapter(facts.name, tuple(parts), level=2, starts_page=True)

@@ -108,6 +108,9 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
             OwnAnswers(**initiative.own_answers).sections if initiative.is_own else answers[describing[initiative.id]]
         )
         texts = initiatives.collect_texts(sections, _list_accepted_reports(schedule), last_day)
+        reported = [schedule.until(last_day)]
+        late_start = report_queries.describe_late_starts(reported, last_day.year)
+        unaccepted = report_queries.describe_unaccepted(reported, last_day.year)
         facts.append(
             initiatives.InitiativeFacts(
                 initiative.id,
@@ -121,7 +124,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
                 has_secret_papers=is_marked,
                 activity=build_initiative_activity(initiative),
                 is_own=initiative.is_own,
-                unaccepted_note=report_queries.describe_unaccepted([schedule.until(last_day)], last_day.year),
+                participants_note=f"{late_start} {unaccepted}".strip(),
             )
         )
     return sorted(facts, key=lambda initiative: (initiative.name.casefold(), initiative.id))

@@ -14,6 +14,8 @@ from app.association.register import queries as register
 from app.association.reminders.services import send_due_reminders
 from app.finance.activities.queries import read_activities
 from app.finance.activities.services import store_activity
+from app.finance.statements.domain import PaperKind
+from app.finance.statements.queries import build_statements
 from app.funding.agreements.queries import find_agreement
 from app.funding.applications import notifications
 from app.funding.applications.models import Application
@@ -27,8 +29,9 @@ from app.funding.reports import queries as reports
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Role
 from app.kernel.database import counters
-from tests.factories import cycle
-from tests.factories.changes import Story
+from app.reporting.annual_report.queries import contents
+from tests.factories import cycle, year_documents
+from tests.factories.changes import Story, collapse_whitespace
 from tests.factories.moving import DATA, submit_review, upload_for_import
 from tests.factories.people import create_login, create_person, create_seat, create_world
 from tests.factories.reports import send_report
@@ -220,6 +223,24 @@ def test_a_contact_is_the_same_for_the_initiative_and_its_extension(
     story.fill(story.office, page, leaving=str(story.user.person_id), **nora)
     assert read_addresses() == ([nora["email"]], [nora["email"]])
     assert story.owner.get(story.home).status_code == 404
+
+
+def test_participants_of_half_a_year_are_pointed_out_and_not_compared(db_session, clock, new_client, sign_in):
+    story = ImportedStory(db_session, clock, new_client, sign_in)
+    for day in ("2018-01-10", "2018-08-10", "2019-01-10"):
+        story.on(day)
+        send_report(db_session, story.actor, story.initiative, accept=True)
+    year_documents.import_books(db_session, story.world, year=2017)
+    note = "Deltagarna i Vägen vidare är bara räknade från och med 1 juli 2017."
+
+    half, whole = (build_statements(db_session, PaperKind.ANNUAL, year) for year in (2017, 2018))
+
+    assert collapse_whitespace(half.exhibits["initiatives"][0]).count(note) == 1
+    assert [lack.stops for lack in half.lacks if note in collapse_whitespace(lack.text)] == [False]
+    (facts,) = contents.list_initiatives(db_session, date(2017, 12, 31))
+    assert collapse_whitespace(facts.participants_note) == note
+    summary, table, *_ = whole.exhibits["initiatives"]
+    assert ("året innan" in summary, "bara räknade" in summary, "Deltagare 2017" in table.columns) == (False,) * 3
 
 
 @pytest.mark.parametrize("register_first", [True, False])
