@@ -1,4 +1,8 @@
-"""Which proposals in a summons Klubba has worded, and which do not fit after "att". Pure."""
+"""Find the parts of a summons that the office should check before sending it. Pure.
+
+These are the default proposals that Klubba wrote for the standing items, and att-satser (proposed clauses) that are
+typed as whole sentences and so read badly after the word "att".
+"""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -8,14 +12,14 @@ from app.meetings.agenda.domain import agenda
 from app.meetings.agenda.domain.agenda import StandingPart
 
 Item = Mapping[str, Any]
-"""An item of a summons context."""
+"""An item in a summons's template context. "att" has its clauses, and "fast" its ``StandingPart``."""
 
 STANDING_WORDINGS = "\n".join(clause for part in StandingPart for clause in agenda.default_proposal(part, ""))
-"""What the office confirms. It has no dates, so that the answer holds for later meetings."""
+"""The default proposals as one text, which the office confirms. Without dates, that also holds for later meetings."""
 
 
 def build_convener_key(body_id: int) -> str:
-    """Return the key of the question about a body's convener."""
+    """Return the key under which the office's confirmation of a body's convener is stored."""
     return f"convener:{body_id}"
 
 

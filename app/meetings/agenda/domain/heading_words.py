@@ -1,4 +1,7 @@
-"""What the words of a heading say about its item: its kind, and which standing item it is. Pure."""
+"""Guess from an agenda item's Swedish heading which kind it has, and whether it is a standing item. Pure.
+
+The heading is casefolded and matched against tables of common phrasings. The first match wins.
+"""
 
 import re
 
@@ -53,14 +56,17 @@ _KIND_PHRASES = {  # the first match wins
 
 
 def read_standing_part(heading: str) -> tuple[StandingPart, bool]:
-    """Return the standing item that a heading begins by naming, and whether it says nothing more."""
-    part, is_plain = _match_standing_phrase(heading)
+    """Return the standing item that the start of a heading names, and whether the heading says nothing more."""
+    part, is_whole_heading = _match_standing_phrase(heading)
     words = heading.casefold().rstrip(".: ")
     if part is not StandingPart.NONE or not _FORMALITY.match(words):
-        return part, is_plain
-    second_half = re.split(" och | samt ", words, maxsplit=1)[-1]  # "Upprop och val av justerare"
-    part, is_plain = _match_standing_phrase(second_half)
-    return part if is_plain and part in _OPENING_PARTS else StandingPart.NONE, False
+        return part, is_whole_heading
+    # A formality may come first, as in "Upprop och val av justerare". The second half then decides.
+    second_half = re.split(" och | samt ", words, maxsplit=1)[-1]
+    part, is_whole_half = _match_standing_phrase(second_half)
+    if is_whole_half and part in _OPENING_PARTS:
+        return part, False
+    return StandingPart.NONE, False
 
 
 def _match_standing_phrase(heading: str) -> tuple[StandingPart, bool]:

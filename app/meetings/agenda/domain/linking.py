@@ -1,4 +1,8 @@
-"""Which application or group report a typed agenda item seems to be about. A match only proposes. Pure."""
+"""Guess which application or group report an agenda item that the office has typed is about. Pure.
+
+The guess rests on names, case numbers and keywords in the heading and the att-satser. It only leads to a suggestion,
+which the office confirms.
+"""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -12,7 +16,7 @@ _APPLYING = re.compile(r"ansök|förläng|medfinans|\bmedel\b", re.IGNORECASE)
 _PROJECT_PREFIX = re.compile(r"^(?:projekt(?:et)?|insats(?:en)?) ", re.IGNORECASE)
 _REPORTING = re.compile(r"rapport|inform|nytt från|aktuellt|anteckning", re.IGNORECASE)
 _GRANTING = re.compile(r"\b(?:bevilja|bifalla|(?:med)?finansiera|anslå|tilldela|godkänna ansökan)\b", re.IGNORECASE)
-_SAYS_MORE = re.compile(r"villkor|förutsätt|\b(?:att|men|samt|eftersom|varav)\b|[,;.] ", re.IGNORECASE)
+_CONDITION_OR_ADDITION = re.compile(r"villkor|förutsätt|\b(?:att|men|samt|eftersom|varav)\b|[,;.] ", re.IGNORECASE)
 
 
 def is_about_funding(heading: str, clauses: Sequence[str]) -> bool:
@@ -20,7 +24,11 @@ def is_about_funding(heading: str, clauses: Sequence[str]) -> bool:
 
 
 def list_named_applications(cases: Iterable[FundingCase], heading: str, clauses: Sequence[str]) -> list[FundingCase]:
-    """List the undecided applications that an item names. A report on a running initiative names none."""
+    """List the undecided applications that an item names.
+
+    A case number always counts. A name counts if it is the whole heading, or if the item is about funding, so that a
+    report on a running initiative matches nothing.
+    """
     text = " ".join([heading, *clauses])
     named = []
     for case in cases:
@@ -33,25 +41,30 @@ def list_named_applications(cases: Iterable[FundingCase], heading: str, clauses:
 
 
 def names_report(heading: str, report_heading: str) -> bool:
-    """Tell whether a heading means "Rapport från Lokala samverkansgruppen (LSG)", by either of the group's names."""
+    """Return whether a heading refers to a report such as "Rapport från Lokala samverkansgruppen (LSG)".
+
+    The heading must have the group's full name or its abbreviation, either alone or with a word for reporting.
+    """
     group = report_heading.partition(" från ")[2]
-    for name in filter(None, map(str.strip, re.split(r"[()]", group))):
-        is_named = re.search(rf"(?<!\w){re.escape(name)}(?:en)?s?(?!\w)", heading, re.IGNORECASE)
-        if is_named and (_REPORTING.search(heading) or is_named[0] == heading):
+    names = [name.strip() for name in re.split(r"[()]", group) if name.strip()]
+    for name in names:
+        mention = re.search(rf"(?<!\w){re.escape(name)}(?:en)?s?(?!\w)", heading, re.IGNORECASE)
+        if mention and (_REPORTING.search(heading) or mention[0] == heading):
             return True
     return False
 
 
 def list_granting_clauses(clauses: Iterable[str]) -> list[str]:
+    """List the att-satser that grant an amount of money."""
     return [clause for clause in clauses if _GRANTING.search(clause) and list_named_amounts([clause])]
 
 
 def only_repeats(clause: str, ruling: MatterRuling) -> bool:
-    """Tell whether a typed att-sats says nothing that the ruling's own att-satser do not."""
+    """Return whether a typed att-sats adds nothing to the att-satser that the ruling generates."""
     if clause in ruling.clauses:
         return True
     verdict = Verdict.REJECT if clause.casefold().startswith("avslå") else Verdict.ADOPT
-    if not states_verdict(clause) or verdict is not ruling.verdict or _SAYS_MORE.search(clause):
+    if not states_verdict(clause) or verdict is not ruling.verdict or _CONDITION_OR_ADDITION.search(clause):
         return False
     # "bifalla ansökan" without an amount may mean more than a ruling that grants only a part.
     has_amount = verdict is Verdict.REJECT or bool(list_named_amounts([clause]))

@@ -1,4 +1,8 @@
-"""Reports of today's figures, which are made when the office attaches them. Pure."""
+"""Offers to attach a generated report, such as one on the finances, to an agenda item. Pure.
+
+Other packages offer their reports through :func:`list_report_offers`, and the agenda shows a button for each offer. The
+report is built from the current figures when the office clicks it.
+"""
 
 from __future__ import annotations
 
@@ -31,16 +35,16 @@ class _Item(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ReportOffer:
-    """A report that one press makes and attaches to an item, and a later press brings up to date."""
+    """A report that can be attached to an item. Accepting the offer again updates the attached report."""
 
     item_id: int
-    is_suggested: bool  # by the item's heading; otherwise it is offered only while the item is open
-    year: int | None  # that the heading names; None leaves the choice to ``build``
-    name: str  # in the posted key and the file's name
+    is_suggested: bool  # the item's heading matches; other offers are shown only while the item is open
+    year: int | None  # the year in the heading; with None, ``build`` chooses
+    name: str  # used in the form's key and in the file's name
     title: str
     kind: DocumentKind
-    document_type: str  # the field "dokumenttyp" of its data, by which an attached one is known
-    build: Callable[[int | None], DocumentData]
+    document_type: str  # the field "dokumenttyp" in the report's data, which identifies an attached copy
+    build: Callable[[int | None], DocumentData]  # returns the report's data for a year
 
     @property
     def key(self) -> str:
@@ -65,13 +69,17 @@ class OfferOutcome(Enum):
 
 
 def list_report_offers(items: Iterable[_Item], heading: re.Pattern[str], **report: Any) -> list[ReportOffer]:
-    """Offer a report to the items whose heading matches, and to other items of information."""
+    """Offer a report to the items whose heading matches, and to other information items.
+
+    ``report`` has the remaining fields of :class:`ReportOffer`, from ``name`` on.
+    """
     offers = []
     for item in items:
         is_suggested = heading.search(item.heading) is not None
         if item.standing is StandingPart.NONE and (is_suggested or item.kind is ItemKind.INFORMATION):
             years = set(_YEAR.findall(item.heading))
-            offers.append(ReportOffer(item.id, is_suggested, int(years.pop()) if len(years) == 1 else None, **report))
+            year = int(years.pop()) if len(years) == 1 else None
+            offers.append(ReportOffer(item.id, is_suggested, year, **report))
     return offers
 
 
@@ -80,7 +88,7 @@ def build_dated_title(data: DocumentData) -> str:
 
 
 def says_the_same(stored: DocumentData, fresh: DocumentData) -> bool:
-    """Say whether two reports differ only in their date, which the line of state may repeat."""
+    """Return whether two reports are equal apart from the date, which their status line ("lage") may repeat."""
     first, second = (json.dumps({**data, "datum": "", "lage": ""}, sort_keys=True) for data in (stored, fresh))
     return first == second
 
@@ -88,5 +96,5 @@ def says_the_same(stored: DocumentData, fresh: DocumentData) -> bool:
 def describe_outcome(outcome: OfferOutcome, *, is_summoned: bool) -> str:
     if outcome is OfferOutcome.UNCHANGED:
         return "Bilagan har redan de senaste uppgifterna."
-    done = "Bilagan är tillagd." if outcome is OfferOutcome.ATTACHED else "Bilagan är uppdaterad."
-    return f"{done} De kallade får den när du skickar en ny kallelse." if is_summoned else done
+    message = "Bilagan är tillagd." if outcome is OfferOutcome.ATTACHED else "Bilagan är uppdaterad."
+    return f"{message} De kallade får den när du skickar en ny kallelse." if is_summoned else message

@@ -1,8 +1,8 @@
-"""The wording of the item in which records are reported to the board.
+"""The wording of the agenda item "Meddelanden", which reports records from the register to the board.
 
-A record is cited by its number until a person has approved its words, since an e-mail's subject may say anything.
-They then go in the titles of its annexes, which secrecy and erasure follow one by one. Only a record without a file is
-quoted in the item's text.
+An e-mail's subject may reveal anything, so a record is cited only by its number until the office has approved its
+title. The title then goes on the record's annexes, which can be marked secret or erased one by one. A record without a
+file gets a bullet in the item's text instead.
 """
 
 import re
@@ -11,7 +11,7 @@ from datetime import date
 from app.kernel.text.swedish import format_day
 
 HEADING = "Meddelanden"
-OTHER_HEADING = "Anmälda handlingar"  # when the office has written an item of its own under the usual one
+OTHER_HEADING = "Anmälda handlingar"  # used when the office has written its own item with HEADING
 CLAUSES = ("lägga meddelandena till handlingarna",)
 
 SENTENCES = {
@@ -29,7 +29,7 @@ def format_title(words: str, number: str) -> str:
 
 
 def format_citation(number: str, position: int) -> str:
-    """Return the title of a record's file, counted from 1, without any of its words."""
+    """Return an annex title that cites a record's file by numbers only. ``position`` counts from 1."""
     return name_record(number) if position == 1 else f"{name_record(number)}, fil {position}"
 
 

@@ -1,6 +1,6 @@
-"""What has become of an annex since it was shared, and how a summons shows a withdrawn one. Pure."""
+"""The status of an annex that has been sent with a summons, and how the summons shows a withdrawn annex. Pure."""
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Mapping
 from enum import StrEnum
 from typing import Any
 
@@ -15,16 +15,13 @@ STANDING_WORDS = {Standing.CURRENT: "på dagordningen", Standing.REPLACED: "utby
 
 
 def hide_withdrawn_titles(context: Mapping[str, Any], numbers: Collection[int]) -> dict[str, Any]:
-    """Return a summons's context in which the annexes with these numbers are only named as withdrawn."""
+    """Return a summons's template context with "återkallad" instead of the titles of the annexes with these numbers."""
 
-    def hide(annexes: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
-        return [
-            {"nr": annex["nr"], "text": f"Bilaga {annex['nr']}, återkallad"} if int(annex["nr"]) in numbers else annex
-            for annex in annexes
-        ]
+    def hide(annex: Mapping[str, str]) -> Mapping[str, str]:
+        if int(annex["nr"]) in numbers:
+            return {"nr": annex["nr"], "text": f"Bilaga {annex['nr']}, återkallad"}
+        return annex
 
-    return {
-        **context,
-        "arenden": [{**item, "bilagor": hide(item["bilagor"])} for item in context.get("arenden", ())],
-        "ovriga_bilagor": hide(context.get("ovriga_bilagor", ())),
-    }
+    items = [{**item, "bilagor": list(map(hide, item["bilagor"]))} for item in context.get("arenden", ())]
+    other_annexes = list(map(hide, context.get("ovriga_bilagor", ())))
+    return {**context, "arenden": items, "ovriga_bilagor": other_annexes}
