@@ -1,4 +1,8 @@
-"""The office's answers at the summons, for the other pages that would ask the same."""
+"""Look up the warnings that the office has accepted on the summons page, so that other pages do not repeat them.
+
+Each problem with an agenda (a ``Lack``) is shown as a note beside the summons. Accepting the note stores a
+confirmation, which is looked up by building the same note again.
+"""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -15,16 +19,21 @@ from app.meetings.agenda.queries.meetings import ItemRow
 
 
 def build_question(lack: journey.Lack) -> Note:
-    """Build the note that asks about a lack, without its place on a page."""
+    """Build the note for a problem with the agenda. The caller adds its links and its position on the page."""
     place = lack.place.partition(":")[0]
-    confirm_label = "Låt det stå" if place == "item" else "Det stämmer"
+    if lack.kind in {"missing", "late"}:
+        confirm_label = ""  # these cannot be accepted
+    elif place == "item":
+        confirm_label = "Låt det stå"
+    else:
+        confirm_label = "Det stämmer"
     return Note(
         lack.key,
         NoteKind.WARNING,
         lack.text,
-        confirm_label="" if lack.kind in {"missing", "late"} else confirm_label,
+        confirm_label=confirm_label,
         value=lack.basis or lack.text,
-        subject=ASSOCIATION if place == "person" else "",
+        subject=ASSOCIATION if place == "person" else "",  # an answer about a person holds for every meeting
     )
 
 
@@ -34,7 +43,7 @@ def _list_answered_keys(session: Session, meeting_id: int, lacks: Iterable[journ
 
 
 def add_answers(session: Session, meeting_id: int, facts: journey.AgendaFacts) -> journey.AgendaFacts:
-    """Return facts whose checks leave out the lacks that are answered."""
+    """Return the facts with the keys of the accepted warnings, which the checks then skip."""
     if facts.state not in AGENDA_OPEN:
         return facts
     warnings = [lack for lack in journey.check_before_sending(facts) if lack.kind == "warning"]
@@ -42,11 +51,11 @@ def add_answers(session: Session, meeting_id: int, facts: journey.AgendaFacts) -
 
 
 def map_accepted_remarks(session: Session, meeting_id: int, items: Sequence[ItemRow]) -> dict[int, list[Remark]]:
-    """Return by item id the doubtful annex numbers that the office has let stand."""
-    questions = {item.id: journey.map_doubtful_references(item.id, item.label, item.remarks) for item in items}
-    answered = _list_answered_keys(session, meeting_id, chain.from_iterable(questions.values()))
+    """Map each item's id to the warnings about its references to annexes that the office has accepted."""
+    warnings_by_item = {item.id: journey.map_doubtful_references(item.id, item.label, item.remarks) for item in items}
+    answered = _list_answered_keys(session, meeting_id, chain.from_iterable(warnings_by_item.values()))
     accepted: dict[int, list[Remark]] = {item.id: [] for item in items}
-    for item_id, remarks_by_lack in questions.items():
+    for item_id, remarks_by_lack in warnings_by_item.items():
         for lack, remarks in remarks_by_lack.items():
             if lack.key in answered:
                 accepted[item_id] += remarks

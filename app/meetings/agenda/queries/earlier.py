@@ -1,4 +1,8 @@
-"""The items that a matter has had without being decided."""
+"""Find the earlier agenda items of a waiting matter or a case that comes before a meeting again.
+
+A matter that is tabled, left untreated or moved gets a new item. That item takes over the text, annexes and secrecy
+marks of the earlier ones.
+"""
 
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
@@ -16,7 +20,7 @@ from app.meetings.agenda.queries.meetings import ItemRow
 
 
 class ParagraphSummary(NamedTuple):
-    """What an item's § says."""
+    """The state and text of the § that an agenda item has in the minutes."""
 
     is_decided: bool
     is_signed: bool
@@ -26,7 +30,7 @@ class ParagraphSummary(NamedTuple):
 
 
 paragraph_summary: Hook[[Session, int], ParagraphSummary | None] = Hook()
-"""The minutes answer for the id of an item that has a §."""
+"""Given an item's id, the minutes package returns the summary of its §, or None if it has no §."""
 
 
 def find_paragraph_summary(session: Session, item: AgendaItem) -> ParagraphSummary | None:
@@ -40,7 +44,7 @@ def list_for_matters(session: Session, matter_ids: Collection[int]) -> Sequence[
 
 
 def list_for_case(session: Session, case_id: int) -> list[AgendaItem]:
-    """List a case's items for decision since its last ruling, the newest first."""
+    """List a case's decision items since its last decided ruling, the newest first."""
     items = []
     for item in sorted(list_items_about_case(session, case_id), key=lambda item: -item.id):
         if item.ruling and (paragraph := find_paragraph_summary(session, item)) and paragraph.is_decided:
@@ -51,40 +55,56 @@ def list_for_case(session: Session, case_id: int) -> list[AgendaItem]:
 
 
 def find_outdated_ids(session: Session, item: AgendaItem, matter_ids: Collection[int], case_id: int | None) -> set[int]:
-    """Return the other items that no longer say whether this one is secret.
+    """Return the ids of the other items whose secrecy mark ``item`` should not inherit.
 
-    A later item has replaced them, and got their mark then; or the same body has decided and signed them.
+    An item is outdated if a later item has replaced it: that one got its mark, and the office may have cleared it
+    there. It is also outdated if the same body has decided it in signed minutes.
     """
-    lines = [
-        [each.id for each in list_for_matters(session, [matter_id]) if each is not item] for matter_id in matter_ids
-    ]
-    outdated = {item_id for line in lines for item_id in line[1:]} - {line[0] for line in lines if line}
-    of_case = [each for each in list_for_case(session, case_id) if each is not item] if case_id else []
-    copied = select(ItemCopy.original_id).where(ItemCopy.agenda_item_id.in_([each.id for each in of_case]))
-    outdated.update(session.scalars(copied) if of_case else ())
-    subjects = set()
-    for each in of_case:
-        subject = (each.meeting.body_id, None if each.ruling else each.heading)
-        paragraph = find_paragraph_summary(session, each) if each.meeting.body_id == item.meeting.body_id else None
-        if subject in subjects or (paragraph and paragraph.is_decided and paragraph.is_signed):
-            outdated.add(each.id)
-        subjects.add(subject)
-    return outdated
+    newest_ids: set[int] = set()
+    older_ids: set[int] = set()
+    for matter_id in matter_ids:
+        item_ids = [other.id for other in list_for_matters(session, [matter_id]) if other is not item]
+        newest_ids.update(item_ids[:1])
+        older_ids.update(item_ids[1:])
+    outdated_ids = older_ids - newest_ids
+    if case_id:
+        outdated_ids |= _find_outdated_in_case(session, item, case_id)
+    return outdated_ids
+
+
+def _find_outdated_in_case(session: Session, item: AgendaItem, case_id: int) -> set[int]:
+    """Return the case's other items that have been copied, repeated by a newer item, or decided and signed."""
+    others = [other for other in list_for_case(session, case_id) if other is not item]
+    if not others:
+        return set()
+    original_ids = select(ItemCopy.original_id).where(ItemCopy.agenda_item_id.in_([other.id for other in others]))
+    outdated_ids = set(session.scalars(original_ids))
+    newer_subjects = set()
+    for other in others:
+        # One body's items have the same subject if both propose a ruling, or have the same heading.
+        subject = (other.meeting.body_id, None if other.ruling else other.heading)
+        is_same_body = other.meeting.body_id == item.meeting.body_id
+        paragraph = find_paragraph_summary(session, other) if is_same_body else None
+        if subject in newer_subjects or (paragraph and paragraph.is_decided and paragraph.is_signed):
+            outdated_ids.add(other.id)
+        newer_subjects.add(subject)
+    return outdated_ids
 
 
 def list_paragraph_annexes(session: Session, paragraph_id: int) -> Sequence[Annex]:
-    """List what was uploaded to a § at the meeting."""
+    """List the annexes that were uploaded to a § at the meeting."""
     statement = select(Annex).filter_by(paragraph_id=paragraph_id, ruling_digest=None)
     return session.scalars(statement.order_by(Annex.number)).all()
 
 
 def list_left_marks(session: Session, matter_ids: Collection[int], case_id: int | None) -> Sequence[LeftMark]:
+    """List the secrecy marks that were saved when items of these matters or this case were removed."""
     is_wanted = LeftMark.waiting_matter_id.in_(matter_ids) | LeftMark.case_id.in_([case_id] if case_id else [])
     return session.scalars(select(LeftMark).where(is_wanted).order_by(LeftMark.id.desc())).all()
 
 
 def list_added_annexes(session: Session, item: AgendaItem) -> Sequence[Annex]:
-    """List what was uploaded to an item. The papers of its case are chosen or made anew each time."""
+    """List the annexes uploaded to an item. Its case's documents are left out: they are attached anew each time."""
     case_file_ids = select(RecordFile.file_version_id).join(Record).where(Record.case_id == item.case_id)
     return session.scalars(
         select(Annex)
@@ -96,7 +116,7 @@ def list_added_annexes(session: Session, item: AgendaItem) -> Sequence[Annex]:
 
 
 class Difference(NamedTuple):
-    """What a case's earlier item has and its present one lacks."""
+    """The text and annexes that a case's earlier item has and its present item lacks."""
 
     label: str
     meeting: Meeting
@@ -105,18 +125,20 @@ class Difference(NamedTuple):
 
 
 def list_differences(session: Session, rows: Sequence[ItemRow]) -> list[Difference]:
-    """Compare the items that propose a ruling with those that they replace."""
-    ruled = {row.id: row for row in rows if row.ruled}
-    if not ruled:
+    """Compare each item that proposes a ruling with the earlier item that it was copied from."""
+    rows_by_id = {row.id: row for row in rows if row.ruled}
+    if not rows_by_id:
         return []
     statement = select(ItemCopy.agenda_item_id, AgendaItem).join(AgendaItem, AgendaItem.id == ItemCopy.original_id)
     differences = []
-    for item_id, earlier in session.execute(statement.where(ItemCopy.agenda_item_id.in_(ruled))).all():
-        row = ruled[item_id]
+    for item_id, earlier in session.execute(statement.where(ItemCopy.agenda_item_id.in_(rows_by_id))).all():
+        row = rows_by_id[item_id]
         titles = {annex.title for annex in row.annexes}
-        lacking = [annex.title for annex in list_item_annexes(session, earlier) if annex.title not in titles]
-        last = find_paragraph_summary(session, earlier) or earlier
-        has_other_text = str(last.background) not in row.background or not set(last.free_texts) <= set(row.clauses)
-        if lacking or has_other_text:
-            differences.append(Difference(row.label, earlier.meeting, has_other_text, lacking))
+        missing_titles = [annex.title for annex in list_item_annexes(session, earlier) if annex.title not in titles]
+        earlier_text = find_paragraph_summary(session, earlier) or earlier
+        has_other_text = str(earlier_text.background) not in row.background or not set(earlier_text.free_texts) <= set(
+            row.clauses
+        )
+        if missing_titles or has_other_text:
+            differences.append(Difference(row.label, earlier.meeting, has_other_text, missing_titles))
     return differences

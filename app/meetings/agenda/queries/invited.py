@@ -1,4 +1,11 @@
-"""Who is summoned from outside the body, and who convenes: an office is whoever holds it on the meeting's day."""
+"""SQL that finds a meeting's convener, and the people who are summoned from outside its body.
+
+Invitations and the convener follow the role, not the person: when the director or the chair is replaced before the
+meeting, the successor takes over. This is computed from the seats that are valid on the meeting's day.
+
+The expressions refer to the ``Meeting`` of the enclosing statement. The selects that take ``after`` list people's
+coming duties, for ``services/handover.py``.
+"""
 
 from datetime import date
 from typing import Any
@@ -22,7 +29,7 @@ def _is_valid_at_meeting(seat: type[Seat]) -> ColumnElement[bool]:
 
 
 def select_office(person_id: ColumnExpressionArgument[Any]) -> ColumnElement[Role]:
-    """Select a person's role at the office on the day of the enclosing statement's meeting, or NULL."""
+    """Select a person's role at the office (director or administrator) on the meeting's day, or NULL."""
     return (
         select(func.max(Seat.role))  # the director before the administrators
         .where(Seat.person_id == person_id, Seat.role.in_(sorted(OFFICE_ROLES)), _is_valid_at_meeting(Seat))
@@ -32,21 +39,26 @@ def select_office(person_id: ColumnExpressionArgument[Any]) -> ColumnElement[Rol
 
 
 def select_part(person_id: ColumnExpressionArgument[Any]) -> ColumnElement[InviteePart]:
-    """Select a person's column in the summons of the enclosing statement's meeting, or NULL if she has none."""
+    """Select the column of the summons that lists a person, or NULL if the person is not invited.
+
+    A stored invitation counts if it is for a guest, or for a role that the person still has. Without one, the office's
+    staff get the default for their role, unless they have been left out or the meeting is imported.
+    """
     office = select_office(person_id)
-    row = aliased(Invitee)
-    chosen = select(row.part).where(
-        row.meeting_id == Meeting.id,
-        row.person_id == person_id,
-        or_(row.office.is_(None), row.office == office, Meeting.is_imported),
+    invitee = aliased(Invitee)
+    stored_part = select(invitee.part).where(
+        invitee.meeting_id == Meeting.id,
+        invitee.person_id == person_id,
+        or_(invitee.office.is_(None), invitee.office == office, Meeting.is_imported),
     )
     is_left_out = exists().where(UninvitedOfficial.meeting_id == Meeting.id, UninvitedOfficial.person_id == person_id)
-    by_office = case(
+    default_part = case(
         (Meeting.is_imported | is_left_out.correlate_except(UninvitedOfficial), None),
         (office == Role.DIRECTOR, InviteePart.OTHER.value),
         (office == Role.ADMINISTRATOR, InviteePart.FOR_INFORMATION.value),
     )
-    return type_coerce(func.coalesce(chosen.correlate_except(row).scalar_subquery(), by_office), Invitee.part.type)
+    part = func.coalesce(stored_part.correlate_except(invitee).scalar_subquery(), default_part)
+    return type_coerce(part, Invitee.part.type)
 
 
 def select_invited(meeting_id: int, *columns: Any) -> Select[*tuple[Any, ...]]:
@@ -63,43 +75,46 @@ def select_invited(meeting_id: int, *columns: Any) -> Select[*tuple[Any, ...]]:
 
 
 def _select_convener_id() -> ColumnElement[int]:
-    """Select the chosen convener or, if her office has ended, its holder on the day. NULL if it is vacant.
+    """Select the id of the person who convenes the meeting, or NULL if the convening role is vacant.
 
-    The vice chair convenes while there is no chair.
-    Somebody who stays in another role, and whose office ended before the meeting was planned, was chosen as herself.
+    1. The chosen convener convenes while holding a convening role on the meeting's day.
+    2. The successor in the role convenes if the role ended after the meeting was planned, or if the chosen convener
+       has left altogether. The vice chair counts as successor while there is no chair.
+    3. Otherwise the convener was chosen as a person and not for a role, and stays.
     """
-    own = aliased(Seat)
-    held = aliased(Seat)
-    holder = aliased(Seat)
+    chosen = aliased(Seat)  # any seat of the chosen convener
+    former = aliased(Seat)  # the chosen convener's ended seat
+    current = aliased(Seat)  # the successor's seat
     planned_on = select(Case.opened_on).where(Case.id == Meeting.case_id).correlate_except(Case).scalar_subquery()
 
     def has_seat(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
-        return exists().where(own.person_id == Meeting.convener_id, *conditions).correlate_except(own)
+        return exists().where(chosen.person_id == Meeting.convener_id, *conditions).correlate_except(chosen)
 
     def is_convening(seat: type[Seat]) -> ColumnElement[bool]:
         return seat.role.in_(_CONVENING_ROLES) & (func.coalesce(seat.body_id, Meeting.body_id) == Meeting.body_id)
 
-    has_ended = own.valid_to < Meeting.held_on
-    stays = has_seat(_is_valid_at_meeting(own))
-    lost_office = has_seat(is_convening(own), has_ended, own.valid_to >= planned_on)
+    has_ended = chosen.valid_to < Meeting.held_on
+    has_current_seat = has_seat(_is_valid_at_meeting(chosen))
+    lost_office = has_seat(is_convening(chosen), has_ended, chosen.valid_to >= planned_on)
+    is_successor = (former.role == current.role) | ((former.role == Role.CHAIR) & (current.role == Role.VICE_CHAIR))
     successor = (
-        select(holder.person_id)
-        .join(held, (held.role == holder.role) | ((held.role == Role.CHAIR) & (holder.role == Role.VICE_CHAIR)))
-        .where(held.person_id == Meeting.convener_id, is_convening(held), held.valid_to < Meeting.held_on)
-        .where(is_convening(holder), _is_valid_at_meeting(holder))
-        .order_by(held.valid_to.desc(), held.role != holder.role, holder.valid_from.desc(), holder.id)
+        select(current.person_id)
+        .join(former, is_successor)
+        .where(former.person_id == Meeting.convener_id, is_convening(former), former.valid_to < Meeting.held_on)
+        .where(is_convening(current), _is_valid_at_meeting(current))
+        .order_by(former.valid_to.desc(), former.role != current.role, current.valid_from.desc(), current.id)
         .limit(1)
-        .correlate_except(held, holder)
+        .correlate_except(former, current)
     )
     return case(
-        (has_seat(is_convening(own), _is_valid_at_meeting(own)), Meeting.convener_id),
-        (lost_office | (has_seat(has_ended) & ~stays), successor.scalar_subquery()),
+        (has_seat(is_convening(chosen), _is_valid_at_meeting(chosen)), Meeting.convener_id),
+        (lost_office | (has_seat(has_ended) & ~has_current_seat), successor.scalar_subquery()),
         else_=Meeting.convener_id,
     )
 
 
 def find_convener(session: Session, meeting: Meeting) -> Person | None:
-    """Return who convenes the meeting; None stands for the association."""
+    """Return the person who convenes the meeting, or None if the association itself does."""
     if meeting.convener_id is None:
         return None
     return execute(session, _select_convener(meeting_id=meeting.id)).scalar()
@@ -111,7 +126,7 @@ def _select_convener(*, meeting_id: int) -> Statement:
 
 
 def _select_coming(person_id: Any, after: date) -> Select[*tuple[Any, ...]]:
-    """Select the columns of a duty for the meetings after a day that are not opened."""
+    """Select the columns that a ``Duty`` needs, for the unopened meetings after a day."""
     columns = (person_id.label("person_id"), Meeting.id.label("row_id"), Meeting.day, Meeting.held_on)
     return select(*columns, Body.name.label("body")).where(
         Body.id == Meeting.body_id, Meeting.state.in_(sorted(AGENDA_OPEN)), Meeting.held_on > after
@@ -145,7 +160,7 @@ def select_authored_items(after: date) -> Select[*tuple[Any, ...]]:
 
 
 def select_presented_items(after: date) -> Select[*tuple[Any, ...]]:
-    """Select the coming items whose presenter, which is typed text, has a person's name in it."""
+    """Select the coming items whose presenter, a free-text field, contains a person's name."""
     columns = (AgendaItem.id.label("row_id"), AgendaItem.heading, Meeting.day, Meeting.held_on)
     return (
         select(Person.id.label("person_id"), *columns)

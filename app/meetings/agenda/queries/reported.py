@@ -1,4 +1,4 @@
-"""The records that are reported to the board, and where they stand."""
+"""Queries about records that are reported to the board. Each such record has a ``WaitingMatter``."""
 
 from collections.abc import Collection, Sequence
 
@@ -15,13 +15,13 @@ from app.meetings.agenda.queries.meetings import list_meetings_where
 
 
 def lock_reports(session: Session, record_ids: Collection[int]) -> Sequence[WaitingMatter]:
-    """Lock the records' matters, also those that have been taken back."""
+    """Lock and return the records' waiting matters, including those whose report has been taken back."""
     statement = select(WaitingMatter).where(WaitingMatter.record_id.in_(record_ids)).order_by(WaitingMatter.id)
     return session.scalars(statement.with_for_update().execution_options(populate_existing=True)).all()
 
 
 def map_meetings(session: Session, record_ids: Collection[int]) -> dict[int, Meeting | None]:
-    """Map each reported record to its meeting, or to None while it waits."""
+    """Map each reported record's id to the meeting that has it on its agenda, or to None while it waits for one."""
     statement = (
         select(WaitingMatter.record_id, Meeting)
         .outerjoin(AgendaItem, AgendaItem.id == WaitingMatter.agenda_item_id)
@@ -32,6 +32,7 @@ def map_meetings(session: Session, record_ids: Collection[int]) -> dict[int, Mee
 
 
 def map_notes(session: Session, record_ids: Collection[int]) -> dict[int, str]:
+    """Map each reported record's id to a sentence on its status."""
     meetings = map_meetings(session, record_ids)
     return {record_id: describe_report(meeting.held_on if meeting else None) for record_id, meeting in meetings.items()}
 
@@ -42,7 +43,7 @@ def list_coming_meetings(session: Session) -> Sequence[Meeting]:
 
 
 def list_own_annexes(session: Session, item: AgendaItem, matter: WaitingMatter) -> Sequence[Annex]:
-    """List the item's annexes that this record has, and no other record that is reported there."""
+    """List the item's annexes that belong to the matter's record, and to no other record reported in the item."""
     others = select(WaitingMatter.record_id).filter_by(agenda_item_id=item.id).where(WaitingMatter.id != matter.id)
     file_ids = select(RecordFile.file_version_id)
     statement = select(Annex).where(
@@ -54,7 +55,7 @@ def list_own_annexes(session: Session, item: AgendaItem, matter: WaitingMatter) 
 
 
 def is_withdrawn_annex(session: Session, file_id: int) -> bool:
-    """Tell whether the office has withdrawn the file from an agenda that still has it."""
+    """Return whether the office has withdrawn the file from an agenda that still lists it."""
     statement = select(Annex.id).join(WithdrawnAnnex, WithdrawnAnnex.meeting_id == Annex.meeting_id)
     is_file = (Annex.file_version_id == file_id) & (WithdrawnAnnex.file_version_id == file_id)
     return session.scalar(statement.where(is_file).limit(1)) is not None

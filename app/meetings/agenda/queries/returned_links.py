@@ -1,4 +1,7 @@
-"""Where to look for the owner of a link whose key has been replaced."""
+"""Queries for tracing a personal link that has come back to the association in an incoming e-mail (ADR 72).
+
+Such a link is stopped, since others can read it, and its owner is sent a new one.
+"""
 
 from collections.abc import Sequence
 
@@ -12,12 +15,13 @@ from app.meetings.agenda.models import Meeting, Reply, Summons
 
 
 def list_recently_summoned(session: Session) -> Sequence[Meeting]:
-    """Return the meetings whose links may still work. One that lasts several days is held on the first."""
+    """List the summoned meetings whose personal links may still be valid."""
+    # The lifetime is doubled as a margin: held_on is only the first day of a meeting that lasts several.
     is_recent = Meeting.held_on >= clock.today() - 2 * LINK_LIFETIME
     return session.scalars(select(Meeting).where(is_recent, Meeting.id.in_(select(Summons.meeting_id)))).all()
 
 
 def list_replies_with_returned_links(session: Session) -> Sequence[Reply]:
-    """Return the recent replies whose first link has come back in post."""
+    """List the recent replies whose original link has appeared in an incoming e-mail."""
     is_recent = Reply.asked_for >= clock.today() - LINK_LIFETIME
     return session.scalars(select(Reply).where(is_recent, Reply.token_hash.in_(select_returned_hashes()))).all()

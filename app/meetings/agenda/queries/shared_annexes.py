@@ -1,4 +1,7 @@
-"""Every file that a meeting has shared as an annex, in any version of the summons or after it."""
+"""List the files that a meeting has shared as annexes, in any version of its summons or afterwards.
+
+A sent summons never changes, so an annex that is later removed or replaced stays readable until it is withdrawn.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
@@ -19,18 +22,20 @@ from app.meetings.agenda.queries.meetings import AnnexRow, list_meetings_where
 from app.meetings.agenda.queries.sent import find_sent_papers
 
 Rows = Mapping[str, Collection[int]]
+"""Row ids by table name."""
 
 
 class SharedAnnex(NamedTuple):
-    """A file as it was last shared. ``row.is_withdrawn`` also holds where a mark has closed a removed one."""
+    """A file as it was last shared. ``row.is_withdrawn`` is also set for a removed annex whose file is secret."""
 
     row: AnnexRow
     standing: Standing
-    versions: tuple[int, ...]  # of the summonses that have it
-    is_in_newest: bool
+    versions: tuple[int, ...]  # the versions of the summons that list it
+    is_in_newest: bool  # the newest version lists it
 
     @property
     def is_left_readable(self) -> bool:
+        """Whether the annex is off the agenda but can still be read."""
         return self.standing is not Standing.CURRENT and not self.row.is_withdrawn
 
     @property
@@ -43,36 +48,53 @@ class SharedAnnex(NamedTuple):
 
 
 def list_shared_annexes(session: Session, meeting: Meeting, *, leaving: Collection[int] = ()) -> list[SharedAnnex]:
-    """List them by number. The annexes with the ids in ``leaving`` count as removed."""
+    """List the shared annexes by number, without erased ones. Those with an id in ``leaving`` count as removed."""
     if not is_agenda_shared(meeting.state, meeting.calendar_sequence):
         return []
-    rows: dict[int, AnnexRow] = {}
-    versions: dict[int, list[int]] = {}
     sent_versions = session.scalars(
         select(Summons.version)
         .where(Summons.meeting_id == meeting.id, Summons.file_version_id.is_not(None))
         .order_by(Summons.version)
     ).all()
-    for sent in filter(None, (find_sent_papers(session, meeting, version) for version in sent_versions)):
-        for file_id, row in {row.file_version_id: row for row in (*sent.annexes, *sent.withdrawn)}.items():
-            rows[file_id] = row
-            versions.setdefault(file_id, []).append(sent.version)
-    current = {row.file_version_id: row for row in list_annexes(session, meeting.id) if row.id not in leaving}
-    if meeting.state not in AGENDA_OPEN or not sent_versions:
-        rows |= current
-    documents = _map_document_ids(session, {*rows, *current}) if rows.keys() - current.keys() else {}
-    current_documents = {documents.get(file_id) for file_id in current}
+    rows_by_file, versions_by_file = _collect_sent_annexes(session, meeting, sent_versions)
+    on_agenda = {row.file_version_id: row for row in list_annexes(session, meeting.id) if row.id not in leaving}
+    if meeting.state not in AGENDA_OPEN or not sent_versions:  # then the agenda itself is shared too
+        rows_by_file |= on_agenda
+
+    # A file that is off the agenda was replaced if another version of its document is on it.
+    document_ids: dict[int, int] = {}
+    if rows_by_file.keys() - on_agenda.keys():
+        document_ids = _map_document_ids(session, {*rows_by_file, *on_agenda})
+    documents_on_agenda = {document_ids.get(file_id) for file_id in on_agenda}
+
     shared = []
-    for file_id, row in rows.items():
-        if file_id in current:
+    for file_id, row in rows_by_file.items():
+        if file_id in on_agenda:
             standing = Standing.CURRENT
+        elif document_ids[file_id] in documents_on_agenda:
+            standing = Standing.REPLACED
         else:
-            standing = Standing.REPLACED if documents[file_id] in current_documents else Standing.REMOVED
-        own_versions = tuple(versions.get(file_id, ()))
-        is_in_newest = bool(own_versions) and own_versions[-1] == sent_versions[-1]
+            standing = Standing.REMOVED
+        versions = tuple(versions_by_file.get(file_id, ()))
+        is_in_newest = bool(versions) and versions[-1] == sent_versions[-1]
         if row.sha256 != ERASED_SHA256:
-            shared.append(SharedAnnex(row, standing, own_versions, is_in_newest))
+            shared.append(SharedAnnex(row, standing, versions, is_in_newest))
     return sorted(shared, key=lambda annex: (annex.row.number, annex.row.file_version_id))
+
+
+def _collect_sent_annexes(
+    session: Session, meeting: Meeting, sent_versions: Sequence[int]
+) -> tuple[dict[int, AnnexRow], dict[int, list[int]]]:
+    """Return two maps by file id: the annex as it was last sent, and the versions of the summons that list it."""
+    rows_by_file: dict[int, AnnexRow] = {}
+    versions_by_file: dict[int, list[int]] = {}
+    for version in sent_versions:
+        if sent := find_sent_papers(session, meeting, version):
+            sent_rows = {row.file_version_id: row for row in (*sent.annexes, *sent.withdrawn)}
+            rows_by_file |= sent_rows
+            for file_id in sent_rows:
+                versions_by_file.setdefault(file_id, []).append(sent.version)
+    return rows_by_file, versions_by_file
 
 
 def _map_document_ids(session: Session, file_ids: Collection[int]) -> dict[int, int]:
@@ -88,16 +110,17 @@ def list_withdrawn_file_ids(session: Session, meeting_id: int) -> set[int]:
 def list_meetings_with(session: Session, rows: Rows) -> Sequence[Meeting]:
     """List the meetings that have, or have sent, any of these items or files."""
     file_ids = rows.get(FileVersion.__tablename__, ())
-    registered = select(Record.case_id).join(RecordFile).where(RecordFile.file_version_id.in_(file_ids))
-    holders = (
-        select(AgendaItem.meeting_id).where(AgendaItem.id.in_(rows.get(AgendaItem.__tablename__, ()))),
-        select(Annex.meeting_id).where(Annex.file_version_id.in_(file_ids)),
+    item_ids = rows.get(AgendaItem.__tablename__, ())
+    cases_with_file = select(Record.case_id).join(RecordFile).where(RecordFile.file_version_id.in_(file_ids))
+    with_item = select(AgendaItem.meeting_id).where(AgendaItem.id.in_(item_ids))
+    with_annex = select(Annex.meeting_id).where(Annex.file_version_id.in_(file_ids))
+    return list_meetings_where(
+        session, or_(Meeting.case_id.in_(cases_with_file), Meeting.id.in_(with_item), Meeting.id.in_(with_annex))
     )
-    return list_meetings_where(session, or_(Meeting.case_id.in_(registered), *map(Meeting.id.in_, holders)))
 
 
 def lock_unsent_summons_emails(session: Session, meeting_id: int) -> Sequence[OutboxMessage]:
-    """Lock the e-mails of a meeting's summonses that have not left. A failed one can be tried again."""
+    """Lock the unsent e-mails of a meeting's summonses. That includes failed ones, which can be retried."""
     statement = select(OutboxMessage).where(
         OutboxMessage.subject_type == Summons.__tablename__,
         OutboxMessage.subject_id.in_(select(Summons.id).filter_by(meeting_id=meeting_id)),
