@@ -1,4 +1,8 @@
-"""Asks whether a typed item is about an application or a group's report, on the agenda and at the summons."""
+"""Suggest linking a typed agenda item to the application or group report that it seems to be about, and link it.
+
+An unlinked item lacks the application's proposal and documents. The suggestions are notes, which are shown on the
+agenda and beside the summons.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -26,39 +30,40 @@ from app.meetings.agenda.services.linking import collect_ready_case_ids, link_ma
 
 
 def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[Note]:
-    """List the questions about the board's items. Each stands ``within`` its item, and has one answer to click."""
-    own_items = [item for item in items if item.standing is StandingPart.NONE]
-    if not own_items or meeting.body.kind is not BodyKind.BOARD:
+    """List the notes about a board meeting's items, each placed at its item. Standing items get none."""
+    ordinary_items = [item for item in items if item.standing is StandingPart.NONE]
+    if not ordinary_items or meeting.body.kind is not BodyKind.BOARD:
         return []
     cases = register_hooks.list_funding_cases(session)
     reports = list_report_matters(session, meeting)
     notes = []
-    for item in own_items:
+    for item in ordinary_items:
         item_notes = _list_application_notes(session, meeting, item, cases)
-        if not item.case_id and all(report.agenda_item_id != item.id for report in reports):
-            for report in reports:
-                if linking.names_report(item.heading, report.heading):
-                    title = f"{report.heading}, {report.told}".removesuffix(", ")
-                    item_notes.append(_build_link_note(meeting, item, title, "rapport", report.id))
+        is_linked = item.case_id or any(report.agenda_item_id == item.id for report in reports)
+        for report in reports:
+            if not is_linked and linking.names_report(item.heading, report.heading):
+                title = f"{report.heading}, {report.told}".removesuffix(", ")
+                item_notes.append(_build_link_note(meeting, item, title, "rapport", report.id))
         notes += [replace(note, within=f"arende-{item.id}") for note in item_notes]
     return notes
 
 
 def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, cases: list[FundingCase]) -> list[Note]:
+    """List the notes on an item's link to an application: missing, incomplete, or contradicted by typed text."""
     if item.ruled:
         return _list_second_verdict_notes(meeting, item)
-    if own_case := next((case for case in cases if case.case_id == item.case_id), None):
-        return [_build_unattached_note(session, meeting, item, own_case)] if own_case.is_waiting else []
+    if linked_case := next((case for case in cases if case.case_id == item.case_id), None):
+        return [_build_unattached_note(session, meeting, item, linked_case)] if linked_case.is_waiting else []
     if item.case_id:
         return []
     notes = [
         _build_link_note(meeting, item, f"ansökan {case.number}, {case.name}", "arende", case.case_id)
         for case in linking.list_named_applications(cases, item.heading, item.clauses)
     ]
-    granting = linking.list_granting_clauses(item.clauses)
-    if granting and not notes:
+    granting_clauses = linking.list_granting_clauses(item.clauses)
+    if granting_clauses and not notes:
         url = url_for("registering.register", punkt=item.id)
-        notes.append(build_unregistered_note(meeting.id, str(item.id), granting, url))
+        notes.append(build_unregistered_note(meeting.id, str(item.id), granting_clauses, url))
     return notes
 
 
@@ -77,7 +82,7 @@ def _build_link_note(meeting: Meeting, item: ItemRow, title: str, kind: str, row
 
 
 def _build_unattached_note(session: Session, meeting: Meeting, item: ItemRow, case: FundingCase) -> Note:
-    """Ask about an item that has an application's case, but not its proposal."""
+    """Build the note for an item that is linked to an application's case but lacks its proposal."""
     if case.case_id in collect_ready_case_ids(session):
         return _build_link_note(meeting, item, f"förslaget och handlingarna för {case.name}", "arende", case.case_id)
     return Note(
@@ -92,24 +97,28 @@ def _build_unattached_note(session: Session, meeting: Meeting, item: ItemRow, ca
 
 
 def _list_second_verdict_notes(meeting: Meeting, item: ItemRow) -> list[Note]:
-    clauses = tuple(clause for clause in item.clauses[item.ruled :] if states_verdict(clause))
+    """Warn if a typed att-sats grants or rejects, although the item's ruling already does."""
+    typed_clauses = item.clauses[item.ruled :]  # the ruling's own come first
+    verdicts = tuple(clause for clause in typed_clauses if states_verdict(clause))
+    if not verdicts or not states_verdict(item.clauses[0]):
+        return []
     note = Note(
         f"second_verdict:{item.id}",
         NoteKind.WARNING,
         f"Ärende {item.label} har två förslag om samma sak",
         "Den egna att-satsen får ingen verkan. Ta bort den, och ändra ärendets förslag om det är fel.",
-        passages=clauses,
+        passages=verdicts,
         answers=(Answer("Jämför de två förslagen", parts.item_url(meeting.day, item.id)),),
         confirm_label="Låt det stå",
         confirms_last=True,
-        value=str(clauses),
+        value=str(verdicts),
         is_named_at_button=True,
     )
-    return [note] if clauses and states_verdict(item.clauses[0]) else []
+    return [note]
 
 
 def build_unregistered_note(meeting_id: int, item_key: str, clauses: Sequence[str], url: str) -> Note:
-    """Ask about money that is granted without an application. The summons and the minutes share the answer."""
+    """Build the note on money granted without an application. One answer holds for both summons and minutes."""
     return Note(
         f"unregistered:{item_key}",
         NoteKind.WARNING,

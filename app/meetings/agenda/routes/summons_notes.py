@@ -1,4 +1,4 @@
-"""The notes in the margin of a summons that is about to be sent (ADR 77)."""
+"""Build the questions and warnings shown in the margin of a summons before it is sent (ADR 77)."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -27,7 +27,7 @@ _LINK_LABELS = {
 
 
 def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator[Note]:
-    """Yield a note for each value that Klubba may have filled in, and for each proposal that reads wrongly."""
+    """Yield a note for each default that Klubba may have filled in, and for each proposal that is a whole sentence."""
     convener = context["sammankallande"]
     yield Note(
         assumed.build_convener_key(meeting.body_id),
@@ -68,12 +68,12 @@ def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator
 
 
 def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[Note]:
-    """Yield a note for each check before sending. That the summons is late is said in the form, which asks about it."""
+    """Yield a note for each problem that the checks before sending find, with a link to the page that fixes it."""
     lacks = journey.check_before_sending(facts)
     names = {f"person:{person_id}": name for person_id, name in facts.without_address}
     for lack, link in zip(lacks, parts.add_fix_links(meeting, lacks), strict=True):
         place, _, row_id = lack.place.partition(":")
-        if place == "send":
+        if place == "send":  # a late summons, which the form itself asks about
             continue
         note = replace(
             build_question(lack),
@@ -89,7 +89,7 @@ def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[No
 
 
 def list_panel_notes(lacks: Iterable[PanelLack]) -> Iterator[Note]:
-    """Yield what other packages say about the meeting. It concerns no passage."""
+    """Yield the warnings that other packages have about the meeting. They point at no passage in the summons."""
     for number, lack in enumerate(lacks, start=1):
         answers = (Answer("Åtgärda", lack.href),) if lack.href else ()
         yield Note(f"meeting:{number}", NoteKind.WARNING, lack.text, answers=answers)
@@ -123,22 +123,29 @@ def _build_annex_note(meeting: Meeting, annex: AnnexRow, key: str, title: str, t
 
 
 def build_withheld_note(findings: Sequence[SensitiveFinding], *, has_links: bool, no_login: Sequence[str]) -> Note:
-    """Build the note on what keeps the summons itself out of the e-mail. It stands at the first such item."""
-    reading = (
+    """Build the note on the sensitive text that keeps the summons from being attached to its e-mail.
+
+    ``has_links`` says that the e-mails have personal links, and ``no_login`` names the recipients without an account.
+    """
+    how_to_read = (
         "Länken i meddelandet visar allt annat. Det här läses efter inloggning."
         if has_links
         else "Meddelandet leder till kallelsen, som läses efter inloggning."
     )
     lines = [
-        f"Det här behöver prövas innan det skickas med vanlig e-post. {reading}",
+        f"Det här behöver prövas innan det skickas med vanlig e-post. {how_to_read}",
         *map(_describe_finding, findings),
         "Du kan skicka kallelsen utan att ange skäl. Med ett skäl bifogas den i meddelandet.",
     ]
     if no_login:
         missed = "det" if has_links else "kallelsen"
         lines.append(f"Saknar konto och behöver få {missed} på annat sätt: {', '.join(no_login)}.")
-    places = (finding.place.partition(":") for finding in findings)
-    within = next((f"arende-{item_id}" for kind, _, item_id in places if kind == "agenda_item"), "")
+    within = ""
+    for finding in findings:
+        kind, _, item_id = finding.place.partition(":")
+        if kind == "agenda_item":  # the note is placed at the first item with a finding
+            within = f"arende-{item_id}"
+            break
     title = "Kallelsen skickas utan bilaga"
     return Note("withheld", NoteKind.WARNING, title, "\n".join(lines), within=within, answers=(_GIVE_REASON,))
 
@@ -146,7 +153,7 @@ def build_withheld_note(findings: Sequence[SensitiveFinding], *, has_links: bool
 def build_annex_findings_note(
     findings: Sequence[SensitiveFinding], annexes: Iterable[AnnexRow], *, offers_packet: bool
 ) -> Note:
-    """Build the note on what the scan has found in the annexes."""
+    """Build the note on sensitive content that screening has found in the annexes."""
     advice = (
         "Du kan skicka kallelsen utan att ange skäl. Just de här bilagorna läses då bara efter inloggning, och "
         "andra än de kallade får begära ut dem. Anger du ett skäl när du skickar behandlas de som övriga bilagor."
@@ -160,7 +167,7 @@ def build_annex_findings_note(
 
 
 def build_unscreened_note(findings: Sequence[SensitiveFinding], annexes: Iterable[AnnexRow]) -> Note:
-    """Build the note on the annexes that have not been scanned yet."""
+    """Build the note on the annexes that have not been screened yet."""
     advice = (
         "Du kan skicka kallelsen nu. Bilagorna läses då bara efter inloggning, tills Klubba har kontrollerat dem "
         "utan att hitta något känsligt. Ladda om sidan om en stund för att se resultatet."
