@@ -1,11 +1,11 @@
-"""What the readers of an annex get."""
+"""Convert an annex to the form in which its readers download it."""
 
 from app.documents.files.domain import TXT
 from app.kernel.text import emails
 
 
 def as_shared(content: bytes, filename: str, media_type: str) -> tuple[bytes, str, str]:
-    """Return the content, name and type. A saved e-mail is shared as its text.
+    """Return the content, filename and media type to serve. A saved e-mail is converted to plain text.
 
     The original needs a mail program, and holds attachments that may be secret, withdrawn or unsafe.
     """

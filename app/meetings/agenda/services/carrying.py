@@ -1,4 +1,8 @@
-"""What becomes of the agenda of a meeting that is not held: nothing on it is forgotten, and nothing waits twice."""
+"""Return agenda items to the queue of waiting matters when a meeting is cancelled or does not reach them.
+
+An item that came from a waiting matter or a case returns with that matter or case. The meeting's *own* items, which the
+office typed, have neither. They are *carried over*: each gets a new waiting matter that points back at the item.
+"""
 
 from collections.abc import Collection
 
@@ -22,17 +26,19 @@ from app.meetings.agenda.services.waiting import enqueue_matter
 
 
 def list_own_items(session: Session, meeting: Meeting) -> list[AgendaItem]:
-    """List the items that wait nowhere if the meeting is not held, unless they are carried over."""
+    """List the items that would be lost with a cancelled meeting unless they are carried over."""
     charter = settings_queries.get_charter(session)
     fixed_headings = {item.heading for item in build_standing_items(charter.fixed_items, "")}
-    annexed_ids = {annex.agenda_item_id for annex in meeting.annexes}
-    return [
-        item
-        for item in agenda.list_items_without_matter(session, meeting.id)
-        if item.standing is StandingPart.NONE
-        and (item.heading not in fixed_headings or item.background or item.clauses or item.id in annexed_ids)
-        and not _returns_with_its_case(session, item)
-    ]
+    ids_with_annexes = {annex.agenda_item_id for annex in meeting.annexes}
+    own_items = []
+    for item in agenda.list_items_without_matter(session, meeting.id):
+        if item.standing is not StandingPart.NONE:
+            continue
+        if item.heading in fixed_headings and not (item.background or item.clauses or item.id in ids_with_annexes):
+            continue  # every agenda gets this heading, and nothing has been added to it
+        if not _returns_with_its_case(session, item):
+            own_items.append(item)
+    return own_items
 
 
 def _returns_with_its_case(session: Session, item: AgendaItem) -> bool:
@@ -44,18 +50,19 @@ def _returns_with_its_case(session: Session, item: AgendaItem) -> bool:
 
 
 def return_matters(session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]) -> None:
-    """Let the cases and matters of a meeting that has just been cancelled wait again, with the chosen own items."""
+    """Requeue the cases and matters of a meeting that was just cancelled, and carry over the own items ``item_ids``."""
     carry_over(session, actor=actor, meeting=meeting, item_ids=item_ids)
     for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
         notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
-    # An item that was carried here is carried on as it reads now, so its first matter stays with it.
+    # An item that was carried to this meeting gets a new matter with its present text, so the old one is not requeued.
     matters = [matter for matter in queries.list_matters_on_agenda(session, meeting.id) if not matter.is_carried]
-    session.add_all(RequeuedMatter(agenda_item_id=m.agenda_item_id, waiting_matter_id=m.id) for m in matters)
+    for matter in matters:
+        session.add(RequeuedMatter(agenda_item_id=matter.agenda_item_id, waiting_matter_id=matter.id))
     requeue_matters(session, matters)
 
 
 def carry_over(session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]) -> None:
-    """Put a cancelled meeting's own items among the waiting matters. Their text and annexes stay until taken up."""
+    """Queue a cancelled meeting's own items. Their text and annexes stay on it until another meeting takes them up."""
     queries.lock_meeting(session, meeting.id)
     if meeting.state is not MeetingState.CANCELLED:
         raise DomainError("waiting.not_cancelled")
@@ -63,14 +70,17 @@ def carry_over(session: Session, *, actor: Actor | None, meeting: Meeting, item_
 
 
 def return_untreated(session: Session, *, meeting: Meeting, item_ids: Collection[int]) -> None:
-    """Let the items that a held meeting did not get to wait again. The caller tells their cases."""
+    """Requeue the items that a held meeting left untreated. The caller notifies their cases."""
     _enqueue_own_items(session, None, meeting, item_ids)
     matters = queries.list_matters_on_agenda(session, meeting.id)
-    requeue_matters(session, [each for each in matters if each.agenda_item_id in item_ids and not each.is_carried])
+    untreated = [matter for matter in matters if matter.agenda_item_id in item_ids and not matter.is_carried]
+    requeue_matters(session, untreated)
 
 
 def _enqueue_own_items(session: Session, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]) -> None:
-    for item in list_own_items(session, meeting) if item_ids else ():
+    if not item_ids:
+        return
+    for item in list_own_items(session, meeting):
         if item.id in item_ids:
             enqueue_matter(
                 session,
@@ -86,22 +96,25 @@ def _enqueue_own_items(session: Session, actor: Actor | None, meeting: Meeting, 
 
 
 def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
-    """End the wait of a reinstated meeting's own items. Return the ids of those taken up elsewhere or struck."""
+    """Undo the carrying over when a cancelled meeting is reinstated.
+
+    Return the ids of the items that cannot come back, since another meeting has taken them up or they were dropped.
+    """
     lost_item_ids = set()
-    for matter in agenda.lock_matters_carried_from(session, meeting.id):
-        if not matter.waits and matter.earlier_item_id:
-            lost_item_ids.add(matter.earlier_item_id)
-            for first in queries.list_matters_of_item(session, matter.earlier_item_id):
-                first.agenda_item_id = matter.agenda_item_id
-        else:  # it may have been marked on an agenda that it has left again
-            matter.agenda_item_id = matter.earlier_item_id
-            marks.follow_marks(session, db.require(matter.earlier_item), is_new=False)
-        session.delete(matter)
+    for carried in agenda.lock_matters_carried_from(session, meeting.id):
+        if not carried.waits and carried.earlier_item_id:
+            lost_item_ids.add(carried.earlier_item_id)
+            for older_matter in queries.list_matters_of_item(session, carried.earlier_item_id):
+                older_matter.agenda_item_id = carried.agenda_item_id
+        else:  # it may have been on another agenda meanwhile, and been marked secret there
+            carried.agenda_item_id = carried.earlier_item_id
+            marks.follow_marks(session, db.require(carried.earlier_item), is_new=False)
+        session.delete(carried)
     session.flush()
     return lost_item_ids
 
 
 def return_notification(session: Session, matter: WaitingMatter) -> None:
-    """Let what a signed § did not deal with wait again. The audit of decisions asks which item it left."""
+    """Requeue a matter that its signed § did not deal with, and record its item for the audit of decisions."""
     session.merge(RequeuedMatter(agenda_item_id=matter.agenda_item_id, waiting_matter_id=matter.id))
     requeue_matters(session, [matter])

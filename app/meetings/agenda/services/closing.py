@@ -1,4 +1,4 @@
-"""The meetings that are cancelled when their body is closed."""
+"""List a body's coming meetings for the page that closes the body, each with a function that cancels it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The choice of convener, which carries to a body's next meetings."""
+"""Propose a convener for a new meeting, and reuse the office's choice for the body's later meetings."""
 
 from sqlalchemy.orm import Session
 
@@ -21,7 +21,7 @@ _record_audit = audit_log.Recorder("meeting")
 
 
 def find_carried_convener_id(session: Session, body_id: int) -> int | None:
-    """Return the last meeting's convener, unless she has lost a role since that meeting."""
+    """Return the convener of the body's last planned meeting, unless that person has lost a role since."""
     last = find_last_planned_meeting(session, body_id)
     person = find_convener(session, last) if last else None
     if last is None or person is None:
@@ -32,7 +32,10 @@ def find_carried_convener_id(session: Session, body_id: int) -> int | None:
 
 
 def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | None:
-    """Propose the last meeting's convener, or else the chair. None stands for the association."""
+    """Propose the last meeting's convener, else the chair, else the actor.
+
+    None means that the association itself convenes, which is proposed if the office has confirmed it before.
+    """
     if carried_id := find_carried_convener_id(session, body_id):
         return carried_id
     association = organisation_queries.get_association(session)
@@ -43,13 +46,13 @@ def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | N
 
 
 def remember_choice(session: Session, actor: Actor, meeting: Meeting) -> None:
-    """Answer the question about a convener that the user has chosen, and give her to later meetings without one."""
+    """Store the meeting's convener as confirmed, and copy it to the body's later unsent meetings that have none."""
     session.flush()
     key = build_convener_key(meeting.body_id)
     association = organisation_queries.get_association(session)
     confirm(session, actor=actor, subject=ASSOCIATION, key=key, value=format_convener(session, meeting, association))
     if is_confirmed(session, ASSOCIATION, key, association.name):
-        return  # the others lack a convener by choice
+        return  # the association itself convenes, so the other meetings are meant to have none
     for other in list_meetings_of_body(session, meeting.body_id):
         if other.held_on > meeting.held_on and other.state in UNSENT and other.convener_id is None:
             other.convener_id = meeting.convener_id

@@ -1,4 +1,8 @@
-"""The coming meetings of somebody who leaves."""
+"""Declare a person's duties at coming meetings, so that they can be handed over when the person leaves.
+
+Each ``Duty`` has a query for its open rows. One that a successor can take over also has a slot, which reads and writes
+a person's part in a row.
+"""
 
 from typing import Any
 
@@ -14,7 +18,9 @@ from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting
 from app.meetings.agenda.queries import invited
 
 
-class _Guests:
+class _GuestSlot:
+    """Reads and writes a person's invitation to the meeting ``row_id``. A part of None removes it."""
+
     def get(self, session: Session, row_id: int, person_id: int) -> str | None:
         part = session.scalar(select(Invitee.part).filter_by(meeting_id=row_id, person_id=person_id))
         return part.value if part else None
@@ -26,7 +32,9 @@ class _Guests:
             session.add(Invitee(meeting_id=row_id, person_id=person_id, part=InviteePart(part)))
 
 
-class _Authors:
+class _AuthorSlot:
+    """Reads and writes whether a person is co-author of the item ``row_id``. A part of None removes it."""
+
     def get(self, session: Session, row_id: int, person_id: int) -> str | None:
         return HELD if session.get(ItemAuthor, (row_id, person_id)) else None
 
@@ -70,7 +78,7 @@ def list_duties() -> list[Duty]:
             invited.select_guest_invitations,
             _describe_meeting,
             Invitee.person_id,
-            slot=_Guests(),
+            slot=_GuestSlot(),
             subject=Meeting,
             outcomes=(Outcome.DROP, Outcome.KEEP),
             is_task=False,  # somebody who has left may be invited on purpose
@@ -83,7 +91,7 @@ def list_duties() -> list[Duty]:
             invited.select_authored_items,
             _describe_item,
             ItemAuthor.person_id,
-            slot=_Authors(),
+            slot=_AuthorSlot(),
             subject=AgendaItem,
             needs_login=True,
         ),

@@ -1,4 +1,7 @@
-"""Who outside the body gets a meeting's summons."""
+"""Store the people outside the body who get a meeting's summons: guests, and the office's staff.
+
+The staff are invited by default, so leaving one of them out is stored too, as an ``UninvitedOfficial``.
+"""
 
 from collections.abc import Mapping
 
@@ -27,9 +30,9 @@ def invite_office(session: Session, meeting: Meeting) -> None:
 
 
 def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[int, InviteePart]) -> bool:
-    """Summon exactly these people, and return whether that changes anything.
+    """Make exactly these people the invitees, and return whether that changed anything.
 
-    Whoever is at the office on the meeting's day is summoned because of it. Anybody else is a guest.
+    A person who works at the office on the meeting's day is invited for that role. Anybody else is a guest.
     """
     current = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
     if current == parts_by_person:
@@ -39,9 +42,10 @@ def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[
 
 
 def on_summons_sent(session: Session, _actor: Actor | None, meeting: Meeting) -> None:
-    """Store those who were summoned by office, since the meeting's export and their personal data read the rows."""
+    """Write rows for the staff who were invited by default, since exports and personal data extracts read only rows."""
     current = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
-    if current != {row.person_id: row.part for row in sending.list_invitee_entities(session, meeting.id)}:
+    stored = {row.person_id: row.part for row in sending.list_invitee_entities(session, meeting.id)}
+    if current != stored:
         _write_rows(session, meeting, current, current)
 
 

@@ -1,4 +1,7 @@
-"""Changing an item's kind from its folded row, where the close is one of the kinds."""
+"""Change an agenda item's kind, or make it the item that closes the meeting.
+
+The agenda page offers "closing" among the kinds, but it is stored as a ``StandingPart``.
+"""
 
 from sqlalchemy.orm import Session
 
@@ -15,7 +18,7 @@ _audit_item = audit_log.Recorder("agenda_item")
 
 
 def change_kind(session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, kind: ItemKind) -> None:
-    """Give an item another kind. One that was made the close is an ordinary item again.
+    """Give an item another kind. If it was the closing item, it becomes an ordinary item again.
 
     Raises:
         DomainError: ``agenda.heading_closes``, ``agenda.has_ruling``, ``meeting.agenda_closed``.
@@ -31,7 +34,7 @@ def change_kind(session: Session, *, actor: Actor | None, meeting: Meeting, item
 
 
 def make_close(session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int) -> None:
-    """Make an item the close, and put it last.
+    """Make an item the closing item, and move it to the end of the agenda.
 
     Raises:
         DomainError: ``agenda.has_close``, ``agenda.cannot_close``, ``meeting.agenda_closed``.

@@ -1,6 +1,7 @@
-"""Links an item that the office has typed or pasted to its application or group report.
+"""Link an agenda item that the office has typed or pasted to its application or group report.
 
-The item keeps its place and its text. If the agenda already has Klubba's own item on the matter, the two become one.
+The item keeps its position and its text. If Klubba has already generated an item for the same matter on this agenda,
+that item is merged into it.
 """
 
 from sqlalchemy.orm import Session
@@ -17,12 +18,12 @@ from app.meetings.agenda.services import agenda, annexes, marks, waiting
 
 
 def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, case_id: int) -> AgendaItem:
-    """Give an item an application's case, and its proposal and papers if it is ready for the board.
+    """Link an item to an application's case. If the application is ready for the board, add its proposal and annexes.
 
-    One that is not ready fills the same item when it is put on this agenda.
+    Otherwise they are added to this item later, when the application is put on this agenda.
 
     Raises:
-        DomainError: ``agenda.already_linked``, ``meeting.agenda_closed``; what the application refuses with.
+        DomainError: ``agenda.already_linked``, ``meeting.agenda_closed``, or an error from ``matter_called``.
     """
     item = _lock_item(session, meeting, item_id)
     if item.ruling and item.case_id == case_id:
@@ -41,6 +42,7 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
 
 
 def collect_ready_case_ids(session: Session) -> set[int]:
+    """Return the ids of the waiting cases that lack nothing for being put on an agenda."""
     return {
         matter.case_id for matters in register_hooks.matters_waiting(session) for matter in matters if not matter.lacks
     }
@@ -57,10 +59,10 @@ def link_report(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
     waiting_ids = [matter.id]
     if matter.agenda_item_id is not None:
         other = item_queries.get_item(session, meeting_id=meeting.id, item_id=matter.agenda_item_id)
-        waiting_ids = [each.id for each in item_queries.list_matters_of_item(session, other.id)]
-        _merge(session, actor, item, other)  # after which its reports wait again
-    for each_id in waiting_ids:
-        waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=each_id, report_item=item)
+        waiting_ids = [other_matter.id for other_matter in item_queries.list_matters_of_item(session, other.id)]
+        _merge(session, actor, item, other)  # this requeues the other item's reports, which are taken up below
+    for matter_id in waiting_ids:
+        waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=matter_id, report_item=item)
     return item
 
 
@@ -78,9 +80,9 @@ def _merge(session: Session, actor: Actor, item: AgendaItem, other: AgendaItem) 
     session.flush()
     ruling = MatterRuling.from_json(other.ruling)
     waiting.extend_item(session, actor, item, other.background, other.presenter, other.free_texts, ruling)
-    papers = [
-        (each.title, each.file_version_id, each.secrecy) for each in item_queries.list_item_annexes(session, other)
+    annex_files = [
+        (annex.title, annex.file_version_id, annex.secrecy) for annex in item_queries.list_item_annexes(session, other)
     ]
-    annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+    annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=annex_files)
     agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=other.id)
     marks.follow_marks(session, item)

@@ -1,4 +1,10 @@
-"""Keeping secret what would lose its ground when an item or an annex goes or is moved (rule O3)."""
+"""Preserve secrecy marks when agenda items and annexes are removed, copied or brought back (rule O3).
+
+A row is secret either through its own ``secrecy`` field, which names a legal provision, or through a link to another
+secret row (a *ground*). Removing or moving a row breaks such links. The functions here therefore copy the provision
+first: to the files that were sent, to copies of the item, and to ``LeftMark`` rows, from which the matter's next item
+picks it up.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
@@ -19,113 +25,130 @@ from app.meetings.agenda.queries import earlier
 
 class _Mark(NamedTuple):
     provision: str
-    annex_title: str | None = None  # None for the item's own
+    annex_title: str | None = None  # None if the mark is on the item itself
     document_id: int | None = None
 
 
 def choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
-    """Return the provision to put in a copy's own field, where the office can clear it. The case goes with the copy."""
-    grounds = secrecy.list_grounds(session, source)
-    return next((ground.provision for ground in grounds if ground[1:] != ("case_file", source.case_id)), "")
+    """Return the provision for a copy's own field, where the office can clear it, or "".
+
+    A mark on the item's case is skipped, since the copy has the same case and is secret through it anyway.
+    """
+    for ground in secrecy.list_grounds(session, source):
+        if (ground.table, ground.row_id) != ("case_file", source.case_id):
+            return ground.provision
+    return ""
 
 
 def _list_marks(session: Session, item: AgendaItem) -> list[_Mark]:
-    # A list of decisions may be secret for the sake of one of them, and that one keeps its own ground.
+    """List the marks that an item and its annexes pass on to a later item."""
+    # An item that lists decisions may be secret because of one of them. That decision keeps its own ground.
     provision = item.secrecy if item.kind is ItemKind.NOTIFICATION else choose_mark_of_copy(session, item)
     annexes = item_queries.list_item_annexes(session, item)
-    of_annexes = [_Mark(a.secrecy, a.title, a.file_version.document_id) for a in annexes if a.secrecy]
-    return [_Mark(provision), *of_annexes] if provision else of_annexes
+    marks = [_Mark(provision)] if provision else []
+    marks += [_Mark(annex.secrecy, annex.title, annex.file_version.document_id) for annex in annexes if annex.secrecy]
+    return marks
 
 
 def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> None:
     """Give an item and its annexes the marks that its matters or its case had on other agendas.
 
-    Every way back to an agenda ends here. An item that is not new takes only those of later items.
-    The item's own mark is the one that it last had. An annex gets any mark that it has had.
+    Call this whenever a matter returns to an agenda. An item that is not new inherits only from later items.
     """
     session.flush()
     matter_ids = [matter.id for matter in item_queries.list_matters_of_item(session, item.id)]
     case_id = item.case_id if item.kind is ItemKind.DECISION else None
-    others = [
-        *earlier.list_for_matters(session, matter_ids),
-        *(earlier.list_for_case(session, case_id) if case_id else ()),
-    ]
-    marked = [
-        (other.id, mark)
-        for other in others
-        if other is not item and (is_new or other.id > item.id)
-        for mark in _list_marks(session, other)
-    ]
-    outdated_ids = earlier.find_outdated_ids(session, item, matter_ids, case_id) if marked else set()
-    found = [mark for other_id, mark in marked if mark.annex_title is not None or other_id not in outdated_ids]
-    for left in earlier.list_left_marks(session, matter_ids, case_id):
-        found.append(_Mark(left.provision, left.annex_title, left.document_id))
-        session.delete(left)
-    annexes = item_queries.list_item_annexes(session, item) if found else ()
-    for mark in found:
+    marks = _list_inherited_marks(session, item, matter_ids, case_id, is_new=is_new)
+    for saved in earlier.list_left_marks(session, matter_ids, case_id):
+        marks.append(_Mark(saved.provision, saved.annex_title, saved.document_id))
+        session.delete(saved)
+    annexes = item_queries.list_item_annexes(session, item) if marks else ()
+    for mark in marks:
         if mark.annex_title is None:
             item.secrecy = item.secrecy or mark.provision
-        for annex in annexes:  # a paper that is made anew has only its title in common with the old one
+        for annex in annexes:  # a document that is generated anew shares only its title with the old one
             if annex.title == mark.annex_title or annex.file_version.document_id == mark.document_id:
                 annex.secrecy = annex.secrecy or mark.provision
     session.flush()
 
 
-def _leave_marks(session: Session, item: AgendaItem) -> None:
-    """Store the marks of an item that is about to go, for :func:`follow_marks`."""
+def _list_inherited_marks(
+    session: Session, item: AgendaItem, matter_ids: Sequence[int], case_id: int | None, *, is_new: bool
+) -> list[_Mark]:
+    """List the marks of the matters' and the case's other items: every annex's, but an item's only if it is current."""
+    others = list(earlier.list_for_matters(session, matter_ids))
+    if case_id:
+        others += earlier.list_for_case(session, case_id)
+    candidates: list[tuple[int, _Mark]] = []
+    for other in others:
+        if other is not item and (is_new or other.id > item.id):
+            candidates += [(other.id, mark) for mark in _list_marks(session, other)]
+    if not candidates:
+        return []
+    outdated_ids = earlier.find_outdated_ids(session, item, matter_ids, case_id)
+    return [mark for other_id, mark in candidates if mark.annex_title is not None or other_id not in outdated_ids]
+
+
+def _save_marks_for_next_item(session: Session, item: AgendaItem) -> None:
+    """Store the marks of an item that is about to be removed, for :func:`follow_marks` to pick up."""
     owners = [{"waiting_matter_id": matter.id} for matter in item_queries.list_matters_of_item(session, item.id)]
     if item.case_id and item.kind is ItemKind.DECISION:
         owners.append({"case_id": item.case_id})
-    for mark in _list_marks(session, item) if owners else ():
+    if not owners:
+        return
+    for mark in _list_marks(session, item):
         session.add_all(LeftMark(**owner, **mark._asdict()) for owner in owners)
 
 
 def keep_annex_mark(session: Session, annex: Annex) -> None:
-    """Leave the mark of an annex on its file and on the summonses that list it. Call this before the annex goes."""
+    """Copy an annex's mark to its file and to the summonses that list it. Call this before removing the annex."""
     _keep_on_files(session, annex)
 
 
 def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]) -> None:
-    """Leave the marks of an item and its annexes on their files, copies and matters. Call this before the item goes."""
+    """Copy the marks of an item and its annexes to their files, copies and matters. Call this before removing it."""
     provision = _keep_on_files(session, item)
     copy_ids = select(ItemCopy.agenda_item_id).where(ItemCopy.original_id == item.id)
     copies = session.scalars(select(AgendaItem).where(AgendaItem.id.in_(copy_ids))).all()
     open_copies = [copy for copy in copies if copy.meeting.state in AGENDA_OPEN]
     for copy in open_copies:
-        copy.secrecy = copy.secrecy or (
-            choose_mark_of_copy(session, item) if copy.case_id == item.case_id else provision
-        )
-    if not (item.ruling and any(copy.ruling for copy in open_copies)):  # else it has moved, with its marks
-        _leave_marks(session, item)
+        if not copy.secrecy:
+            copy.secrecy = choose_mark_of_copy(session, item) if copy.case_id == item.case_id else provision
+    has_moved = item.ruling and any(copy.ruling for copy in open_copies)  # the copy has the marks already
+    if not has_moved:
+        _save_marks_for_next_item(session, item)
     for annex in annexes:
         _keep_on_files(session, annex)
 
 
 def _keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
-    """Mark the summonses that have the row, and its annexes that they list. Return the provision, or ""."""
+    """Mark the files of the summonses and annexes that are secret through this row. Return the provision, or ""."""
     provision = secrecy.find_provision(session, row)
     if not provision:
         return ""
     covered = secrecy.trace(session, row)
     summonses = [session.get_one(Summons, summons_id) for summons_id in covered.get(Summons.__tablename__, ())]
-    sent = {annex.get("sha256") for summons in summonses for annex in list_summons_annexes(summons.data)}
+    sent_hashes = {annex.get("sha256") for summons in summonses for annex in list_summons_annexes(summons.data)}
     annexes = [session.get_one(Annex, annex_id) for annex_id in covered.get(Annex.__tablename__, ())]
-    # An unsent annex that is secret only through its item may be an ordinary paper, and has not come into the register.
-    file_ids = [annex.file_version_id for annex in annexes if annex.secrecy or annex.file_version.sha256 in sent]
-    keep_secret(session, [*file_ids, *filter(None, (summons.file_version_id for summons in summonses))], provision)
+    # An unsent annex that is secret only through its item is skipped: it may be harmless, and is not in the register.
+    file_ids = [annex.file_version_id for annex in annexes if annex.secrecy or annex.file_version.sha256 in sent_hashes]
+    file_ids += [summons.file_version_id for summons in summonses if summons.file_version_id]
+    keep_secret(session, file_ids, provision)
     return provision
 
 
 @contextmanager
 def keeping_items_secret(session: Session, meeting_id: int, *, only_sub_items: bool = False) -> Iterator[None]:
-    """Wrap a change that may part items from a secret item or §. Those that it parts get the provision as their own."""
-    statement = select(AgendaItem.id).filter_by(meeting_id=meeting_id, secrecy="")
-    item_ids = session.scalars(statement.filter_by(subordinate=True) if only_sub_items else statement).all()
-    before = secrecy.map_grounds(session, AgendaItem, item_ids)
+    """Wrap a change that may unlink items from a secret item or §. An item that loses its ground gets its own mark."""
+    unmarked = select(AgendaItem.id).filter_by(meeting_id=meeting_id, secrecy="")
+    if only_sub_items:
+        unmarked = unmarked.filter_by(subordinate=True)
+    grounds_before = secrecy.map_grounds(session, AgendaItem, session.scalars(unmarked).all())
     yield
-    for item_id in before.keys() - secrecy.map_grounds(session, AgendaItem, before).keys():
+    grounds_after = secrecy.map_grounds(session, AgendaItem, grounds_before)
+    for item_id in grounds_before.keys() - grounds_after.keys():
         if item := session.get(AgendaItem, item_id):
-            item.secrecy = before[item_id][0].provision
+            item.secrecy = grounds_before[item_id][0].provision
 
 
 def keeping_sub_items_secret(session: Session, meeting_id: int) -> AbstractContextManager[None]:
@@ -133,17 +156,17 @@ def keeping_sub_items_secret(session: Session, meeting_id: int) -> AbstractConte
 
 
 def describe_details(session: Session, item: AgendaItem, details: ItemDetails) -> ItemDetails:
-    """Return the details to restore an item with. A sub-item may come back under another item."""
+    """Return the details for restoring a removed item. A sub-item keeps its provision, as it may get a new parent."""
     return replace(details, secrecy=secrecy.find_provision(session, item)) if item.subordinate else details
 
 
 def forget_original(session: Session, item: AgendaItem) -> None:
-    """Cut a copy loose from its original: the office has taken away the mark that came with it."""
+    """Unlink a copy from its original, after the office has cleared the mark that it inherited."""
     session.execute(delete(ItemCopy).where(ItemCopy.agenda_item_id == item.id))
 
 
 def describe_links(session: Session, item: AgendaItem) -> dict[str, list[int]]:
-    """Return the links that go with an item, for :func:`restore_links`."""
+    """Return the links to matters, originals and copies that are deleted with an item, for :func:`restore_links`."""
     statements = {
         "quoted": select(QuotedMatter.waiting_matter_id).where(QuotedMatter.agenda_item_id == item.id),
         "originals": select(ItemCopy.original_id).where(ItemCopy.agenda_item_id == item.id),
@@ -153,7 +176,7 @@ def describe_links(session: Session, item: AgendaItem) -> dict[str, list[int]]:
 
 
 def restore_links(session: Session, item: AgendaItem, links: Mapping[str, Sequence[int]]) -> None:
-    """Link a restored item to what it was made from, and to its copies, as far as they still exist."""
+    """Link a restored item to its matters, originals and copies, as far as they still exist."""
     for matter_id in session.scalars(select(WaitingMatter.id).where(WaitingMatter.id.in_(links["quoted"]))).all():
         session.merge(QuotedMatter(waiting_matter_id=matter_id, agenda_item_id=item.id))
     others = select(AgendaItem.id).where(AgendaItem.meeting_id != item.meeting_id)

@@ -1,4 +1,8 @@
-"""An e-mail from somebody who is summoned can be recorded as her reply."""
+"""Let the office record an incoming e-mail from a summoned person as that person's reply to the summons.
+
+The page of an incoming e-mail (a ``Post``) shows the actions (``Deed``) that packages offer for it. This module offers
+one action for each possible answer, and flags the one that a calendar program's reply states.
+"""
 
 from __future__ import annotations
 
@@ -25,32 +29,33 @@ _CALENDAR_ANSWERS = {emails.ACCEPTED: ReplyAnswer.ATTENDS, emails.DECLINED: Repl
 
 
 def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
-    """Offer the meeting that the post is about, or else each one that its sender is summoned to."""
+    """Offer the answers for the meeting that the e-mail is about, or else for each that its sender is summoned to."""
     if not actor.may(PLAN_MEETINGS):
         return []
     replies = list_open_replies_by_address(session, post.addresses, clock.today())
     invitations = [(queries.get_meeting(session, reply.meeting_id), reply) for reply in replies]
-    uid = post.letter.event and post.letter.event.uid
+    calendar_uid = post.letter.event.uid if post.letter.event else None
     invitations_in_thread = [
         (meeting, reply)
         for meeting, reply in invitations
-        if post.case_id == meeting.case_id or uid == meeting.calendar_uid
+        if post.case_id == meeting.case_id or calendar_uid == meeting.calendar_uid
     ]
-    return [
-        Deed(
-            key=f"reply:{reply.id}:{meeting.hours.begins.timestamp():.0f}:{answer}",
-            label=f"{reply.person.name} {ANSWER_WORDS[answer].lower()} ({meeting.body.name} {meeting.day.text})",
-            help=_explain(post.letter, reply, answer),
-            case_id=meeting.case_id,
-            run=partial(_record_reply, meeting, reply, answer),
-            is_stated=answer is _find_stated_answer(post.letter, meeting, reply),
-        )
-        for meeting, reply in invitations_in_thread or invitations
-        for answer in (ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE)
-    ]
+    deeds = []
+    for meeting, reply in invitations_in_thread or invitations:
+        for answer in (ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE):
+            deed = Deed(
+                key=f"reply:{reply.id}:{meeting.hours.begins.timestamp():.0f}:{answer}",
+                label=f"{reply.person.name} {ANSWER_WORDS[answer].lower()} ({meeting.body.name} {meeting.day.text})",
+                help=_build_help_text(post.letter, reply, answer),
+                case_id=meeting.case_id,
+                run=partial(_record_reply, meeting, reply, answer),
+                is_stated=answer is _find_calendar_answer(post.letter, meeting, reply),
+            )
+            deeds.append(deed)
+    return deeds
 
 
-def _explain(letter: emails.Message, reply: Reply, answer: ReplyAnswer) -> str:
+def _build_help_text(letter: emails.Message, reply: Reply, answer: ReplyAnswer) -> str:
     written_at = letter.sent_at or letter.received_at
     if written_at and written_at < reply.asked_at:
         return "Meddelandet skrevs innan personen kallades till den här tiden, och kan gälla en annan dag."
@@ -61,16 +66,16 @@ def _explain(letter: emails.Message, reply: Reply, answer: ReplyAnswer) -> str:
     return "En ersättare tillfrågas om det behövs." if answer is ReplyAnswer.ABSENT else ""
 
 
-def _find_stated_answer(letter: emails.Message, meeting: Meeting, reply: Reply) -> ReplyAnswer | None:
-    """A calendar's answer counts if it is the person's own, for the present time, and the latest that she has given."""
+def _find_calendar_answer(letter: emails.Message, meeting: Meeting, reply: Reply) -> ReplyAnswer | None:
+    """Return the answer in a calendar reply, if it is the invitee's own and latest, and for the present time."""
     event = letter.event
     if event is None or (event.uid, event.start) != (meeting.calendar_uid, meeting.hours.begins):
         return None
     answer = _CALENDAR_ANSWERS.get(event.answer)
     is_latest = reply.answered_at is None or (letter.sent_at is not None and letter.sent_at > reply.answered_at)
-    says_less = answer is ReplyAnswer.ATTENDS and reply.answer is ReplyAnswer.DISTANCE
-    is_own = letter.sender.email.lower() == reply.person.email.lower()
-    return answer if is_own and is_latest and not says_less else None
+    would_hide_distance = answer is ReplyAnswer.ATTENDS and reply.answer is ReplyAnswer.DISTANCE
+    is_from_invitee = letter.sender.email.lower() == reply.person.email.lower()
+    return answer if is_from_invitee and is_latest and not would_hide_distance else None
 
 
 def _record_reply(

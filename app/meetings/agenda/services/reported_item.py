@@ -1,4 +1,7 @@
-"""The one item of an agenda that gathers the reported records."""
+"""Maintain the agenda item "Meddelanden", which collects the records that are reported to the board.
+
+A record's files become annexes of the item. A record without a readable file gets a bullet in the item's text.
+"""
 
 from __future__ import annotations
 
@@ -29,9 +32,9 @@ if TYPE_CHECKING:
 
 
 def map_obstacles(session: Session, record: Record) -> dict[FileVersion, str]:
-    """Map each of the record's files to why it cannot be an annex, or to ""."""
-    held = (link.file_version for link in record.files)
-    return {file: _find_obstacle(session, file) for file in held if not file.is_erased}
+    """Map each of the record's files to the reason why it cannot be an annex, or to "" if it can."""
+    record_files = (link.file_version for link in record.files)
+    return {file: _find_obstacle(session, file) for file in record_files if not file.is_erased}
 
 
 def _find_obstacle(session: Session, file: FileVersion) -> str:
@@ -52,16 +55,18 @@ def add_record(session: Session, actor: Actor | None, meeting: Meeting, matter: 
     matter.heading = reported.name_record(record.number)
     readable = [file for file, obstacle in map_obstacles(session, record).items() if not obstacle]
     for position, file in enumerate(readable, start=1):
-        paper = (_choose_title(session, record, file, position), file.id, _choose_mark(session, record, file))
-        annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=[paper])
+        annex_file = (_choose_title(session, record, file, position), file.id, _choose_mark(session, record, file))
+        annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=[annex_file])
     for file_id in list_withdrawn_file_ids(session, meeting.id) & {file.id for file in readable}:
-        set_withdrawn(session, actor, meeting=meeting, file_id=file_id, withdrawn=False)  # it had been taken back
+        # The file was withdrawn when an earlier report of the record was taken back.
+        set_withdrawn(session, actor, meeting=meeting, file_id=file_id, withdrawn=False)
     if not readable:
         _add_bullet(session, actor, item, matter)
     return item
 
 
 def _choose_title(session: Session, record: Record, file: FileVersion, position: int) -> str:
+    """Return an annex's title: the record's own if it is approved and not secret, else only its number."""
     if not record.is_public or secrecy.list_grounds(session, record):
         return reported.format_citation(record.number, position)
     words = record.content if position == 1 else choose_annex_title("", file.filename, record.content)
@@ -69,21 +74,22 @@ def _choose_title(session: Session, record: Record, file: FileVersion, position:
 
 
 def _choose_mark(session: Session, record: Record, file: FileVersion) -> str:
-    """Return the annex's own provision (rule O3). The marks of the record and its case reach it without one."""
+    """Return the annex's own provision (rule O3). Marks on the record and its case apply to it without one."""
     linked = {(row.__tablename__, row.id) for row in (record, record.case)}
     grounds = secrecy.list_grounds(session, file)
     return next((ground.provision for ground in grounds if (ground.table, ground.row_id) not in linked), "")
 
 
 def _find_or_add_item(session: Session, actor: Actor | None, meeting: Meeting) -> AgendaItem:
+    """Return the item that has the reported records, else an empty item with the right heading, else a new item."""
     for matter in queries.list_matters_on_agenda(session, meeting.id):
         if matter.record_id:
             return session.get_one(AgendaItem, matter.agenda_item_id)
     items = item_queries.list_item_entities(session, meeting.id)
-    prepared = next((item for item in items if item.heading.casefold() == reported.HEADING.casefold()), None)
-    if prepared and _is_empty(session, prepared):
-        return prepared
-    heading = reported.OTHER_HEADING if prepared else reported.HEADING
+    same_heading = next((item for item in items if item.heading.casefold() == reported.HEADING.casefold()), None)
+    if same_heading and _is_empty(session, same_heading):
+        return same_heading
+    heading = reported.OTHER_HEADING if same_heading else reported.HEADING
     return agenda.add_item(
         session, actor=actor, meeting=meeting, heading=heading, kind=ItemKind.NOTIFICATION, clauses=reported.CLAUSES
     )
@@ -95,7 +101,7 @@ def _is_empty(session: Session, item: AgendaItem) -> bool:
 
 
 def remove_if_empty(session: Session, actor: Actor | None, item: AgendaItem) -> None:
-    """Remove the item, unless it is the office's own or has more to say."""
+    """Remove the item if it has only the default proposal and no other content."""
     if item.free_texts == reported.CLAUSES and _is_empty(session, item):
         agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
 
@@ -104,9 +110,9 @@ def strike_record(session: Session, actor: Actor | None, item: AgendaItem, matte
     """Take a record out of the item, and withdraw those of its files that a summons has shared."""
     meeting = item.meeting
     shared_ids = {annex.row.file_version_id for annex in list_shared_annexes(session, meeting)}
-    shared_ids -= {
-        row.file_version_id for row in item_queries.list_annexes(session, meeting.id) if row.item_id != item.id
-    }
+    for row in item_queries.list_annexes(session, meeting.id):
+        if row.item_id != item.id:  # a file that is also annexed elsewhere on the agenda stays readable
+            shared_ids.discard(row.file_version_id)
     for annex in list_own_annexes(session, item, matter):
         if annex.file_version_id in shared_ids:
             set_withdrawn(session, actor, meeting=meeting, file_id=annex.file_version_id, withdrawn=True)
@@ -117,7 +123,7 @@ def strike_record(session: Session, actor: Actor | None, item: AgendaItem, matte
 def reword_record(
     session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter, former: FormerRecord
 ) -> None:
-    """Give the item the record's new number and words. Titles that the office has typed stay."""
+    """Update the item with a record's new number and title. Titles that the office has typed keep their words."""
     record = db.require(matter.record)
     for position, annex in enumerate(list_own_annexes(session, item, matter), start=1):
         if annex.title.startswith(f"{former.content} (") or reported.is_citation(annex.title):
@@ -140,13 +146,14 @@ def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter:
 
 
 def _strike_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> bool:
-    """Return False if there is none, or the office has rewritten it."""
+    """Remove the record's bullet. Return False if there is none, or the office has rewritten it."""
     blocks = item.background.blocks
     others = [block for block in blocks if not reported.is_bullet_of(block.get("punkt"), matter.heading)]
     if len(others) == len(blocks):
         return False
     _write_background(session, actor, item, RichText.from_blocks(others))
-    if not is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):  # else a summons may quote it
+    # Once the agenda is shared, a summons may quote the bullet, so the link that carries secrecy must stay.
+    if not is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):
         session.execute(delete(QuotedMatter).filter_by(waiting_matter_id=matter.id, agenda_item_id=item.id))
     return True
 

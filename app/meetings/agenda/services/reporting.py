@@ -1,4 +1,7 @@
-"""Reporting a record to the board, taking that back, and following what becomes of the record."""
+"""Report a record from the register to the board, take the report back, and keep it in step with the record.
+
+A report is a waiting matter. ``reported_item.py`` edits the agenda item that shows it.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ _record_audit = audit_log.Recorder("reported")
 def report_record(
     session: Session, *, actor: Actor | None, record: Record, meeting_id: int | None, approves_title: bool = False
 ) -> None:
-    """Put a record on a meeting's agenda, or among what waits for one. One that is on an agenda stays there."""
+    """Put a record on a meeting's agenda, or without a meeting in the queue. One already on an agenda stays there."""
     session.refresh(record, with_for_update={"of": type(record)})
     if record.erased_at or record.struck_at:
         raise DomainError("reported.record_gone")
@@ -56,14 +59,14 @@ def report_record(
 
 
 def take_up_records(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
-    """Put all records that wait on a meeting's agenda."""
+    """Put all waiting records on a meeting's agenda."""
     for matter in queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day):
         if matter.record_id:
             waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=matter.id)
 
 
 def take_back_report(session: Session, *, actor: Actor | None, record: Record) -> None:
-    """Take a record off the agenda and out of the queue, until its meeting opens. Twice changes nothing."""
+    """Take a record off the agenda and out of the queue, unless its meeting has opened. Safe to call twice."""
     for matter in lock_reports(session, [record.id]):
         item = _lock_item(session, matter)
         if item and item.meeting.state not in AGENDA_OPEN:
@@ -76,18 +79,20 @@ def take_back_report(session: Session, *, actor: Actor | None, record: Record) -
 
 
 def on_records_ended(session: Session, actor: Actor | None, record_ids: Collection[int]) -> None:
+    """Drop the reports of records that have been erased or voided."""
     for matter in lock_reports(session, record_ids):
         _drop(session, actor, matter, _lock_item(session, matter))
 
 
 def on_record_changed(session: Session, actor: Actor | None, record: Record, former: FormerRecord) -> None:
-    """A new number alone is not worth a revised summons: the old one leads to it."""
-    reworded_in = UNSENT if record.content == former.content else AGENDA_OPEN
+    """Point the report at a corrected or moved record, and update its agenda item if that may still change."""
+    # A new number alone is not worth a revised summons, since the old number still leads to the record.
+    editable_states = UNSENT if record.content == former.content else AGENDA_OPEN
     for matter in lock_reports(session, [former.id]):
         matter.record = record
         session.flush()
         item = _lock_item(session, matter)
-        if item and item.meeting.state in reworded_in:
+        if item and item.meeting.state in editable_states:
             reported_item.reword_record(session, actor, item, matter, former)
 
 
@@ -100,7 +105,7 @@ def _lock_item(session: Session, matter: WaitingMatter) -> AgendaItem | None:
 
 
 def _drop(session: Session, actor: Actor | None, matter: WaitingMatter, item: AgendaItem | None) -> None:
-    """An opened meeting keeps its item as it is."""
+    """Mark a report as dropped and remove it from its item. The item of an opened meeting is left as it is."""
     matter.dropped_at = matter.dropped_at or clock.now()
     if item and item.meeting.state in AGENDA_OPEN:
         matter.agenda_item_id = None

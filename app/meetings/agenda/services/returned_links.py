@@ -1,4 +1,8 @@
-"""New links to a summons, for those whose links have come back in post."""
+"""Replace the personal links in a summons when they have come back in an incoming e-mail (ADR 72).
+
+Others can read such a link, so it is stopped. For both kinds of link, to reply and to read the documents, this module
+finds the owner (a ``Holder``) from the old token and builds a new URL.
+"""
 
 from collections.abc import Callable
 from functools import partial
@@ -22,19 +26,19 @@ def list_link_kinds() -> list[LinkKind]:
         LinkKind(
             LinkShape("/sammantraden/svar/<token>"),
             "för att svara på kallelsen",
-            _find_replier,
-            partial(_open_if_own, _find_replier),
+            _find_reply_link_owner,
+            partial(_find_new_path_for_owner, _find_reply_link_owner),
         ),
         LinkKind(
             LinkShape("/handlingar/<int:meeting_id>/<token>"),
             "till sammanträdets handlingar",
-            _find_reader,
-            partial(_open_if_own, _find_reader),
+            _find_papers_link_owner,
+            partial(_find_new_path_for_owner, _find_papers_link_owner),
         ),
     ]
 
 
-def _find_replier(session: Session, token: str) -> Holder | None:
+def _find_reply_link_owner(session: Session, token: str) -> Holder | None:
     reply = replying.find_reply_by_token(session, token)
     if reply is None or not is_still_summoned(session, reply):
         return None
@@ -47,7 +51,7 @@ def _find_replier(session: Session, token: str) -> Holder | None:
     return Holder(person.name, person.email, person, build_url)
 
 
-def _find_reader(session: Session, token: str) -> Holder | None:
+def _find_papers_link_owner(session: Session, token: str) -> Holder | None:
     for meeting in list_recently_summoned(session):
         if person_id := by_link.find_link_owner_id(session, meeting, token, None):
             person = accounts.get_person_entity(session, person_id)
@@ -59,9 +63,13 @@ def _build_papers_url(session: Session, meeting: Meeting, person_id: int) -> str
     return by_link.map_personal_links(session, meeting)[person_id]
 
 
-def _open_if_own(
-    find_holder: Callable[[Session, str], Holder | None], session: Session, token: str, actor: Actor | None
+def _find_new_path_for_owner(
+    find_owner: Callable[[Session, str], Holder | None], session: Session, token: str, actor: Actor | None
 ) -> str:
-    """Lead an owner who is logged in straight to her new link. It is derived, so nothing is written."""
-    holder = find_holder(session, token) if actor else None
-    return urlsplit(holder.renew()).path if holder and actor and holder.filed_under.id == actor.person_id else ""
+    """Return the new link's path if its owner is logged in, else "". The link is derived, so nothing is written."""
+    if actor is None:
+        return ""
+    owner = find_owner(session, token)
+    if owner is None or owner.filed_under.id != actor.person_id:
+        return ""
+    return urlsplit(owner.renew()).path

@@ -1,4 +1,4 @@
-"""When a summons that no longer matches its meeting must be revised (rule SUM)."""
+"""Decide whether a sent summons must be revised because the meeting has changed, and by which day (rule SUM)."""
 
 from datetime import date
 from typing import NamedTuple
@@ -15,7 +15,7 @@ from app.meetings.agenda.queries.told import get_present_occasion
 
 class Revision(NamedTuple):
     due: date
-    rule: str
+    rule: str  # the reason, as the office's task shows it
 
 
 def plan_revision(session: Session, meeting: Meeting, today: date) -> Revision | None:
@@ -29,7 +29,8 @@ def plan_revision(session: Session, meeting: Meeting, today: date) -> Revision |
     if is_moved(meeting, sent):
         last_day = last_summons_day(meeting.held_on, settings_queries.get_charter(session).summons_days)
         return Revision(max(today, last_day), "Kallelsen och handlingarna anger den tidigare dagen")
-    noticed = {**sent.data, "tid": sent.data["tid"] | get_present_occasion(meeting).as_time()}
-    if changes.describe_changes(noticed, context):
+    # Give the sent summons the present time and place, so that only other changes count.
+    sent_with_new_time = {**sent.data, "tid": sent.data["tid"] | get_present_occasion(meeting).as_time()}
+    if changes.describe_changes(sent_with_new_time, context):
         return Revision(meeting.day, "Något har ändrats sedan kallelsen skickades")
     return None

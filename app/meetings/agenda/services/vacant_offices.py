@@ -1,4 +1,7 @@
-"""The election that waits while the board has no chair or vice chair (FinsamL 17 §). It is computed, never stored."""
+"""Suggest an election for the agenda while the board has no chair or vice chair (FinsamL 17 §).
+
+The suggestion is shown among the waiting matters, but is computed from the seats and never stored.
+"""
 
 from itertools import takewhile
 
@@ -23,7 +26,7 @@ def format_heading(office: Office) -> str:
 
 
 def list_offices_to_elect(session: Session, meeting: Meeting) -> list[Office]:
-    """List the offices that nobody holds on the meeting's day, unless the election is on its way already."""
+    """List the offices that are vacant on the meeting's day, except those whose election is already planned."""
     if meeting.body.kind is not BodyKind.BOARD:
         return []
     roles = {seat.role for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)}
@@ -38,7 +41,7 @@ def list_offices_to_elect(session: Session, meeting: Meeting) -> list[Office]:
 
 
 def take_up_election(session: Session, *, actor: Actor, meeting: Meeting, office: Office) -> None:
-    """Put the election ahead of the other matters, so that the elected can lead them."""
+    """Add the election right after the opening items, so that the person elected can lead the rest of the meeting."""
     queries.lock_meeting(session, meeting.id)
     if office not in list_offices_to_elect(session, meeting):
         raise DomainError("waiting.gone")

@@ -1,4 +1,10 @@
-"""Who reads a meeting's items and annexes, and withdrawing an annex from them. Nothing is erased."""
+"""Withdraw an annex that a meeting has shared, and describe who can read a meeting's items and annexes.
+
+Withdrawing hides an annex from everybody but the office. Nothing is erased.
+
+The descriptions are ``Exposure`` objects: one place where something can be read, with its readers and any way to
+withdraw it. The office sees them when it marks something as secret, or removes an item or an annex.
+"""
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
@@ -25,20 +31,19 @@ readable_annexes_changed: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called when an annex of the meeting has been withdrawn, or is shared again."""
 
 _record_audit = audit_log.Recorder("annex")
-_LEAVING = "leaving_annex"  # among the rows: the annexes that are about to be removed
+_BEING_REMOVED = "leaving_annex"  # an extra key in ``Rows``, for the ids of annexes that are about to be removed
 _PAGE = "meetings.shared_annexes"
 _BOARD = "Ledamöter, ersättare och revisorer"
 
 
 def set_withdrawn(session: Session, actor: Actor | None, *, meeting: Meeting, file_id: int, withdrawn: bool) -> None:
-    """Withdraw a shared file, or share it again; a second press changes nothing.
+    """Withdraw a shared file, or share it again. Safe to call twice.
 
     Raises:
         NotFound: when the meeting has not shared the file.
     """
     queries.lock_meeting(session, meeting.id)
-    shared = {annex.row.file_version_id: annex.row for annex in shared_annexes.list_shared_annexes(session, meeting)}
-    number = db.or_404(shared.get(file_id)).number
+    number = _get_annex_number(session, meeting, file_id)
     stored = session.get(WithdrawnAnnex, (meeting.id, file_id))
     if withdrawn == (stored is not None):
         return
@@ -54,46 +59,51 @@ def set_withdrawn(session: Session, actor: Actor | None, *, meeting: Meeting, fi
 
 
 def unmark_file(session: Session, actor: Actor | None, *, meeting: Meeting, file_id: int) -> None:
-    """Take away the mark that a shared file has kept from a removed item or annex. Raises NotFound as above."""
+    """Remove the secrecy mark that a shared file has kept from a removed item or annex."""
     queries.lock_meeting(session, meeting.id)
-    shared = {annex.row.file_version_id: annex.row for annex in shared_annexes.list_shared_annexes(session, meeting)}
-    number = db.or_404(shared.get(file_id)).number
+    number = _get_annex_number(session, meeting, file_id)
     if drop_kept_mark(session, file_id):
         sentence = f"tog bort sekretessmarkeringen på bilaga {number} (fil {file_id})"
         _record_audit(session, actor, meeting, "unmarked", sentence, file_version_id=file_id)
         readable_annexes_changed(session, actor, meeting)
 
 
+def _get_annex_number(session: Session, meeting: Meeting, file_id: int) -> int:
+    """Return the annex number of a file that the meeting has shared, or raise NotFound."""
+    shared = {annex.row.file_version_id: annex.row for annex in shared_annexes.list_shared_annexes(session, meeting)}
+    return db.or_404(shared.get(file_id)).number
+
+
 def list_removal_exposures(session: Session, meeting: Meeting, removed: AgendaItem | Annex) -> list[Exposure]:
-    """List who can still read an item or an annex once it is removed; nobody, if the meeting has not sent it."""
+    """List where an item or annex stays readable after its removal. Empty if the meeting has not shared it."""
     annexes = [removed] if isinstance(removed, Annex) else agenda.list_item_annexes(session, removed)
     rows = secrecy.trace(session, removed) if isinstance(removed, AgendaItem) else {}
     for annex in annexes:  # an earlier version may be the one that was sent
         versions = list_versions(session, annex.file_version.document_id)
         rows.setdefault(secrecy.FILES, set()).update(version.id for version in versions)
-    rows[_LEAVING] = {annex.id for annex in annexes}
+    rows[_BEING_REMOVED] = {annex.id for annex in annexes}
     if not any(_iter_shared_exposures(session, meeting, rows)):
         return []
-    own_keys = _build_key(meeting, "")
-    return [
-        exposure if _has_key(exposure, own_keys) else replace(exposure, withdrawal=None, options=())
-        for exposure in readers.list_exposures(session, rows)
-    ]
-
-
-def _has_key(exposure: Exposure, prefix: str) -> bool:
-    return exposure.withdrawal is not None and exposure.withdrawal.key.startswith(prefix)
+    # Every place is listed, but only this meeting's annexes are offered for withdrawal.
+    key_prefix = _build_key(meeting, "")
+    exposures = []
+    for exposure in readers.list_exposures(session, rows):
+        if exposure.withdrawal is not None and exposure.withdrawal.key.startswith(key_prefix):
+            exposures.append(exposure)
+        else:
+            exposures.append(replace(exposure, withdrawal=None, options=()))
+    return exposures
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List the meetings' readers of the rows. Subscribes to the register's ``exposures``."""
-    found: list[Exposure] = []
+    """List where meetings show any of these items or files. Subscribes to the register's ``exposures``."""
+    exposures: list[Exposure] = []
     for meeting in shared_annexes.list_meetings_with(session, rows):
         if is_agenda_shared(meeting.state, meeting.calendar_sequence):
-            found += _iter_shared_exposures(session, meeting, rows)
+            exposures += _iter_shared_exposures(session, meeting, rows)
         else:
-            found.append(Exposure(f"Dagordningen till {_name_meeting(meeting)}", "Ordföranden läser utkastet."))
-    return found
+            exposures.append(Exposure(f"Dagordningen till {_name_meeting(meeting)}", "Ordföranden läser utkastet."))
+    return exposures
 
 
 def _name_meeting(meeting: Meeting) -> str:
@@ -101,41 +111,52 @@ def _name_meeting(meeting: Meeting) -> str:
 
 
 def _iter_shared_exposures(session: Session, meeting: Meeting, rows: Rows) -> Iterator[Exposure]:
-    """Yield one for each annex that has left the agenda, and one for all that is on it."""
-    shared = shared_annexes.list_shared_annexes(session, meeting, leaving=rows.get(_LEAVING, ()))
-    annexes = [annex for annex in shared if annex.is_among(rows) and not annex.row.is_withdrawn]
-    for annex in annexes:
-        if annex.standing is not Standing.CURRENT:
-            yield _build_left_exposure(session, meeting, annex)
-    current = [annex for annex in annexes if annex.standing is Standing.CURRENT]
+    """Yield an exposure for each removed or replaced annex among the rows, and one for all that is on the agenda."""
+    shared = shared_annexes.list_shared_annexes(session, meeting, leaving=rows.get(_BEING_REMOVED, ()))
+    readable = [annex for annex in shared if annex.is_among(rows) and not annex.row.is_withdrawn]
+    current_annexes = []
+    for annex in readable:
+        if annex.standing is Standing.CURRENT:
+            current_annexes.append(annex)
+        else:
+            yield _build_former_annex_exposure(session, meeting, annex)
     item_ids = rows.get(AgendaItem.__tablename__, ())
-    is_shown = bool(item_ids) and is_agenda_shared(meeting.state, meeting.calendar_sequence)
-    papers = queries.load_papers(session, meeting, as_draft=False).items if is_shown else ()
-    items = [item for item in papers if item.id in item_ids]
-    parts = []
+    items = []
+    if item_ids and is_agenda_shared(meeting.state, meeting.calendar_sequence):
+        items = [item for item in queries.load_papers(session, meeting, as_draft=False).items if item.id in item_ids]
+    if items or current_annexes:
+        yield _build_agenda_exposure(session, meeting, items, current_annexes)
+
+
+def _build_agenda_exposure(
+    session: Session, meeting: Meeting, items: Sequence[queries.ItemRow], annexes: Sequence[SharedAnnex]
+) -> Exposure:
+    names = []
     if items:
-        parts.append(f"ärende {join_words(item.label for item in items)}")
-    if current:
-        parts.append(f"bilaga {join_words(str(annex.row.number) for annex in current)}")
-    if parts:
-        pronoun = "dem" if len(items) + len(current) > 1 else "det" if items else "den"
-        sentences = [f"{_BOARD} läser {pronoun} efter inloggning, i kallelsen och under Läs handlingar."]
-        sentences += _iter_open_ways(session, meeting, current, [item.id for item in items])
-        what = f"{capfirst(' med '.join(parts))} till {_name_meeting(meeting)}"
-        options = [
-            _build_withdrawal(meeting, annex, f"Återkalla bilaga {annex.row.number}, {annex.row.title}")
-            for annex in current
-        ]
-        yield Exposure(what, " ".join(sentences), None, _PAGE if current else "", {"day": meeting.day}, options)
+        names.append(f"ärende {join_words(item.label for item in items)}")
+    if annexes:
+        names.append(f"bilaga {join_words(str(annex.row.number) for annex in annexes)}")
+    what = f"{capfirst(' med '.join(names))} till {_name_meeting(meeting)}"
+    pronoun = "det" if items else "den"
+    if len(items) + len(annexes) > 1:
+        pronoun = "dem"
+    sentences = [f"{_BOARD} läser {pronoun} efter inloggning, i kallelsen och under Läs handlingar."]
+    sentences += _describe_access_without_login(session, meeting, annexes, [item.id for item in items])
+    options = [
+        _build_withdrawal(meeting, annex, f"Återkalla bilaga {annex.row.number}, {annex.row.title}")
+        for annex in annexes
+    ]
+    endpoint = _PAGE if annexes else ""
+    return Exposure(what, " ".join(sentences), endpoint=endpoint, url_values={"day": meeting.day}, options=options)
 
 
-def _build_left_exposure(session: Session, meeting: Meeting, annex: SharedAnnex) -> Exposure:
+def _build_former_annex_exposure(session: Session, meeting: Meeting, annex: SharedAnnex) -> Exposure:
     row = annex.row
     places = f"i version {annex.version_words} av kallelsen"
     if annex.is_in_newest:
         places += " och under Läs handlingar"
     sentences = [f"{_BOARD} kan fortfarande läsa den efter inloggning, {places}."]
-    sentences += _iter_open_ways(session, meeting, [annex], ())
+    sentences += _describe_access_without_login(session, meeting, [annex], ())
     withdrawal = _build_withdrawal(meeting, annex, f"Återkalla bilaga {row.number}")
     state = f" ({STANDING_WORDS[annex.standing]})" if annex.standing is Standing.REPLACED else ""
     what = f"Bilaga {row.number}, {row.title}{state}, till {_name_meeting(meeting)}"
@@ -143,7 +164,7 @@ def _build_left_exposure(session: Session, meeting: Meeting, annex: SharedAnnex)
 
 
 def _build_withdrawal(meeting: Meeting, annex: SharedAnnex, label: str) -> Withdrawal:
-    """Only a removed annex's is advised: the board may have no other version of a replaced one yet."""
+    """Build the offer to withdraw an annex. It is advised only for a removed one: a replacement may still be unsent."""
     file_id = annex.row.file_version_id
     run = partial(set_withdrawn, meeting=meeting, file_id=file_id, withdrawn=True)
     return Withdrawal(_build_key(meeting, file_id), label, annex.standing is Standing.REMOVED, run)
@@ -153,10 +174,10 @@ def _build_key(meeting: Meeting, file_id: int | str) -> str:
     return f"annex:{meeting.id}:{file_id}"
 
 
-def _iter_open_ways(
+def _describe_access_without_login(
     session: Session, meeting: Meeting, annexes: Sequence[SharedAnnex], item_ids: Collection[int]
 ) -> Iterator[str]:
-    """Yield a sentence for each way to any of these that needs no login."""
+    """Yield a sentence for each way to read these annexes or items without a login: personal links, the public web."""
     summons = queries.find_last_summons_with_document(session, meeting.id)
     if summons is None:
         return
