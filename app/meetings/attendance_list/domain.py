@@ -1,4 +1,8 @@
-"""One row for each person who was at a meeting. The payer has the rates, and decides which time counts. Pure."""
+"""Build the rows of the attendance workbook, from which meeting fees (arvoden) are paid. Pure.
+
+There is one row for each person who attended a meeting. The rows have times but no amounts, since the paying
+organisation has the rates and decides which time counts.
+"""
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
@@ -22,6 +26,7 @@ _MINUTE, _DAY = timedelta(minutes=1), timedelta(days=1)
 
 
 def iter_rows(facts: MinutesFacts, *, is_corrected: bool) -> Iterator[Row]:
+    """Yield a row with the columns of ``HEADER`` for each person who was present at some §."""
     hours = facts.hours
     attester_ids = {person.signing_stand_in_id or person.id for person in facts.attesters}
     remarks = [f"sammanträdet hölls {hours.dates}"] if hours.several_days else []
@@ -45,6 +50,7 @@ def iter_rows(facts: MinutesFacts, *, is_corrected: bool) -> Iterator[Row]:
 
 
 def _describe_service(facts: MinutesFacts, person: Attendee) -> str:
+    """Return "Ja" if the person served throughout, "Nej" if never, and otherwise the §§."""
     places = sorted({place for place, _ in facts.table.places_served(person)})
     if not places:
         return "Nej"
@@ -52,23 +58,28 @@ def _describe_service(facts: MinutesFacts, person: Attendee) -> str:
 
 
 def count_minutes(facts: MinutesFacts) -> tuple[int | None, int | None]:
-    """Return the length without the time between its days, and its breaks. None if a night is not recorded."""
+    """Return the meeting's length in minutes, and how many of them were breaks.
+
+    The time between the days of a longer meeting is left out. If that time is not fully recorded, both are None.
+    """
     hours = facts.hours
-    nights = [
-        (datetime.combine(each.starts_on, each.starts_at), datetime.combine(each.resumes_on, each.ends_at))
-        for each in facts.day_breaks
-    ]
+    gaps_between_days = []
+    for day_break in facts.day_breaks:
+        start = datetime.combine(day_break.starts_on, day_break.starts_at)
+        end = datetime.combine(day_break.resumes_on, day_break.ends_at)
+        gaps_between_days.append((start, end))
     pauses = timedelta()
     for pause in facts.breaks:
         start = datetime.combine(facts.held_on, pause.starts_at)
         end = datetime.combine(facts.held_on + _DAY if pause.over_night else facts.held_on, pause.ends_at)
         if pause.over_night and hours.several_days:
-            nights.append((start, end))
+            gaps_between_days.append((start, end))
         else:
             pauses += end - start
-    recorded_days = sum((end.date() - start.date()).days for start, end in nights)
-    if hours.several_days and recorded_days != (hours.last_day - hours.held_on).days:
+    recorded_nights = sum((end.date() - start.date()).days for start, end in gaps_between_days)
+    if hours.several_days and recorded_nights != (hours.last_day - hours.held_on).days:
         return None, None
     length = datetime.combine(hours.last_day, hours.ends_at) - datetime.combine(hours.held_on, hours.starts_at)
-    length -= sum((end - start for start, end in nights), timedelta())
+    for start, end in gaps_between_days:
+        length -= end - start
     return length // _MINUTE, pauses // _MINUTE

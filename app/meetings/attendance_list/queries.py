@@ -18,7 +18,8 @@ from app.meetings.minutes.queries.writing import list_attendances
 
 
 def list_meetings(session: Session, first: date, last: date, body_id: int) -> Sequence[Meeting]:
-    """List the period's meetings that are not called off; with 0 for the body, those of all."""
+    """List the period's meetings, except cancelled ones. A ``body_id`` of 0 means every body."""
+    # A meeting that could not be held is stored as cancelled, but people may have come to it.
     is_not_called_off = (Meeting.state != MeetingState.CANCELLED) | Meeting.not_held_cause.is_not(None)
     statement = select(Meeting).where(Meeting.held_on.between(first, last), is_not_called_off)
     if body_id:
@@ -36,18 +37,18 @@ def list_rows(session: Session, meetings: Sequence[Meeting]) -> list[Row]:
                 facts = apply_first_page_corrections(session, facts)
             rows += iter_rows(facts, is_corrected=is_corrected)
         elif meeting.not_held_cause:
-            rows += (_build_not_held_row(meeting, comer) for comer in list_attendances(session, meeting.id))
+            rows += (_build_not_held_row(meeting, attendance) for attendance in list_attendances(session, meeting.id))
     return rows
 
 
-def _build_not_held_row(meeting: Meeting, comer: Attendance) -> Row:
-    """Only who came is recorded, so the other cells are empty."""
+def _build_not_held_row(meeting: Meeting, attendance: Attendance) -> Row:
+    """Build the row of a person who came to a meeting that could not be held. Service and times stay empty."""
     cells: dict[str, date | str] = {
         "Datum": meeting.held_on,
         "Organ": meeting.body.name,
-        "Namn": comer.person.name,
-        "Medlem": comer.member_organisation.name if comer.member_organisation else "",
-        "Roll": CAPACITY_WORDS[comer.capacity],
+        "Namn": attendance.person.name,
+        "Medlem": attendance.member_organisation.name if attendance.member_organisation else "",
+        "Roll": CAPACITY_WORDS[attendance.capacity],
         "Anmärkning": "Kom, men sammanträdet kunde inte hållas",
     }
     return tuple(cells.get(heading) for heading in HEADER)

@@ -1,4 +1,4 @@
-"""The page that hands out the workbook."""
+"""The page that exports a period's attendance as an Excel workbook."""
 
 from flask import Blueprint, request
 
