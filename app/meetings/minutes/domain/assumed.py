@@ -1,4 +1,7 @@
-"""What the minutes print although nobody has typed or confirmed it. Pure."""
+"""Find the defaults that the minutes would print although nobody has typed or confirmed them. Pure.
+
+The page that locks the minutes asks about each: the closing time, the attendance, and §§ with nothing written.
+"""
 
 from dataclasses import replace
 from datetime import date, time
@@ -21,7 +24,7 @@ def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -
 
 
 def notes_nothing(paragraph: ParagraphFacts) -> bool:
-    """Return whether a § takes note of information without holding any."""
+    """Return whether a § only says that information was noted, without any text or annex that says what it was."""
     return (
         paragraph.clauses == (NOTED_CLAUSE,)
         and not (paragraph.has_text or paragraph.annexes)
@@ -34,7 +37,7 @@ def is_opening_as_planned(facts: MinutesFacts) -> bool:
 
 
 def summarize_roster(facts: MinutesFacts) -> str:
-    """Return what the opening of a meeting fills in: who attends and how, the chair, the secretary and the time."""
+    """Return the attendance, chair, secretary and start time as one string. A confirmation holds until it changes."""
     people = [
         (person.person_id, person.present, person.replaces_id, str(person.mode), person.chairs, person.takes_minutes)
         for person in facts.attendees

@@ -1,4 +1,7 @@
-"""Where the sentence on the closing goes. The lock's preview and the stored minutes both ask here. Pure."""
+"""Choose the § that gets the sentence on when the meeting was closed. Pure.
+
+Both the preview before locking and the stored minutes use this, so that they read the same.
+"""
 
 from collections.abc import Sequence
 from typing import NamedTuple, Protocol
@@ -8,7 +11,7 @@ from app.meetings.agenda.domain import StandingPart
 
 
 class ParagraphText(Protocol):
-    """A §, as a row or as facts."""
+    """The text of a §, from either a ``Paragraph`` row or ``ParagraphFacts``."""
 
     @property
     def standing(self) -> StandingPart: ...

@@ -1,4 +1,8 @@
-"""Changes of chair, secretary and attesters: when one needs a reason, or may be missing (rule ATT). Pure."""
+"""Checks on who chairs, takes the minutes and attests them (rule ATT). Pure.
+
+Changing these duties needs a stated reason once they are settled. A § that elects a new chair suggests a change that
+the secretary may have forgotten to record.
+"""
 
 import re
 from collections.abc import Collection
@@ -10,7 +14,7 @@ from app.meetings.minutes.domain.elections import read_elections
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
 
-# Such a chair holds no office, but leads the rest of the meeting just as one who does.
+# A chair elected for this meeting only, who leads the rest of it just as a regular chair would.
 _CHAIR_FOR_THE_DAY = re.compile(
     r"(?i)\b(?:(?:mötes|sammanträdes|tillfällig )?ordförande (?:för|vid|på|under) (?:dagens |detta )?"
     r"(?:mötet?|sammanträdet?|dagen)|(?:mötes|sammanträdes|tillfällig )ordförande)\b"
@@ -18,19 +22,23 @@ _CHAIR_FOR_THE_DAY = re.compile(
 
 
 def are_duties_settled(facts: MinutesFacts) -> bool:
-    """Return whether the attesters are elected and the meeting has moved on, or a § has been numbered by a lock."""
+    """Return whether the attesters are chosen and the meeting has moved on since.
+
+    It has if it is closed, a § has been numbered by a lock, or a § from the election of attesters onwards has been
+    edited.
+    """
     if not facts.attesters:
         return False
     if facts.closed_at is not None or any(paragraph.numbered for paragraph in facts.paragraphs):
         return True
-    election = next((p.place for p in facts.paragraphs if p.standing is StandingPart.ATTESTERS), 1)
-    return any(not paragraph.from_proposal for paragraph in facts.paragraphs[election - 1 :])
+    election_place = next((p.place for p in facts.paragraphs if p.standing is StandingPart.ATTESTERS), 1)
+    return any(not paragraph.from_proposal for paragraph in facts.paragraphs[election_place - 1 :])
 
 
 def changes_settled_duties(
     facts: MinutesFacts, *, chair_id: int | None, secretary_id: int | None, attester_ids: Collection[int]
 ) -> bool:
-    """Return whether these roster rows would rewrite what the minutes already say. An empty duty may be filled."""
+    """Return whether these attendance ids would replace a settled chair, secretary or attester."""
     is_changed = (
         (facts.chair is not None and facts.chair.id != chair_id)
         or (facts.secretary is not None and facts.secretary.id != secretary_id)
@@ -40,7 +48,7 @@ def changes_settled_duties(
 
 
 def find_elected_chair_not_leading(facts: MinutesFacts, paragraph: ParagraphFacts) -> Attendee | None:
-    """Return a person whom the § elects as chair, who serves at the next § but leads none of the rest."""
+    """Return a person whom the § elects as chair and who serves at the next §, but is not recorded as chairing any."""
     later_places = facts.table.every[paragraph.place :]
     if not later_places:
         return None

@@ -1,4 +1,9 @@
-"""Reading an att-sats as an election of chair or vice chair. A reading only proposes. Pure."""
+"""Parse an att-sats (a clause of a decision) as an election of chair or vice chair. Pure.
+
+The clause needs a verb for electing, and one phrase such as "till ordförande" for each election. The names stand either
+before or after every such phrase, and any dates of the term follow it. The result is only a suggestion, which a person
+confirms.
+"""
 
 import hashlib
 import re
@@ -27,24 +32,26 @@ _SEPARATOR = re.compile(r"(?i)\b(?:och(?! med)|samt)\b")
 
 
 class Reading(NamedTuple):
-    names: str  # the words that should name the elected
+    names: str  # the part of the clause that should contain the elected person's name
     office: Office
     first_day: date | None
     last_day: date | None
 
 
 def digest_clause(clause: str) -> str:
+    """Return a short hash that identifies a clause, whatever its spacing."""
     return hashlib.sha256(" ".join(clause.split()).encode()).hexdigest()[:16]
 
 
 def read_elections(clause: str) -> Iterator[Reading]:
-    """Read "utse A till ordförande och B till vice ordförande", or "till ordförande välja A"."""
+    """Yield each election in "utse A till ordförande och B till vice ordförande", or "till ordförande välja A"."""
     text = " ".join(clause.split())
     mentions = list(_OFFICE.finditer(text))
     verb = _VERB.search(text)
     if not (verb and mentions):
         return
     names_follow = mentions[0].start() < verb.start() or not text[verb.end() : mentions[0].start()].strip()
+    # The text before and after each mention of an office reaches to the neighbouring mentions.
     starts = [verb.end(), *(mention.end() for mention in mentions[:-1])]
     ends = [*(mention.start() for mention in mentions[1:]), len(text)]
     for start, mention, end in zip(starts, mentions, ends, strict=True):
@@ -52,10 +59,11 @@ def read_elections(clause: str) -> Iterator[Reading]:
         if _ELSEWHERE.match(after):
             continue
         before = text[start : mention.start()]
-        if mention is not mentions[0]:  # it begins with the rest of the election before it
+        if mention is not mentions[0]:  # skip the end of the previous election, up to "och"
             before = _SEPARATOR.split(before, maxsplit=1)[-1]
+        names = after if names_follow else before
         yield Reading(
-            _INSTEAD.sub("", after if names_follow else before),
+            _INSTEAD.sub("", names),  # without the predecessor in "A efter B"
             Office.VICE_CHAIR if mention["vice"] else Office.CHAIR,
             _find_day(_FIRST_DAY, text[mention.end() :]),
             _find_day(_LAST_DAY, text[mention.end() :]),

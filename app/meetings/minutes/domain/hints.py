@@ -1,4 +1,7 @@
-"""Who serves at a § although its case suggests jäv. A hint is shown to the secretary and never printed. Pure."""
+"""Find the members who serve at a § although its case suggests that they have jäv (a conflict of interest). Pure.
+
+A hint is shown to the secretary and never printed.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -15,21 +18,21 @@ HintsByCase = Mapping[int, Sequence[RecusalHint]]
 class OpenHint:
     person: Attendee
     hint: RecusalHint
-    replaces_recused: bool
+    replaces_recused: bool  # the person is a substitute for a member who has jäv
 
 
 def list_open_hints(facts: MinutesFacts, paragraph: ParagraphFacts, hints_by_case: HintsByCase) -> list[OpenHint]:
-    """List the hints about those who serve at a §, and for whom the question has not been raised there."""
+    """List the hints about members who serve at a §, except those whose jäv has already been considered there."""
     hints = {hint.person_id: hint for hint in hints_by_case.get(paragraph.case_id or 0, ())}
     if not hints:
         return []
     place = paragraph.place
-    raised_ids = {person.id for person, _ in list_recusals_at(facts, place)}
+    considered_ids = {person.id for person, _ in list_recusals_at(facts, place)}
     open_hints: dict[int, OpenHint] = {}
     for question in facts.table.questions_at(place):
         for service in facts.table.serving(place, question):
             person = service.person
-            if person.person_id in hints and person.id not in raised_ids:
+            if person.person_id in hints and person.id not in considered_ids:
                 replaces_recused = service.replaces is not None and has_recusal(service.replaces, place, question)
                 open_hints.setdefault(person.id, OpenHint(person, hints[person.person_id], replaces_recused))
     return list(open_hints.values())

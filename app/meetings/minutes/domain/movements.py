@@ -1,4 +1,7 @@
-"""Arrivals and departures that are entered by ticking a name at a §. Pure."""
+"""Turn a tick in the attendance list beside a § into arrivals and departures (*movements*). Pure.
+
+A ``place`` is a §'s position in the minutes, counted from 1.
+"""
 
 from dataclasses import replace
 
@@ -47,41 +50,46 @@ def _get_start(movement: Change) -> int:
 
 
 def has_first_movement_at(person: Attendee, place: int) -> bool:
+    """Return whether the person's first arrival or departure takes effect at this §, which is not the first."""
     movements = list_movements(person)
     return place > 1 and bool(movements) and _get_start(movements[0]) == place
 
 
 def with_presence_from(person: Attendee, place: int, *, present: bool) -> Attendee | None:
-    """Return the person as present or absent from a § on; None if another kind of exception prevents it.
+    """Return the person as present or absent from a § on, or None if other recorded changes prevent that.
 
-    Arrivals and departures alternate, and divide the meeting into stretches. A tick reverses the rest
-    of the stretch that the § is in. The movement that ended that stretch therefore moves to this §.
-    If the stretch began here, it disappears with both its movements, so a second click undoes the first.
+    Arrivals and departures alternate, and divide the meeting into stretches of presence and absence. A tick reverses
+    the rest of the stretch that the § is in, so the movement that ended the stretch is moved to this §. If the stretch
+    begins at this §, both its movements are removed instead, so a second click undoes the first.
     A new movement has the id 0.
     """
     if is_attending(person, place) == present:
         return person
     kind = ChangeKind.ARRIVED if present else ChangeKind.LEFT
     movements = list_movements(person)
-    beginning = [each for each in movements if each.kind is not kind and _get_start(each) == place]
-    ending = [each for each in movements if each.kind is kind and _get_start(each) > place][:1]
-    changes = [change for change in person.changes if change not in (*beginning, *ending)]
-    if place > 1 and not beginning:
+    opposite_here = [move for move in movements if move.kind is not kind and _get_start(move) == place]
+    same_kind_later = [move for move in movements if move.kind is kind and _get_start(move) > place]
+    removed = [*opposite_here, *same_kind_later[:1]]
+    changes = [change for change in person.changes if change not in removed]
+    if place > 1 and not opposite_here:
         changes.append(Change(kind, place if present else place - 1))
     has_movements = any(change.kind in _MOVEMENTS for change in changes)
-    if not (present or has_movements):  # a substitute who is set to serve counts as present
+    if not (present or has_movements):  # absent throughout, but a substitute who is set to serve counts as present
         changes = [change for change in changes if change.kind is not ChangeKind.SERVING]
     changed = replace(person, present=present or has_movements, changes=tuple(changes))
 
+    # A tick must neither affect an earlier §, nor contradict a span of presence or absence that covers this one.
     for earlier in range(1, place):
         if compute_presence(changed, earlier) != compute_presence(person, earlier):
             return None
-    has_span = any(c.kind in {ChangeKind.PRESENT, ChangeKind.ABSENT} and c.covers(place) for c in person.changes)
-    return None if has_span else changed
+    for change in person.changes:
+        if change.kind in {ChangeKind.PRESENT, ChangeKind.ABSENT} and change.covers(place):
+            return None
+    return changed
 
 
 def match_substitute_at(table: PresenceTable, place: int, attendance_id: int) -> tuple[Attendee, Attendee] | None:
-    """Pair a free substitute with an absent regular of the same member, if the given attendee is one of the two."""
+    """Return a free substitute and an absent regular from the same organisation. One of them is the given attendee."""
     replaced = [service.replaces for service in table.serving(place)]
     for regular in table.attendees:
         if not regular.seated or regular in replaced or is_attending(regular, place):

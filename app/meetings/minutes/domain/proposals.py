@@ -1,4 +1,4 @@
-"""When the minutes print the proposal above the decision. Pure."""
+"""Decide whether the minutes print a §'s proposal above its decision, which they do when the two differ. Pure."""
 
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.decision import compute_decision
@@ -21,20 +21,20 @@ def list_printed_proposal(paragraph: ParagraphFacts) -> list[str]:
 
 
 def may_be_reworded(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    """Return whether a proposal is printed, and only a person can tell if the decision means the same."""
+    """Return whether the decision may only reword the printed proposal, so that the secretary should be asked."""
     printed = list_printed_proposal(paragraph)
     decision = compute_decision(facts, paragraph)
     if not printed or _is_contested(paragraph) or decision.postponements or decision.replaces_all:
         return False
-    summoned = paragraph.summoned_proposal or paragraph.proposal
+    proposal = paragraph.summoned_proposal or paragraph.proposal
     rulings = filter(None, (paragraph.proposed_ruling, decision.ruling))
     for ruling in rulings:  # another amount or outcome is never a rewording
-        if not all(text in summoned and text in decision.texts for text in ruling.clauses):
+        if not all(text in proposal and text in decision.texts for text in ruling.clauses):
             return False
-    return any(clause.text not in summoned for clause in decision.typed)
+    return any(clause.text not in proposal for clause in decision.typed)
 
 
 def _is_contested(paragraph: ParagraphFacts) -> bool:
-    """Motions, votes and reservations refer to the proposal, so the reader must be able to see it."""
+    """Return whether motions, votes or reservations refer to the proposal, which must then be printed."""
     acts = paragraph.deliberation
     return bool(acts.standing_motions or acts.ballots or any(dissent.is_for_proposal for dissent in acts.dissents))

@@ -1,4 +1,8 @@
-"""A meeting that is adjourned to another day: its sittings, and what the minutes say of them. Pure."""
+"""The wording and checks for minutes of a meeting that is adjourned to another day. Pure.
+
+Each ``DayBreak`` ends one *sitting* at ``starts_on`` and ``starts_at``, and begins the next at ``resumes_on`` and
+``ends_at``. Its ``place`` is the position of the first § of the new day.
+"""
 
 from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import date, time
@@ -17,7 +21,7 @@ def format_moment(day: date, at: time) -> str:
 
 
 def format_day_break(day_break: DayBreak) -> str:
-    """Return what follows "Sammanträdet ajourneras"."""
+    """Return the words that follow "Sammanträdet ajourneras": when it stops and when it resumes."""
     start = format_moment(day_break.starts_on, day_break.starts_at)
     return f"{start} och återupptas {format_moment(day_break.resumes_on, day_break.ends_at)}"
 
@@ -25,8 +29,12 @@ def format_day_break(day_break: DayBreak) -> str:
 def list_sittings(facts: MinutesFacts) -> list[Hours]:
     """Return the hours before, between and after the adjournments to another day."""
     hours = facts.hours
-    starts = [(hours.held_on, hours.starts_at), *((each.resumes_on, each.ends_at) for each in facts.day_breaks)]
-    ends = [*((each.starts_on, each.starts_at) for each in facts.day_breaks), (hours.last_day, hours.ends_at)]
+    starts = [(hours.held_on, hours.starts_at)]
+    ends = []
+    for day_break in facts.day_breaks:
+        ends.append((day_break.starts_on, day_break.starts_at))
+        starts.append((day_break.resumes_on, day_break.ends_at))
+    ends.append((hours.last_day, hours.ends_at))
     return [
         Hours(first_day, starts_at, ends_at, last_day if last_day > first_day else None)
         for (first_day, starts_at), (last_day, ends_at) in zip(starts, ends, strict=True)
@@ -51,10 +59,14 @@ def format_sittings(facts: MinutesFacts) -> str:
 
 def day_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the sentence that dates a § after an adjournment to another day."""
-    if (ended := facts.called_off) and ended.place <= place:
-        start = format_moment(ended.starts_on, ended.starts_at)
-        planned = format_moment(ended.resumes_on, ended.ends_at)
-        return [f"Sammanträdet ajourneras {start} till {planned}, men återupptas inte."] if ended.place == place else []
+    if (called_off := facts.called_off) and called_off.place <= place:
+        start = format_moment(called_off.starts_on, called_off.starts_at)
+        planned = format_moment(called_off.resumes_on, called_off.ends_at)
+        return (
+            [f"Sammanträdet ajourneras {start} till {planned}, men återupptas inte."]
+            if called_off.place == place
+            else []
+        )
     for day_break in facts.day_breaks:
         if day_break.place == place:
             return [f"Sammanträdet ajourneras {format_day_break(day_break)}."]
@@ -63,17 +75,17 @@ def day_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def find_disorder(facts: MinutesFacts) -> DayBreak | None:
-    """Return the first adjournment that begins before the sitting that it ends, in time or in the §§."""
-    began, place = (facts.held_on, facts.hours.starts_at), 1
+    """Return the first adjournment that is not later than the start of its sitting, in time or in the order of §§."""
+    sitting_start, first_place = (facts.held_on, facts.hours.starts_at), 1
     for day_break in facts.day_breaks:
-        if (day_break.starts_on, day_break.starts_at) <= began or day_break.place <= place:
+        if (day_break.starts_on, day_break.starts_at) <= sitting_start or day_break.place <= first_place:
             return day_break
-        began, place = (day_break.resumes_on, day_break.ends_at), day_break.place
+        sitting_start, first_place = (day_break.resumes_on, day_break.ends_at), day_break.place
     return None
 
 
 def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
-    """Yield what is wrong with the days of an adjourned meeting, and ask about an unchanged attendance."""
+    """Yield the problems with an adjourned meeting's days and times, and warn of an unchanged attendance."""
     for paragraph in facts.paragraphs:
         if facts.is_never_reached(paragraph.place) and paragraph.outcome not in UNDECIDED:
             sentence = "sammanträdet återupptogs inte före paragrafen. Flytta den, eller rätta ajourneringen."
@@ -102,7 +114,9 @@ def check_seats(facts: MinutesFacts, seated_by_day: Mapping[date, Container[int]
     """Report each § where somebody serves whose seat ended during an adjournment (rule F11)."""
     for paragraph in facts.paragraphs:
         day = facts.day_of(paragraph.place)
-        servers = facts.table.servers(paragraph.place, "") if day in seated_by_day else []
+        if day not in seated_by_day:
+            continue
+        servers = facts.table.servers(paragraph.place, "")
         if names := [person.name for person in servers if person.person_id not in seated_by_day[day]]:
             sentence = (
                 f"{join_words(names)} har inget uppdrag den {format_day(day)} och kan inte tjänstgöra. Rätta närvaron."
@@ -111,7 +125,7 @@ def check_seats(facts: MinutesFacts, seated_by_day: Mapping[date, Container[int]
 
 
 def build_days_of_paragraphs(minutes_context: Mapping[str, Any], indexes: Iterable[int]) -> dict[str, str]:
-    """Return the date fields of a document with only some §§ of an adjourned meeting; else nothing."""
+    """Return the date fields for a document with only some §§ of an adjourned meeting. Empty for other meetings."""
     rows = minutes_context["deltagande"]["paragrafer"]
     days = sorted({rows[index]["dag"] for index in indexes if "dag" in rows[index]})
     return {"datum": days[0], "sammantradesdatum": join_words(days)} if days else {}

@@ -1,4 +1,7 @@
-"""Who may sign the minutes in the place of another, and what is wrong with those chosen (rule ATT). Pure."""
+"""Rules for a stand-in, who signs the minutes in the place of an appointed signer who cannot (rule ATT). Pure.
+
+A stand-in must have served at the meeting, and signs only the §§ (``places``) that they served at.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -22,12 +25,12 @@ SENTENCES = {
 
 
 def find_appointed_signer(facts: MinutesFacts, person_id: int) -> SignerFacts | None:
-    """Return the signer that the meeting made of a person, whether or not another signs instead."""
+    """Return the person as a signer whom the meeting appointed, even if a stand-in signs instead; else None."""
     return next((signer for signer in list_appointed_signers(facts) if signer.person_id == person_id), None)
 
 
 def list_candidates(facts: MinutesFacts, signer: SignerFacts) -> list[Attendee]:
-    """List those who served at some of a signer's §§, and do not already sign for themselves or another."""
+    """List the attendees who served at some of a signer's §§, and do not already sign for themselves or another."""
     taken_ids: set[int | None] = set()
     for other in list_appointed_signers(facts):
         attendee = facts.by_person(other.person_id)
@@ -49,7 +52,7 @@ def list_places_missed(facts: MinutesFacts, signer: SignerFacts, stand_in: Atten
 
 
 def check_stand_ins(facts: MinutesFacts) -> Iterator[Problem]:
-    """Refuse a stand-in whom later changes have made unfit, and warn of the §§ that one does not sign."""
+    """Yield an error for a stand-in who is no longer eligible, and a warning for §§ that a stand-in does not sign."""
     for signer, stand_in in _pair_with_stand_ins(facts, list_appointed_signers(facts)):
         if stand_in not in list_candidates(facts, signer):
             yield _build_unfit_problem(signer, stand_in)

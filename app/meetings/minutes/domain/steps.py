@@ -1,4 +1,4 @@
-"""The five steps of a meeting: how far each has come, and a short fact about it. Pure."""
+"""Compute a meeting's progress bar: the state of each of its five steps, and a short note on it. Pure."""
 
 from dataclasses import dataclass
 from datetime import date
@@ -7,8 +7,6 @@ from app.kernel.text.stepper import Step
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain import OPENED, MeetingState
 
-_S = MeetingState
-
 STEP_LABELS = {
     "agenda": "Dagordning",
     "summons": "Kallelse",
@@ -16,22 +14,22 @@ STEP_LABELS = {
     "signing": "Justering",
     "after": "Efter mötet",
 }
-_DONE_COUNTS = {
-    _S.PLANNED: 0,
-    _S.DRAFTING: 0,
-    _S.SUMMONED: 2,
-    _S.IN_SESSION: 2,
-    _S.MINUTES_DRAFTING: 2,
-    _S.FROZEN: 3,
-    _S.ATTESTED: 4,
-    _S.POSTED: 4,
-    _S.FINAL: 5,
+_DONE_COUNTS = {  # how many of the steps are done in each state
+    MeetingState.PLANNED: 0,
+    MeetingState.DRAFTING: 0,
+    MeetingState.SUMMONED: 2,
+    MeetingState.IN_SESSION: 2,
+    MeetingState.MINUTES_DRAFTING: 2,
+    MeetingState.FROZEN: 3,
+    MeetingState.ATTESTED: 4,
+    MeetingState.POSTED: 4,
+    MeetingState.FINAL: 5,
 }
 
 
 @dataclass(frozen=True, slots=True)
 class StepFacts:
-    """What the steps tell of a meeting."""
+    """The facts about a meeting that its steps show."""
 
     state: MeetingState
     held_on: date
@@ -42,7 +40,7 @@ class StepFacts:
 
 
 def build_steps(facts: StepFacts) -> dict[str, Step]:
-    """Build the steps by key. A step's fact is its note followed by its date."""
+    """Build the steps by key. Each has a note and perhaps a date, shown together as in "skickad" and the day."""
     states = dict(zip(STEP_LABELS, _list_states(facts), strict=True))
     notes = {
         "agenda": _describe_agenda(facts),
@@ -55,12 +53,16 @@ def build_steps(facts: StepFacts) -> dict[str, Step]:
 
 
 def _list_states(facts: StepFacts) -> list[str]:
-    if facts.state is _S.CANCELLED:
-        return ["done" if facts.summoned_on else "skipped"] * 2 + ["skipped"] * 3
+    """Return the state of each step, in the order of ``STEP_LABELS``."""
+    if facts.state is MeetingState.CANCELLED:
+        preparation = "done" if facts.summoned_on else "skipped"
+        return [preparation, preparation, "skipped", "skipped", "skipped"]
     done_count = _DONE_COUNTS[facts.state]
-    states = (["done"] * done_count + ["current"] + ["coming"] * 4)[: len(STEP_LABELS)]
+    states = ["done"] * done_count + ["coming"] * (len(STEP_LABELS) - done_count)
+    if done_count < len(states):
+        states[done_count] = "current"
     if facts.state in OPENED and facts.summoned_on is None:
-        states[1] = "skipped"
+        states[1] = "skipped"  # held without a summons
     return states
 
 
@@ -80,17 +82,19 @@ def _describe_summons(facts: StepFacts) -> tuple[str, date | None]:
 
 def _describe_minutes(facts: StepFacts) -> tuple[str, date | None]:
     match facts.state:
-        case _S.PLANNED | _S.DRAFTING | _S.SUMMONED:
+        case MeetingState.PLANNED | MeetingState.DRAFTING | MeetingState.SUMMONED:
             return "möte", facts.held_on
-        case _S.IN_SESSION:
+        case MeetingState.IN_SESSION:
             return ("fortsätter", facts.resumes_on) if facts.resumes_on else ("mötet pågår", None)
-        case _S.MINUTES_DRAFTING:
+        case MeetingState.MINUTES_DRAFTING:
             return "skrivs", None
-        case _S.CANCELLED:
+        case MeetingState.CANCELLED:
             return "inget möte", None
         case _:
             return "låst", None
 
 
 def _describe_follow_up(state: MeetingState) -> str:
-    return {_S.POSTED: "anslaget", _S.FINAL: "klart", _S.CANCELLED: ""}.get(state, "anslag och brev")
+    return {MeetingState.POSTED: "anslaget", MeetingState.FINAL: "klart", MeetingState.CANCELLED: ""}.get(
+        state, "anslag och brev"
+    )

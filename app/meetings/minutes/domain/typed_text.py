@@ -1,7 +1,11 @@
-"""Finds what the lock should ask about in the typed text of a §. A finding never changes anything. Pure.
+"""Search the typed text of a § for things to ask about before the minutes are locked. Pure.
 
-Only the attendance decides who served and whether there was a quorum. A sentence that has a board
-member's name together with words for jäv, leaving or arriving is therefore compared with it.
+There are two searches. One finds leftover working notes, such as "XX kr". The other finds sentences in which a board
+member declares jäv (a conflict of interest), leaves or arrives, although the attendance does not record it. That
+matters because only the attendance decides who served and whether there was a quorum.
+
+Regular expressions give the kind of event, names in the sentence give the people, and the attendance at the § is then
+checked for each of them. A ``place`` is a §'s position in the minutes.
 """
 
 import re
@@ -23,7 +27,8 @@ _LEFTOVER = re.compile(
 
 _ROOM = r"(?:\w*mötet|sammanträdet|\w*rummet|\w*lokalen|\w*salen)\b"
 _WHEN = r"(?:kl\b|klockan|\d\d?[.:]\d\d|(?:efter|före|innan|under|vid|till) (?:§|punkt|denna|paus|lunch|beslut|ärende))"
-# An adverb, or the name in "Därefter lämnar Ann Ek mötet", but not "lämnar rapport från mötet".
+# Up to three words between a verb and its object: an adverb, or the name in
+# "Därefter lämnar Ann Ek mötet". Prepositions are excluded, so "lämnar rapport från mötet" does not match.
 _FILLER = r"(?:(?!(?:om|från|till|på|vid|för|inför|under|efter) )[\w-]+ ){0,3}"
 _EVENTS = {
     ChangeKind.RECUSED: re.compile(
@@ -76,6 +81,7 @@ def list_leftovers(paragraph: ParagraphFacts) -> list[str]:
 
 
 def list_unrecorded_events(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[UnrecordedEvent]:
+    """List the sentences that describe a recusal, departure or arrival which the attendance lacks."""
     events = []
     for sentence in dict.fromkeys(list_sentences(paragraph)):
         kind = _find_event_kind(sentence)
@@ -113,12 +119,12 @@ def _find_event_kind(sentence: str) -> ChangeKind | None:
 
 
 def _list_named(facts: MinutesFacts, place: int, sentence: str) -> list[Attendee]:
-    """List the attendees whom a sentence names: in full, by one of their names, or else as chair."""
+    """List the attendees whom a sentence names: by full name, by first or last name, or else by the title of chair."""
     named = [person for person in facts.attendees if mentions_name(sentence, person.name)]
-    rest = sentence
+    remaining_text = sentence
     for person in named:  # so that a namesake is not named too
-        rest = rest.replace(person.name, "")
-    words = set(re.findall(r"[\w-]+", rest))
+        remaining_text = remaining_text.replace(person.name, "")
+    words = set(re.findall(r"[\w-]+", remaining_text))
     for person in facts.attendees:
         names = person.name.split()
         if person not in named and words & {names[0], names[-1]}:
@@ -126,14 +132,14 @@ def _list_named(facts: MinutesFacts, place: int, sentence: str) -> list[Attendee
     title = _CHAIR.search(sentence)
     if named or title is None:
         return named
-    if title[1]:
+    if title[1]:  # "vice"
         return [person for person in facts.attendees if person.capacity is Capacity.VICE_CHAIR]
     chair = facts.chair or facts.table.chair(place)
     return [chair] if chair else []
 
 
 def _is_recorded(facts: MinutesFacts, person: Attendee, kind: ChangeKind, place: int) -> bool:
-    """Return whether the attendance explains why a sentence about such an event names the person."""
+    """Return whether the attendance has the event, or otherwise explains why the sentence names the person."""
     table = facts.table
     if kind is ChangeKind.RECUSED:
         recused = [other for other, _ in list_recusals_at(facts, place)]
@@ -141,7 +147,8 @@ def _is_recorded(facts: MinutesFacts, person: Attendee, kind: ChangeKind, place:
         takes_chair = facts.chair in recused and table.chair(place) == person
         return person in recused or steps_in or takes_chair or not table.ever_present(person)
 
-    # The sentence may stand in the § before the event or in the one after it, and may name the substitute too.
+    # The sentence may be in the § before or after the event, and may name a substitute or a new chair. Any change in
+    # the person's state across these three §§ therefore explains it.
     states = set()
     for nearby in (place - 1, place, place + 1):
         if nearby in table.every:

@@ -1,4 +1,7 @@
-"""Somebody who is minuted as serving without a seat does not count for the quorum (rules F11, F13). Pure."""
+"""Check that the quorum does not depend on people who are recorded as serving but had no seat (rules F11, F13). Pure.
+
+That happens when a member's term ended before the meeting. A ``place`` is a §'s position in the minutes.
+"""
 
 from collections.abc import Container, Iterator, Sequence
 from datetime import date
@@ -16,12 +19,15 @@ def collect_seated_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
 
 
 def collect_former_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
-    """Return who had left the body by a day. Of the time before somebody's first seat the register may know nothing."""
+    """Return the people who had left the body by a day.
+
+    People whose first seat begins later are not included, since the register may lack their earlier seats.
+    """
     return {seat.person_id for seat in seats if (seat.valid_to or date.max) < day} - collect_seated_ids(seats, day)
 
 
 def count_lawfully_serving(table: PresenceTable, place: int, unseated_ids: Container[int]) -> int:
-    """Count those who serve with a seat, in the question of a § where they are fewest."""
+    """Count the people who serve at a § and have a seat. With several questions in the §, return the lowest count."""
     return min(
         sum(service.person.person_id not in unseated_ids for service in table.serving(place, question))
         for question in table.questions_at(place)
@@ -37,12 +43,13 @@ def describe_unseated(table: PresenceTable, place: int, unseated_ids: Container[
 def check_quorum(
     facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts], seats: Sequence[SeatFacts]
 ) -> Iterator[Problem]:
-    """Stop the §§ of the first day whose quorum rests on somebody without a seat. ``seats`` are all the body's."""
+    """Yield an error for the first day's §§ that lack a quorum without the unseated. ``seats`` are all the body's."""
     day = facts.held_on
-    unseated_ids = collect_former_ids(seats, day)
-    if seated_ids := collect_seated_ids(seats, day):  # else the minutes are older than the register
+    if seated_ids := collect_seated_ids(seats, day):
         unseated_ids = {seat.person_id for seat in seats} - seated_ids
-    stopped: dict[str, list[ParagraphFacts]] = {}
+    else:  # the minutes are older than the register of seats
+        unseated_ids = collect_former_ids(seats, day)
+    paragraphs_by_sentence: dict[str, list[ParagraphFacts]] = {}  # §§ with the same message share one error
     for paragraph in paragraphs:
         place = paragraph.place
         is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
@@ -55,7 +62,7 @@ def check_quorum(
                 f"{facts.body_name.lower()} är inte beslutsför ({quorum.serving} av {quorum.seats}). {unseated} "
                 "Uppdatera närvarolistan, eller rätta uppdraget under Förbundet."
             )
-            stopped.setdefault(sentence, []).append(paragraph)
-    for sentence, (first, *others) in stopped.items():
+            paragraphs_by_sentence.setdefault(sentence, []).append(paragraph)
+    for sentence, (first, *others) in paragraphs_by_sentence.items():
         also = f" Detsamma gäller {join_words([other.label for other in others])}." if others else ""
         yield first.problem("unseated_quorum", sentence + also, FixLocation.ATTENDANCE)
