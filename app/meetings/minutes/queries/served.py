@@ -1,4 +1,4 @@
-"""The meetings at which people are minuted as serving."""
+"""Find the meetings at which a person is recorded as serving, to warn if that is after the person's last day."""
 
 from datetime import date
 from typing import Any
@@ -11,12 +11,12 @@ from app.meetings.minutes.models import Attendance, AttendanceChange
 
 
 def select_served_after(day: date) -> Select[*tuple[Any, ...]]:
-    """Select each person and meeting, for the meetings that went on after a day."""
-    came = Attendance.present | Attendance.changes.any(
+    """Select a row for each person who served at a meeting that ended after ``day``."""
+    attended = Attendance.present | Attendance.changes.any(
         AttendanceChange.kind.in_([ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT])
     )
     has_seat = Attendance.capacity.in_(sorted(SEATED)) | Attendance.replaces_id.is_not(None)
-    serves = or_(came & has_seat, Attendance.changes.any(AttendanceChange.kind == ChangeKind.SERVING))
+    serves = or_(attended & has_seat, Attendance.changes.any(AttendanceChange.kind == ChangeKind.SERVING))
     return (
         select(Attendance.person_id, Meeting.id.label("row_id"), Meeting.held_on, Meeting.day)
         .join(Meeting, Meeting.id == Attendance.meeting_id)

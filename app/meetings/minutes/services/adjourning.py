@@ -1,4 +1,8 @@
-"""Adjourning a meeting to another day."""
+"""Adjourn a meeting to another day, call off its resumption, and undo that.
+
+An ``Adjournment`` points at the first § of the new day. Its ``is_known`` says that the people concerned have been
+notified, so that they are not e-mailed twice.
+"""
 
 from __future__ import annotations
 
@@ -47,8 +51,8 @@ def adjourn_to_day(
 ) -> Adjournment:
     """Record that a § and the later ones are dealt with on a later day.
 
-    ``tell`` e-mails a day that lies ahead to those whom it concerns, and ``is_known`` says that they know it
-    already. ``replaces_id`` is the adjournment that this one corrects, as it does one at the same §.
+    ``tell`` e-mails the new day to the people concerned, unless it has passed or ``is_known`` says that they know it.
+    The adjournment ``replaces_id``, and any other at the same §, is replaced.
 
     Raises:
         DomainError: on the field that is wrong; ``immediate.would_change``; ``minutes.not_open``.
@@ -61,11 +65,8 @@ def adjourn_to_day(
         raise DomainError("break.not_later_day", field="resumes_on")
     for replaced in writing.list_adjournments(session, meeting.id):
         if replaced.resumes_on and (replaced.id == replaces_id or replaced.paragraph_id == first_paragraph_id):
-            if replaced.is_known and (replaced.resumes_on, replaced.ends_at, replaced.paragraph_id) == (
-                resumes_on,
-                resumes_at,
-                first_paragraph_id,
-            ):
+            has_same_time = (replaced.resumes_on, replaced.ends_at) == (resumes_on, resumes_at)
+            if replaced.is_known and has_same_time and replaced.paragraph_id == first_paragraph_id:
                 is_known = True
             delete_adjournment(session, meeting, replaced)
     others = [*writing.list_day_adjournments(session, [meeting.id])]
@@ -100,17 +101,17 @@ def call_off_resumption(
 ) -> None:
     """Record that the meeting does not resume after its last adjournment, so that the later §§ stay untreated.
 
-    Called again, it only tells people. ``tell`` and ``is_known`` are as in :func:`adjourn_to_day`.
-    ``nothing_decided`` is the office's word that the decisions in those §§ were never made.
+    Called again, it only notifies people. ``tell`` and ``is_known`` are as in :func:`adjourn_to_day`.
+    ``nothing_decided`` is the office's confirmation that the decisions in those §§ were never made.
 
     Raises:
         DomainError: ``break.none_to_call_off``; ``break.has_postponed``; on ``nothing_decided``;
             ``minutes.not_open``; when one of those §§ is locked.
     """
     meeting = access.lock_and_refresh_meeting(session, meeting.id)
-    adjournment = writing.find_called_off(session, meeting.id) or _call_off_last(
-        session, actor, meeting, nothing_decided=nothing_decided
-    )
+    adjournment = writing.find_called_off(session, meeting.id)
+    if adjournment is None:
+        adjournment = _call_off_last(session, actor, meeting, nothing_decided=nothing_decided)
     adjournment.is_known = adjournment.is_known or is_known
     _announce(session, actor, meeting, adjournment, tell=tell)
 
@@ -121,9 +122,10 @@ def _call_off_last(session: Session, actor: Actor | None, meeting: Meeting, *, n
     if not rows:
         raise DomainError("break.none_to_call_off")
     adjournment = rows[-1]
-    paragraphs = _list_moved(session, adjournment)
-    if postponed := next((each for each in paragraphs if each.outcome in RETURNS), None):  # no undo could restore it
-        raise DomainError("break.has_postponed", heading=postponed.heading)
+    paragraphs = _list_paragraphs_after(session, adjournment)
+    for paragraph in paragraphs:
+        if paragraph.outcome in RETURNS:  # a postponement could not be restored by undo_call_off
+            raise DomainError("break.has_postponed", heading=paragraph.heading)
     if not nothing_decided and list_decided(queries.load_minutes(session, meeting.id), paragraphs[0].place):
         raise DomainError("break.has_decisions", field="nothing_decided")
     for paragraph in paragraphs:
@@ -146,7 +148,7 @@ def undo_call_off(session: Session, *, actor: Actor | None, meeting: Meeting) ->
     adjournment = writing.find_called_off(session, meeting.id)
     if adjournment is None:
         return
-    for paragraph in _list_moved(session, adjournment):
+    for paragraph in _list_paragraphs_after(session, adjournment):
         if paragraph.outcome is Outcome.UNTREATED:
             untreated.set_untreated(session, meeting, paragraph.id, is_untreated=False)
     _set_called_off(session, actor, meeting, adjournment, is_called_off=False)
@@ -159,34 +161,37 @@ def _set_called_off(
     adjournment.is_known = False
     session.flush()
     follow_adjournments(session, actor, meeting, adjournment.planned_ends_on)
-    action, verb = (
-        ("resumption_off", "registrerade") if is_called_off else ("resumption_on", "ångrade registreringen av")
-    )
+    action = "resumption_off" if is_called_off else "resumption_on"
+    verb = "registrerade" if is_called_off else "ångrade registreringen av"
     access.audit_roster_change(session, actor, meeting, action, f"{verb} att sammanträdet inte återupptas")
 
 
-def _list_moved(session: Session, adjournment: Adjournment) -> Sequence[ParagraphFacts]:
+def _list_paragraphs_after(session: Session, adjournment: Adjournment) -> Sequence[ParagraphFacts]:
     facts = queries.load_minutes(session, adjournment.meeting_id)
     return facts.paragraphs[facts.by_id(adjournment.paragraph_id).place - 1 :]
 
 
-def _announce(session: Session, actor: Actor | None, meeting: Meeting, row: Adjournment, *, tell: bool) -> None:
-    """Pass on what holds for a day that lies ahead, and e-mail it unless people know it."""
-    if row.resumes_on is None or row.resumes_on < clock.today():
+def _announce(session: Session, actor: Actor | None, meeting: Meeting, adjournment: Adjournment, *, tell: bool) -> None:
+    """Announce a resumption, or that it is called off, unless its day has passed. ``tell`` asks for e-mail."""
+    if adjournment.resumes_on is None or adjournment.resumes_on < clock.today():
         return
-    item_ids = frozenset(each.agenda_item_id for each in _list_moved(session, row) if each.agenda_item_id)
+    item_ids = frozenset(
+        paragraph.agenda_item_id
+        for paragraph in _list_paragraphs_after(session, adjournment)
+        if paragraph.agenda_item_id
+    )
     days = [other.resumes_on for other in writing.list_day_adjournments(session, [meeting.id])]
-    earlier_days = [day for day in days if day and day < row.resumes_on]
+    earlier_days = [day for day in days if day and day < adjournment.resumes_on]
     news = Resumption(
-        row.resumes_on,
-        row.ends_at,
+        adjournment.resumes_on,
+        adjournment.ends_at,
         item_ids,
-        row.is_called_off,
-        is_emailed=tell and not row.is_known,
-        day_number=len(earlier_days) + 2,
+        adjournment.is_called_off,
+        is_emailed=tell and not adjournment.is_known,
+        day_number=len(earlier_days) + 2,  # the first resumption is day 2
     )
     resumption.announce_resumption(session, actor=actor, meeting=meeting, resumption=news)
-    row.is_known = row.is_known or tell
+    adjournment.is_known = adjournment.is_known or tell
 
 
 def _validate(facts: MinutesFacts, adjournment: Adjournment) -> None:

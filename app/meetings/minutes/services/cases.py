@@ -1,4 +1,4 @@
-"""The case of a §: choosing it until the lock, and pointing out one that may be missing (rule DEC)."""
+"""Link a § to a case in the register, and warn of a § that seems to decide on a case without effect (rule DEC)."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ CASE_FIELD = "paragrafens-arende"
 
 
 def map_case_choices(session: Session, actor: Actor, current_id: int | None) -> dict[int, str]:
-    """Return labels by case id. A secretary from outside the office gets no marked case but the §'s own."""
+    """Map case ids to labels. A secretary from outside the office sees no secret case, except the §'s own by number."""
     secret_ids = set() if is_office(actor, None) else set(secrecy.map_grounds(session, "case_file"))
     return {
         case.id: case.number if case.id in secret_ids else f"{case.number} {case.heading}"
@@ -40,7 +40,7 @@ def map_case_choices(session: Session, actor: Actor, current_id: int | None) -> 
 
 
 def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, case_id: int | None) -> None:
-    """Give a § a case, another one or none. A ruling or an answer about the former case goes with it."""
+    """Set, change or clear a §'s case. Any ruling or confirmation about the former case is removed."""
     row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     former_id = row.case_id
     if case_id == former_id:
@@ -62,24 +62,27 @@ def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: 
 
 
 def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    """Warn of a § in words alone that names an application or a grant, or seems to decide on its own."""
+    """Warn of a § whose free text seems to decide on an application or a grant, since only a ruling has effect.
+
+    Either the text concerns the §'s own case, which the § is confirmed not to decide, or it names another case.
+    """
     if paragraph.standing not in OPEN_PARTS or paragraph.immediate_version or paragraph.ruling:
         return
-    own_words = compute_decision(facts, paragraph).own_words
-    if not own_words:
+    typed_clauses = compute_decision(facts, paragraph).own_words
+    if not typed_clauses:
         return
     cases = register_hooks.list_funding_cases(session)
-    if own_case := next((case for case in cases if case.case_id == paragraph.case_id), None):
-        answer = paragraph.draft.confirmation
-        if answer and not answer.upholds and may_decide_on_money(own_words):
+    if linked_case := next((case for case in cases if case.case_id == paragraph.case_id), None):
+        confirmation = paragraph.draft.confirmation
+        if confirmation and not confirmation.upholds and may_decide_on_money(typed_clauses):
             sentence = (
-                f"texten ser ut att besluta om {own_case.title}, men det är bekräftat att paragrafen inte avgör "
+                f"texten ser ut att besluta om {linked_case.title}, men det är bekräftat att paragrafen inte avgör "
                 "ärendet. Texten får ingen verkan."
             )
             yield replace(paragraph.warning("words_without_effect", sentence), field=CONFIRM_FIELD)
         return
     for case in list_named_cases(cases, [paragraph.heading, *paragraph.clauses]):
-        if only_takes_note(own_words, case.name):
+        if only_takes_note(typed_clauses, case.name):
             continue
         sentence = (
             f"paragrafen nämner {case.title}, men hör inte till det ärendet och får ingen verkan på det. "

@@ -1,4 +1,8 @@
-"""The signatures that minutes still await from somebody who leaves, and where she served after her last day."""
+"""Declare the duties in the minutes that the office is shown when a person leaves.
+
+These are the signatures still awaited from the person, and the meetings at which the person is recorded as serving
+after the last day. Neither can be handed over, so each only has advice.
+"""
 
 from typing import Any
 
@@ -11,7 +15,7 @@ from app.meetings.minutes.queries.frozen import select_awaited_by_person
 from app.meetings.minutes.queries.served import select_served_after
 
 
-def _describe(row: Row[*tuple[Any, ...]]) -> PanelLink:
+def _describe_signature(row: Row[*tuple[Any, ...]]) -> PanelLink:
     path = f"/sammantraden/{row.day.slug}/justering"
     if row.number is None:
         return PanelLink(f"Protokollet {row.day.text}", path)
@@ -25,7 +29,14 @@ def _describe_meeting(row: Row[*tuple[Any, ...]]) -> PanelLink:
 def list_duties() -> list[Duty]:
     advice = "En justering lämnas inte över. Kan personen inte justera anger du på justeringens sida vem som gör det."
     return [
-        Duty("signatures", "Protokoll att justera", select_awaited_by_person, _describe, Signer.person_id, advice),
+        Duty(
+            "signatures",
+            "Protokoll att justera",
+            select_awaited_by_person,
+            _describe_signature,
+            Signer.person_id,
+            advice,
+        ),
         Duty(
             "served",
             "Står som tjänstgörande efter sista dagen",

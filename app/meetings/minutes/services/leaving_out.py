@@ -1,4 +1,8 @@
-"""Minutes say why a summoned item was not treated, instead of leaving it out in silence."""
+"""Write in the minutes why an item in the summons was not treated, so that it does not just go missing.
+
+The item was either taken off the agenda before the meeting, or its application was withdrawn. A withdrawn application
+can be resumed, which changes the note again.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ RESUMED_SENTENCE = "Ansökan återtogs, men har återupptagits."
 
 
 def note_items_taken_off(session: Session, meeting: Meeting, paragraphs: Sequence[Paragraph]) -> None:
-    """Note the items of the last summons that are not on the agenda, in the § on the agenda or else the first."""
+    """Add a note for each summoned item that is off the agenda, to the § that approves the agenda or else the first."""
     if not paragraphs:
         return
     paragraph = next((row for row in paragraphs if row.standing is StandingPart.AGENDA), paragraphs[0])
@@ -37,7 +41,7 @@ def note_items_taken_off(session: Session, meeting: Meeting, paragraphs: Sequenc
 
 
 def _describe_taken_off(item: ItemRow) -> str:
-    """Name the item by its numbers alone, so that a mark on it, now or later, need not cover the § (rule O3)."""
+    """Return the note. It names the item only by numbers, so that the § need not be secret if the item is (rule O3)."""
     name = f"Ärende {item.label} i kallelsen"
     if item.case_number:
         name += f", dnr {item.case_number},"
@@ -46,21 +50,25 @@ def _describe_taken_off(item: ItemRow) -> str:
 
 
 def can_record_withdrawal(session: Session, case_id: int, received_on: date | None = None) -> bool:
-    """Return whether a case is still before a meeting, and was withdrawn before any § shows that it was treated."""
+    """Return whether an application is before a meeting, and no § shows that it was treated before its withdrawal."""
     treatments = queries.list_open_treatments(session, case_id)
-    return bool(treatments) and all(
-        treatment.meeting.state in WRITING_STATES
-        and (received_on is None or received_on <= treatment.meeting.hours.last_day)
-        and paragraph.outcome in {Outcome.NONE, Outcome.WITHDRAWN}
-        and not whole.has_any_act(session, paragraph.id)
-        and not frozen.has_immediate_version(session, paragraph.id)
-        for treatment in treatments
-        if (paragraph := treatment.paragraph) and treatment.ruling and paragraph.outcome is not Outcome.UNTREATED
-    )
+    for treatment in treatments:
+        paragraph = treatment.paragraph
+        if not paragraph or not treatment.ruling or paragraph.outcome is Outcome.UNTREATED:
+            continue
+        if treatment.meeting.state not in WRITING_STATES:
+            return False
+        if received_on is not None and received_on > treatment.meeting.hours.last_day:
+            return False
+        if paragraph.outcome not in {Outcome.NONE, Outcome.WITHDRAWN}:
+            return False
+        if whole.has_any_act(session, paragraph.id) or frozen.has_immediate_version(session, paragraph.id):
+            return False
+    return bool(treatments)
 
 
 def record_withdrawal(session: Session, *, actor: Actor, case_id: int) -> None:
-    """Let the open §§ that were to decide an application say that it is withdrawn. An untreated § stays so."""
+    """Record in the open §§ that were to decide an application that it is withdrawn. Untreated §§ are left alone."""
     for treatment in queries.list_open_treatments(session, case_id):
         if treatment.paragraph and treatment.ruling and treatment.paragraph.outcome is not Outcome.UNTREATED:
             paragraph = set_outcome(
@@ -77,7 +85,7 @@ def record_withdrawal(session: Session, *, actor: Actor, case_id: int) -> None:
 
 
 def record_resumption(session: Session, *, actor: Actor, case_id: int) -> None:
-    """Let the open §§ on a withdrawal say that it no longer holds. Whether the board treats it is not assumed."""
+    """Change the note of a withdrawal to say that the application is resumed. The §'s outcome is not changed."""
     for treatment in queries.list_open_treatments(session, case_id):
         paragraph = treatment.paragraph
         if paragraph and treatment.meeting.state in WRITING_STATES and WITHDRAWN_SENTENCE in paragraph.notes:

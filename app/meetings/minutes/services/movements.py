@@ -1,4 +1,7 @@
-"""Arrivals and departures at a §. They never change who served at an earlier one (rule SUB)."""
+"""Record that a person arrives or leaves at a §, and seat a substitute if one is free (rule SUB).
+
+Who served at earlier §§ never changes. ``domain/movements.py`` computes the changes, and this module stores them.
+"""
 
 from __future__ import annotations
 
@@ -29,13 +32,15 @@ def set_presence_from(
     """
     access.require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
-    person, paragraph = or_404(facts.attendee(attendance_id)), or_404(facts.paragraph(paragraph_id))
+    person = or_404(facts.attendee(attendance_id))
+    paragraph = or_404(facts.paragraph(paragraph_id))
     changed = movements.with_presence_from(person, paragraph.place, present=present)
     if changed is None:
         raise DomainError("attendance.has_exception", name=person.name, label=paragraph.label)
     if changed is person:
         return
 
+    # Make the stored changes match the computed ones.
     row = access.get_meeting_attendance(session, meeting, attendance_id)
     kept_ids = {change.id for change in changed.changes}
     row.changes = [change for change in row.changes if change.id in kept_ids]
@@ -63,7 +68,7 @@ def record_movement(
     from_paragraph_id: int,
     at: time | None = None,
 ) -> None:
-    """Record an arrival before a § or a departure after it. One that a tick has entered only gets its time."""
+    """Record an arrival before a § or a departure after it. It replaces the same movement if a tick has entered one."""
     row = access.get_meeting_attendance(session, meeting, attendance_id)
     row.changes = [each for each in row.changes if (each.kind, each.from_paragraph_id) != (kind, from_paragraph_id)]
     changes.add_change(
@@ -75,7 +80,7 @@ def record_movement(
         from_paragraph_id=from_paragraph_id,
         at=at,
     )
-    if kind is ChangeKind.ARRIVED:  # which also says that the person was away until then
+    if kind is ChangeKind.ARRIVED:  # an arrival implies absence until then, which can affect the earlier §§ too
         attendance.seat_substitutes(session, meeting, {attendance_id})
     else:
         place = queries.load_minutes(session, meeting.id).by_id(from_paragraph_id).place
@@ -89,7 +94,8 @@ def _seat_substitute(session: Session, meeting: Meeting, attendance_id: int, pla
     if place not in facts.table.every:
         return
     person = or_404(facts.attendee(attendance_id))
-    if place == 1 or (person.substitute and not any(facts.table.presence[person.id][: place - 1])):
+    was_present_earlier = any(facts.table.presence[person.id][: place - 1])
+    if place == 1 or (person.substitute and not was_present_earlier):
         attendance.seat_substitutes(session, meeting, {attendance_id})  # no earlier § is affected
         facts = queries.load_minutes(session, meeting.id)
     pair = movements.match_substitute_at(facts.table, place, attendance_id)

@@ -1,4 +1,7 @@
-"""Recording that a meeting could not be held, and undoing that."""
+"""Record that a meeting could not be held, for example for lack of a quorum, and undo that.
+
+The meeting is stored as cancelled with a cause. Any draft minutes are deleted, and its matters wait again.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
 
 
 def list_expected(session: Session, meeting: Meeting) -> list[Attendance]:
-    """List those who may have come: the meeting's roster, or the one that an opening would give it."""
+    """List the people who may have come: the meeting's attendance list, or the one that opening it would create."""
     return list(writing.list_attendances(session, meeting.id)) or build_initial_roster(session, meeting)
 
 
@@ -49,7 +52,7 @@ def record_not_held(
     note: str = "",
     nothing_decided: bool = False,
 ) -> None:
-    """Record why the meeting could not be held and who came, and return its matters. Nothing is sent.
+    """Record why the meeting could not be held and who came, and requeue its matters. Nothing is sent.
 
     ``came_ids`` are people's ids.
 
@@ -60,12 +63,12 @@ def record_not_held(
     if obstacle := find_obstacle(session, meeting):
         raise obstacle
     person_ids = set(came_ids)
-    comers = [_copy_as_present(row) for row in list_expected(session, meeting) if row.person_id in person_ids]
+    attendees = [_copy_as_present(row) for row in list_expected(session, meeting) if row.person_id in person_ids]
     if cause is NotHeldCause.OTHER and not note.strip():
         raise DomainError("not_held.no_note", field="note")
-    if cause is NotHeldCause.NOBODY_CAME and comers:
+    if cause is NotHeldCause.NOBODY_CAME and attendees:
         raise DomainError("not_held.somebody_came", field="came_ids")
-    if cause is NotHeldCause.NO_QUORUM and not comers:
+    if cause is NotHeldCause.NO_QUORUM and not attendees:
         raise DomainError("not_held.nobody_ticked", field="came_ids")
     case_ids = {row.case_id for row in queries.list_paragraphs(session, meeting.id) if row.case_id}
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
@@ -79,12 +82,12 @@ def record_not_held(
             sentence="registrerade att sammanträdet inte kunde hållas",
             note_text=note.strip(),
             cause=cause,
-            came=sorted(row.person_id for row in comers),
+            came=sorted(row.person_id for row in attendees),
         )
     meeting.not_held_cause = cause
     meeting.cancelled_because = note.strip()
     planning.advance_calendar_sequence(session, meeting)
-    session.add_all(comers)
+    session.add_all(attendees)
     item_ids = [item.id for item in carrying.list_own_items(session, meeting)]
     carrying.return_matters(session, actor=actor, meeting=meeting, item_ids=item_ids)
     for case_id in sorted(case_ids):
@@ -92,8 +95,10 @@ def record_not_held(
 
 
 def _copy_as_present(row: Attendance) -> Attendance:
-    names = ("meeting_id", "person_id", "position", "capacity", "title", "organisation", "member_organisation_id")
-    return Attendance(present=True, **{name: value for name in names if (value := getattr(row, name)) is not None})
+    """Return a new row that only says who came, since the original is deleted with the draft minutes."""
+    columns = ("meeting_id", "person_id", "position", "capacity", "title", "organisation", "member_organisation_id")
+    values = {column: getattr(row, column) for column in columns if getattr(row, column) is not None}
+    return Attendance(present=True, **values)
 
 
 def undo_not_held(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:

@@ -33,10 +33,11 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
 def correct_day(
     session: Session, *, actor: Actor | None, meeting: Meeting, held_on: date, ends_on: date | None = None
 ) -> None:
-    """Give an opened meeting its right day. Without a new ``ends_on`` it keeps its length.
+    """Correct the days of an opened meeting. Without a new ``ends_on`` it keeps its length.
 
-    Numbered §§ keep their numbers, so they tie the meeting to its year (rule NUM). The days that it
-    was adjourned to stay.
+    The closing day and the start of the first adjournment move with the first day, while the days that it resumed on
+    stay. The attendance list is updated to the seats of the new day. Numbered §§ keep their numbers, so they tie the
+    meeting to its year (rule NUM).
 
     Raises:
         DomainError: from :func:`find_obstacle`; on ``held_on`` or ``ends_on``; ``attendance.still_serves``.
@@ -54,8 +55,8 @@ def correct_day(
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
         return
     _validate_day(session, facts, held_on)
-    is_untouched = roster.is_roster_untouched(session, meeting, facts)
-    first_break = next(iter(facts.day_breaks), facts.called_off)
+    has_default_roster = roster.is_roster_untouched(session, meeting, facts)
+    first_break = facts.day_breaks[0] if facts.day_breaks else facts.called_off
     with sitting.rewriting_closing(session, meeting) as minutes:
         shift = held_on - meeting.held_on
         if minutes.closed_on and not facts.day_breaks:
@@ -66,20 +67,22 @@ def correct_day(
             if row.starts_on and first_break and first_break.id == row.id:
                 row.starts_on += shift
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
-    if is_untouched:
+    if has_default_roster:
         roster.rebuild_roster(session, meeting)
     elif roster.seats_differ(_list_seats(session, facts, held_on), facts):
         roster.sync_roster_with_seats(session, actor=actor, meeting=meeting)
 
 
 def _compute_hours(facts: MinutesFacts, meeting: Meeting, held_on: date, ends_on: date | None) -> Hours:
-    first = next(iter(facts.day_breaks), facts.called_off)
-    if first and first.starts_on + (held_on - meeting.held_on) >= first.resumes_on:
-        raise DomainError("redating.after_resumption", field="held_on", day=first.resumes_on.isoformat())
-    if facts.day_breaks:
+    """Return the meeting's corrected days and times. The first day must stay before any resumption."""
+    shift = held_on - meeting.held_on
+    first_break = facts.day_breaks[0] if facts.day_breaks else facts.called_off
+    if first_break and first_break.starts_on + shift >= first_break.resumes_on:
+        raise DomainError("redating.after_resumption", field="held_on", day=first_break.resumes_on.isoformat())
+    if facts.day_breaks:  # the last resumption sets the last day
         return Hours(held_on, meeting.starts_at, meeting.ends_at, meeting.ends_on)
     if meeting.ends_on and ends_on in {None, meeting.ends_on}:
-        ends_on = meeting.ends_on + (held_on - meeting.held_on)
+        ends_on = meeting.ends_on + shift
     return Hours.of(held_on, meeting.starts_at, meeting.ends_at, ends_on)
 
 

@@ -1,7 +1,7 @@
-"""Letting somebody sign the minutes in the place of one who cannot (rules ATT, UNL).
+"""Let a stand-in sign the minutes in the place of a signer who cannot (rules ATT, UNL).
 
-The duties and the §§ stay as the meeting left them. The signers' names are in the signed bytes, so
-what is locked is unlocked and locked again.
+The recorded duties and the §§ do not change. The signers' names are part of the signed document, so minutes or §§ that
+are locked are unlocked and then locked again. That is done only if nothing else in them would differ.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def restore_signer(session: Session, *, actor: Actor | None, meeting: Meeting, p
 
 
 def list_versions_to_relock(session: Session, facts: MinutesFacts, person_id: int) -> list[MinutesVersion]:
-    """List what is locked and awaits signatures, and has a line for this person or for their stand-in."""
+    """List the locked versions that await signatures and must be locked again if this person's signer changes."""
     if whole := queries.find_current_version(session, facts.meeting_id):
         return [whole] if whole.waiting else []
     versions = []
@@ -83,6 +83,7 @@ def _change_signer(
     choice: tuple[int | None, SignerAbsence | None],
     event: str,
 ) -> bool:
+    """Unlock, store ``choice`` (the stand-in's id and the reason) and relock. Return False if any relock fails."""
     row = access.get_meeting_attendance(session, meeting, facts.by_person(person_id).id)
     if (row.signing_stand_in_id, row.unsigned_because) == choice:
         return True
@@ -108,7 +109,7 @@ def _unlock(session: Session, actor: Actor | None, meeting: Meeting, version: Mi
 
 
 def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: MinutesVersion) -> bool:
-    """Lock the same text with the new signers. One that reads otherwise, or that the lock refuses, needs a person."""
+    """Lock the same text with the new signers. Return False if the text differs or the lock is refused."""
     facts = queries.load_minutes(session, meeting.id)
     try:
         if voided.paragraph_id is None:
@@ -120,12 +121,12 @@ def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: Min
             if not _reads_the_same(voided, context, _MAY_DIFFER_IN_PARAGRAPH):
                 return False
             freezing.freeze_immediate(session, actor=actor, meeting=meeting, paragraph_id=voided.paragraph_id)
-    except DomainError:  # raised before anything is written; the lock's own page tells why
+    except DomainError:  # raised before anything is written; the lock page shows the reason
         return False
     return True
 
 
 def _reads_the_same(version: MinutesVersion, context: Mapping[str, Any], ignored: frozenset[str]) -> bool:
-    names = version.data.keys() - ignored - {"sekretess"}  # a mark is no part of what was decided
+    names = version.data.keys() - ignored - {"sekretess"}  # a secrecy mark is not part of the decisions
     before = freezing.hash_context({name: version.data[name] for name in names})
     return before == freezing.hash_context({name: context.get(name) for name in names})

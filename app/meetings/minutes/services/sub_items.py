@@ -1,4 +1,7 @@
-"""An agenda item with sub-items: which of them share its §, and giving one a § of its own."""
+"""Decide which sub-items of an agenda item share its § in the minutes, and move one to a § of its own.
+
+Sub-items that share a § are lettered subheadings ("mellanrubrik" blocks) in its background text.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ if TYPE_CHECKING:
 
 
 def shares_paragraph(item: AgendaItem, parent: AgendaItem, secret_ids: Container[int]) -> bool:
-    """Tell whether a sub-item has no decision, case or secrecy of its own, and so is part of its item's §."""
+    """Return whether a sub-item has no decision, case or secrecy of its own, and so is part of its parent's §."""
     return (
         item.kind is ItemKind.INFORMATION
         and not item.clauses
@@ -62,28 +65,38 @@ def separate_sub_item(
         raise DomainError("minutes.no_sub_item")
     item = get_item(session, meeting_id=meeting.id, item_id=item_id)
     blocks = shared.background.blocks
-    subheadings = [block.get("mellanrubrik", "") for block in blocks]
-    starts = [index for index, text in enumerate(subheadings) if _names(text, [item.heading])]
-    if len(starts) != 1:
-        raise DomainError("minutes.subheading_gone", heading=item.heading)
-    start = starts[0]
     headings = [heading for _, heading in paragraph.sub_items]
-    end = next((index for index in range(start + 1, len(blocks)) if _names(subheadings[index], headings)), len(blocks))
+    start, end = _find_section(blocks, item.heading, headings)
+    # The new § follows the shared one, and any §§ of earlier sub-items.
     first_position = paragraph.agenda_position or 0
     earlier = [other for other in facts.paragraphs if first_position <= (other.agenda_position or -1) < item.position]
     after_id = (earlier or [paragraph])[-1].id
     closed_doors = secrecy.Ground(secrecy.CLOSED_DOORS, shared.__tablename__, shared.id)
     is_closed = closed_doors in secrecy.list_grounds(session, shared)
-    own = add_paragraph(
+    new_paragraph = add_paragraph(
         session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, after_id=after_id, is_lettered=True
     )
-    own.agenda_item_id = item.id
-    own.case_id = item.case_id
-    own.presented_by = item.presenter
-    set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=own.id, closed=is_closed)
-    own.background = RichText.from_blocks(blocks[start + 1 : end])
-    shared.background = RichText.from_blocks([*_reletter([*blocks[:start], *blocks[end:]], headings)])
-    return own
+    new_paragraph.agenda_item_id = item.id
+    new_paragraph.case_id = item.case_id
+    new_paragraph.presented_by = item.presenter
+    set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=new_paragraph.id, closed=is_closed)
+    new_paragraph.background = RichText.from_blocks(blocks[start + 1 : end])
+    remaining_blocks = [*blocks[:start], *blocks[end:]]
+    shared.background = RichText.from_blocks(list(_reletter(remaining_blocks, headings)))
+    return new_paragraph
+
+
+def _find_section(blocks: Sequence[Mapping[str, Any]], heading: str, headings: Sequence[str]) -> tuple[int, int]:
+    """Return the index of a sub-item's subheading, and that of the next sub-item's or of the end."""
+    subheadings = [block.get("mellanrubrik", "") for block in blocks]
+    starts = [index for index, text in enumerate(subheadings) if _is_subheading_of(text, [heading])]
+    if len(starts) != 1:
+        raise DomainError("minutes.subheading_gone", heading=heading)
+    start = starts[0]
+    for index in range(start + 1, len(blocks)):
+        if _is_subheading_of(subheadings[index], headings):
+            return start, index
+    return start, len(blocks)
 
 
 def _reletter(blocks: Iterable[Mapping[str, Any]], headings: Sequence[str]) -> Iterator[dict[str, Any]]:
@@ -91,13 +104,14 @@ def _reletter(blocks: Iterable[Mapping[str, Any]], headings: Sequence[str]) -> I
     place = 0
     for block in blocks:
         lettered = re.fullmatch(r"[a-z]+\) (.+)", block.get("mellanrubrik", ""))
-        if lettered and _names(lettered[0], headings):
+        if lettered and _is_subheading_of(lettered[0], headings):
             place += 1
             yield {**block, "mellanrubrik": f"{number_to_letters(place)}) {lettered[1]}"}
         else:
             yield dict(block)
 
 
-def _names(subheading: str, headings: Sequence[str]) -> bool:
+def _is_subheading_of(subheading: str, headings: Sequence[str]) -> bool:
+    """Return whether a subheading is one of these headings, apart from its letter and presenter."""
     words = subheading.partition(" (föredragande: ")[0]
     return words in headings or words.partition(") ")[2] in headings

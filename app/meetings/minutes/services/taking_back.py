@@ -1,4 +1,7 @@
-"""Taking back the opening of a meeting. What was written in its §§ is kept among the removed texts."""
+"""Take back the opening of a meeting, which deletes its draft minutes.
+
+Text that was written in the §§ is saved among the removed texts, so it can still be read.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +51,7 @@ _ACTS: tuple[type[Any], ...] = (
 
 
 def find_state_obstacle(meeting: Meeting) -> DomainError | None:
-    """Return why the meeting's state allows no change to its opening, with the way forward; else None."""
+    """Return an error if the meeting is not opened or its minutes are locked or signed; else None."""
     if meeting.state in ATTESTED:
         return DomainError("opening.attested")
     if meeting.state is MeetingState.FROZEN:
@@ -63,28 +66,30 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     rows = queries.list_paragraphs(session, meeting.id)
     if any(row.number is not None for row in rows):  # rule NUM; nothing is signed or sent without a number
         return DomainError("opening.numbered")
-    for each in writing.list_adjournments(session, meeting.id):
-        is_expected = each.is_known != each.is_called_off  # told of the day, or not yet told that it is off
-        if is_expected and each.resumes_on and each.resumes_on >= clock.today():
-            return DomainError("opening.resumption_stands", day=f"den {format_day(each.resumes_on)}")
+    for adjournment in writing.list_adjournments(session, meeting.id):
+        # People expect a resumption if they were notified of it, or have not been notified that it is called off.
+        is_expected = adjournment.is_known != adjournment.is_called_off
+        if is_expected and adjournment.resumes_on and adjournment.resumes_on >= clock.today():
+            return DomainError("opening.resumption_stands", day=f"den {format_day(adjournment.resumes_on)}")
     annexes = item_queries.list_annex_entities(session, meeting.id)
-    with_files = {annex.paragraph_id for annex in annexes}
-    if row := next((row for row in rows if row.id in with_files), None):
-        return DomainError("opening.has_files", heading=row.heading)
+    ids_with_files = {annex.paragraph_id for annex in annexes}
+    for row in rows:
+        if row.id in ids_with_files:
+            return DomainError("opening.has_files", heading=row.heading)
     return None
 
 
 def list_written(session: Session, meeting: Meeting) -> list[tuple[ParagraphFacts, list[str]]]:
-    """List the §§ that hold more than the agenda gave them, each with what stands beside its own text."""
+    """List the §§ that have been written in, each with the texts of its deliberation and its unsaved drafts."""
     facts = queries.load_minutes(session, meeting.id)
     unsaved = queries.list_unsaved_texts(session, meeting.id)
     closing = format_closing_sentence(meeting, facts)
     written = []
     for paragraph in facts.paragraphs:
-        beside = _list_texts_beside(facts, paragraph)
-        beside += [each.text for each in unsaved if each.paragraph_id == paragraph.id]
-        if beside or _is_edited(paragraph, closing):
-            written.append((paragraph, beside))
+        other_texts = _list_deliberation_texts(facts, paragraph)
+        other_texts += [each.text for each in unsaved if each.paragraph_id == paragraph.id]
+        if other_texts or _is_edited(paragraph, closing):
+            written.append((paragraph, other_texts))
     return written
 
 
@@ -95,29 +100,29 @@ def _is_edited(paragraph: ParagraphFacts, closing: str) -> bool:
     return saves > 0 or paragraph.agenda_item_id is None or paragraph.deliberation != NO_DELIBERATION
 
 
-def _list_texts_beside(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[str]:
+def _list_deliberation_texts(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[str]:
+    """List the texts of a §'s recusals, motions, propositions, ballots, reservations and statements."""
     place = paragraph.place
     deliberation = paragraph.deliberation
-    texts = [
-        *roster.recusal_sentences(facts, place),
-        *motion_sentences(facts, place),
-        *(motion.text for motion in deliberation.motions if motion.withdrawn),
-        *(text for each in deliberation.propositions for text in (each.asked, each.found)),
-        *(text for each in deliberation.ballots for text in (each.yes_means, each.no_means)),
-        *(compute_result(facts, place, ballot).sentence for ballot in deliberation.ballots),
-        *acts.reservation_sentences(facts, place),
-        *acts.statement_sentences(facts, place),
-    ]
+    texts = [*roster.recusal_sentences(facts, place), *motion_sentences(facts, place)]
+    texts += [motion.text for motion in deliberation.motions if motion.withdrawn]
+    for proposition in deliberation.propositions:
+        texts += [proposition.asked, proposition.found]
+    for ballot in deliberation.ballots:
+        texts += [ballot.yes_means, ballot.no_means]
+    texts += [compute_result(facts, place, ballot).sentence for ballot in deliberation.ballots]
+    texts += acts.reservation_sentences(facts, place)
+    texts += acts.statement_sentences(facts, place)
     return [str(text) for text in texts if text]
 
 
 def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, nothing_decided: bool) -> None:
-    """Delete the draft minutes of a locked meeting, whose state the caller then changes.
+    """Delete a meeting's draft minutes. The caller has locked the meeting's row, and changes its state afterwards.
 
-    ``nothing_decided`` is the office's word that the decisions in the draft were never made.
+    ``nothing_decided`` is the office's confirmation that the decisions in the draft were never made.
 
     Raises:
-        DomainError: from :func:`find_obstacle`, on ``nothing_decided``, or what somebody who needs a § refuses with.
+        DomainError: from :func:`find_obstacle`, on ``nothing_decided``, or from a ``paragraph_leaving`` subscriber.
     """
     if obstacle := find_obstacle(session, meeting):
         raise obstacle
@@ -125,8 +130,8 @@ def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, not
         raise DomainError("opening.has_decisions", field="nothing_decided")
     minutes = access.require_writable(session, meeting)
     rows = queries.list_paragraphs(session, meeting.id)
-    for paragraph, beside in list_written(session, meeting):
-        log_removed_paragraph(session, actor, meeting, session.get_one(models.Paragraph, paragraph.id), beside)
+    for paragraph, other_texts in list_written(session, meeting):
+        log_removed_paragraph(session, actor, meeting, session.get_one(models.Paragraph, paragraph.id), other_texts)
     for row in rows:
         access.paragraph_leaving(session, row.id)
     drafts.delete_draft_requests(session, meeting.id)
@@ -152,7 +157,7 @@ def _delete_acts(session: Session, paragraph_ids: Sequence[int]) -> None:
         session.flush()
     motions = session.scalars(select(models.Motion).where(models.Motion.paragraph_id.in_(paragraph_ids))).all()
     for motion in motions:
-        motion.target_id = None
+        motion.target_id = None  # motions refer to each other
     session.flush()
     for motion in motions:
         session.delete(motion)
@@ -166,13 +171,15 @@ def has_standing_summons(session: Session, meeting: Meeting) -> bool:
 
 
 def _take_off_withdrawn(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Remove the applications that kept their items because they were withdrawn after the opening."""
+    """Remove the items of applications that were withdrawn after the opening, when the agenda could not change."""
     items = item_queries.list_item_entities(session, meeting.id)
-    case_ids = {item.case.number: item.case.id for item in items if item.ruling and item.case}
-    for answer in withdrawn_cases(session, set(case_ids)) if case_ids else ():
+    case_ids_by_number = {item.case.number: item.case.id for item in items if item.ruling and item.case}
+    if not case_ids_by_number:
+        return
+    for answer in withdrawn_cases(session, set(case_ids_by_number)):
         for number, is_withdrawn in answer.items():
             if is_withdrawn:
-                agenda_services.take_case_off_agenda(session, actor, case_ids[number])
+                agenda_services.take_case_off_agenda(session, actor, case_ids_by_number[number])
 
 
 def take_back_opening(

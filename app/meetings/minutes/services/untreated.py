@@ -29,7 +29,7 @@ def leave_untreated(session: Session, *, actor: Actor | None, meeting: Meeting, 
     access.require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
     first = facts.paragraph(from_paragraph_id)
-    paragraphs = [each for each in list_untreatable(facts) if first and each.place >= first.place]
+    paragraphs = [paragraph for paragraph in list_untreatable(facts) if first and paragraph.place >= first.place]
     if first is None or not paragraphs or facts.table.quorum(first.place).reached:
         raise DomainError("untreated.has_quorum", field="from_paragraph_id")
     for paragraph in paragraphs:
@@ -48,18 +48,21 @@ def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting)
     access.require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
     paragraphs = [
-        each
-        for each in facts.paragraphs
-        if each.outcome is Outcome.UNTREATED and not facts.is_never_reached(each.place)
+        paragraph
+        for paragraph in facts.paragraphs
+        if paragraph.outcome is Outcome.UNTREATED and not facts.is_never_reached(paragraph.place)
     ]
     for paragraph in paragraphs:
         set_untreated(session, meeting, paragraph.id, is_untreated=False)
     if paragraphs:
-        sentence = f"ångrade anteckningen om att {facts.spans(each.place for each in paragraphs)} inte behandlades"
+        sentence = (
+            f"ångrade anteckningen om att {facts.spans(paragraph.place for paragraph in paragraphs)} inte behandlades"
+        )
         access.record_audit(session, actor, meeting, "treatment_resumed", sentence)
 
 
 def set_untreated(session: Session, meeting: Meeting, paragraph_id: int, *, is_untreated: bool) -> None:
+    """Set a §'s outcome to untreated, or restore the outcome that it had before."""
     row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     draft = paragraph.draft
     draft = draft.as_untreated() if is_untreated else draft.with_outcome(draft.outcome_before)
