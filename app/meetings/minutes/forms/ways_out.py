@@ -16,14 +16,14 @@ def build_paragraph_choices(paragraphs: Iterable[ParagraphFacts]) -> dict[str, s
 
 
 class DayForm(forms.ConfirmForm):
-    """The right days of an opened meeting."""
+    """The corrected first and last day of an opened meeting."""
 
     held_on = forms.DateField("Datum", "Fyll i vilken dag sammanträdet hölls.")
     ends_on = forms.DateField("Sista dag", description="Bara om sammanträdet pågår flera dagar i följd.")
 
 
 class DropMinutesForm(forms.ConfirmForm):
-    """The answer that is needed before draft minutes with decisions are dropped."""
+    """The confirmation needed before draft minutes with decisions are deleted."""
 
     nothing_decided = BooleanField("Inget av de här besluten har fattats")
 
@@ -41,7 +41,7 @@ class NotHeldForm(DropMinutesForm):
 
 
 class UntreatedForm(forms.Form):
-    """From which § nothing more was dealt with."""
+    """The first § that was left untreated."""
 
     from_paragraph_id = SelectField("Från och med", [InputRequired("Välj en paragraf.")], coerce=coerce_id)
 
@@ -64,7 +64,7 @@ class DayAdjournmentForm(forms.Form):
 
 
 class CallOffForm(forms.Form):
-    """Who is told that an adjourned meeting does not resume."""
+    """Calls off the resumption of an adjourned meeting, and asks whether to notify people."""
 
     tell = forms.TellField()
     is_known = BooleanField("Alla som berörs har redan fått veta det")

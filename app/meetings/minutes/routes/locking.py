@@ -1,4 +1,4 @@
-"""The page that locks the minutes: their text, with Klubba's notes in the margin."""
+"""The page that locks (freezes) the minutes for signing. It previews them, with notes to answer in the margin."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def do_freeze(day: date) -> ViewResponse:
     if form.run_on_submit(service, meeting=meeting):
         return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
     if isinstance(form, CloseAndFreezeForm) and form.opened_at.raw_data and form.opened_at.data and not form.errors:
-        # What refused the lock may have to be mended against the corrected start.
+        # The lock was refused. Save the corrected opening time anyway, since fixing the problems may depend on it.
         form.run_service(correct_opening, actor=require_actor(), meeting=meeting, opened_at=form.opened_at.data)
     return _render_freeze_page(meeting, form)
 
@@ -89,20 +89,21 @@ def _build_freeze_form(meeting: Meeting) -> FreezeForm:
 def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.load_minutes(session, meeting.id)
-    _association = organisation.get_association(session)  # held, so that it is loaded once
+    _association = organisation.get_association(session)  # the reference keeps it in the session's cache
     problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
     problems += freezing.warn_of_unseated(session, facts)
-    if isinstance(form, CloseAndFreezeForm):  # which asks for the time itself
+    if isinstance(form, CloseAndFreezeForm):  # this form asks for the closing time, so that is not a problem
         problems = [problem for problem in problems if problem.place is not FixLocation.CLOSING]
     is_blocked = bool(filter_blocking(problems))
     context = access.build_current_context(session, facts)
     form.version.data = freezing.hash_context(context)
     notes = list_notes(session, facts, problems, facts.paragraphs)
     if isinstance(form, CloseAndFreezeForm) and facts.paragraphs:
-        is_usable = form.closed_at.data is not None and not form.errors
-        closed = with_closing(facts, form.closed_at.data, form.closed_on.data) if is_usable else facts
+        # The meeting is still in session, so preview the minutes as closed at the time in the form.
+        has_closing_time = form.closed_at.data is not None and not form.errors
+        closed = with_closing(facts, form.closed_at.data, form.closed_on.data) if has_closing_time else facts
         context = access.build_current_context(session, closed)
-        can_confirm = is_usable and not (form.opened_at.data or facts.lacks_quorum)
+        can_confirm = has_closing_time and not (form.opened_at.data or facts.lacks_quorum)
         notes.append(build_closing_note(facts, closed, can_confirm=can_confirm))
     signers = list_signers(facts)
     return form.render(

@@ -1,4 +1,8 @@
-"""The notes in the margin of minutes that are about to be locked (rule K6)."""
+"""Build the questions and warnings shown in the margin of minutes before they are locked (rule K6).
+
+A note is blocking, a warning, or a question about a default that Klubba has assumed. The office's answers are stored as
+confirmations under the meeting's *subject* key, and each holds until its note's ``value`` changes.
+"""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -73,9 +77,11 @@ def build_subject(facts: MinutesFacts) -> str:
 def list_notes(
     session: Session, facts: MinutesFacts, problems: Sequence[Problem], paragraphs: Sequence[ParagraphFacts]
 ) -> list[Note]:
-    """List the notes on the cover and on some §§, answered ones too. The statements do not grow with them."""
+    """List the notes on the first page and on the given §§, including answered ones."""
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
-    case_ids = {each.case_id for each in editable if each.case_id and list_recusals_at(facts, each.place)}
+    case_ids = {
+        paragraph.case_id for paragraph in editable if paragraph.case_id and list_recusals_at(facts, paragraph.place)
+    }
     hints_by_case = map_recusal_hints(session, case_ids)
     accepted_sentences = _collect_accepted_sentences(session, facts, editable)
     notes = list(_list_problem_notes(facts, problems))
@@ -97,14 +103,14 @@ def list_notes(
 
 
 def confirm_roll(actor: Actor, facts: MinutesFacts) -> None:
-    """Remember that the office has gone through the attendance itself, so that the lock need not ask about it."""
+    """Record that the office has taken the roll call, so that the lock page does not ask about the attendance."""
     if actor.may(CONFIRM):
         with db.transaction() as session:
             confirm(session, actor=actor, subject=build_subject(facts), key=_ROLL_TAKEN, value="")
 
 
 def confirm_left_out(session: Session, actor: Actor, facts: MinutesFacts, removed: ParagraphFacts) -> None:
-    """Answer the warning about an item without a §, for somebody who has just removed that § in answer to a note."""
+    """Accept the warning that an item has no §, since the user has just removed that § on purpose."""
     for problem in warn_of_items_left_out(list_items_left_out(session, facts.meeting_id)):
         if problem.position == removed.agenda_position:
             note = _build_problem_note(facts, problem)
@@ -112,29 +118,33 @@ def confirm_left_out(session: Session, actor: Actor, facts: MinutesFacts, remove
 
 
 def _list_problem_notes(facts: MinutesFacts, problems: Sequence[Problem]) -> Iterator[Note]:
+    """Yield a note for each problem. A repeated key gets a serial number."""
     counts: Counter[str] = Counter()
     for problem in problems:
         note = _build_problem_note(facts, problem)
         counts[note.key] += 1
-        yield replace(note, key=f"{note.key}:{counts[note.key]}") if counts[note.key] > 1 else note
+        if counts[note.key] > 1:
+            note = replace(note, key=f"{note.key}:{counts[note.key]}")
+        yield note
 
 
 def _find_paragraph(facts: MinutesFacts, problem: Problem) -> ParagraphFacts | None:
-    """Return a problem's §. Some positions are those of the agenda, or of another meeting."""
+    """Return a problem's §, or None if its position refers to the agenda or to another meeting."""
     if problem.held_on or problem.place is FixLocation.NEW_PARAGRAPH or problem.position not in facts.table.every:
         return None
     return facts.at(problem.position or 0)
 
 
 def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
+    """Turn a problem from the checks into a note. A few kinds get a title or answers of their own."""
     paragraph = _find_paragraph(facts, problem)
     is_blocking = problem.weight is Severity.ERROR
-    about = paragraph.id if paragraph else problem.held_on or problem.attendee_id or problem.position
+    key_suffix = paragraph.id if paragraph else (problem.held_on or problem.attendee_id or problem.position)
     name = problem.code.rpartition(".")[2]
     where = paragraph.label if paragraph else "protokollet"
     fix = Answer("Rätta" if is_blocking else "Ändra", build_fix_url(facts.held_on, problem))
     note = Note(
-        key=f"{name}:{about}" if about else name,
+        key=f"{name}:{key_suffix}" if key_suffix else name,
         kind=NoteKind.BLOCKING if is_blocking else NoteKind.WARNING,
         title=_TITLES.get(problem.code, f"Rätta {where}" if is_blocking else f"Kontrollera {where}"),
         text=problem.sentence,
@@ -150,9 +160,9 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
         nobody = Answer("Ange att ingen deltog på distans", url, is_post=True, fields={"remote": "none"})
         everybody = Answer("Ange att alla deltog på distans", url, is_post=True, fields={"remote": "all"})
         return replace(note, answers=(nobody, everybody, fix), confirm_label="")
-    if problem.code == "freeze.untouched":
-        unread = [each for each in facts.paragraphs if is_unread(facts, each)]
-        clauses = tuple(clause for each in unread for clause in each.clauses)
+    if problem.code == "freeze.untouched":  # one note covers all §§ whose proposal stands unread as the decision
+        unread = [candidate for candidate in facts.paragraphs if is_unread(facts, candidate)]
+        clauses = tuple(clause for candidate in unread for clause in candidate.clauses)
         passages = tuple(clause.removeprefix(CONDITION_LABEL) for clause in clauses)  # several share one label
         return replace(
             note, kind=NoteKind.ASSUMED, passages=passages, within="", confirm_label=_CONFIRM, value=str(clauses)
@@ -165,7 +175,7 @@ def _build_roster_note(facts: MinutesFacts) -> Note:
     if facts.chair and facts.secretary:
         sentences.append(f"{facts.chair.name} står som ordförande och {facts.secretary.name} som sekreterare.")
     roster = build_roster(facts)
-    # In the cover's order, or a name would be marked where a § next mentions it.
+    # Keep the first page's order. Otherwise a name would be highlighted at its next mention, in some §.
     passages = [line.name for line in (*roster.deciding, *roster.not_serving, *roster.others, *roster.absent)]
     if assumed.is_opening_as_planned(facts):
         opened = format_time(facts.starts_at)
@@ -187,7 +197,7 @@ def _build_roster_note(facts: MinutesFacts) -> Note:
 
 
 def _list_court_notes(facts: MinutesFacts) -> list[Note]:
-    """Ask now, since the last signature e-mails the anslag without the office seeing it."""
+    """Warn if no appeal court is set. The public notice must name it, and is sent at the last signature."""
     url = None if facts.charter.appeal_court else url_if_allowed("association.court", next=request.path)
     if not url:
         return []
@@ -226,7 +236,7 @@ def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hin
 def _collect_accepted_sentences(
     session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
 ) -> set[str]:
-    """Return the proposals that read as whole sentences and were let stand on the summons."""
+    """Return the proposals that are whole sentences, but which the office already accepted on the summons page."""
     questions = [
         Note(f"sentence:{paragraph.agenda_item_id}:{number}", NoteKind.WARNING, "", confirm_label=_KEEP, value=clause)
         for paragraph in paragraphs
@@ -241,6 +251,8 @@ def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts, accepte
     clauses = tuple(
         clause for clause in paragraph.clauses if is_whole_sentence(clause) and clause.removesuffix(".") not in accepted
     )
+    if not clauses:
+        return []
     note = Note(
         key=f"whole_sentence:{paragraph.id}",
         kind=NoteKind.WARNING,
@@ -252,11 +264,11 @@ def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts, accepte
         confirm_label=_KEEP,
         value=str(clauses),
     )
-    return [note] if clauses else []
+    return [note]
 
 
 def _list_unregistered_notes(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
-    """Ask about an amount that the board grants in words alone. A § that names a grant has a warning of its own."""
+    """Ask about money that the board grants in free text. A § that names a known case gets another warning instead."""
     granting = list_granting_clauses(compute_decision(facts, paragraph).own_words)
     if not granting or paragraph.ruling or facts.body_id != get_board(session).id:
         return []
@@ -295,7 +307,7 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
     is_now = (hours.last_day, closed_at) == (now.date(), format_time(now.time()))
     url = url_for("minutes.close_meeting", day=facts.held_on, **FROM_LOCK)
     fields = {"closed_at": closed_at, "closed_on": closed.closed_on.isoformat() if closed.closed_on else ""}
-    press = Answer(_CONFIRM, url, is_post=True, fields=fields)
+    confirm_answer = Answer(_CONFIRM, url, is_post=True, fields=fields)
     is_planned = not is_now and hours.ends_at == facts.ends_at
     sentences = ["Tiden är kallelsens."] if is_planned else []
     sentences.append("Ändra den om mötet slutade en annan tid.")
@@ -309,5 +321,5 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
         title="Sluttiden är klockan just nu" if is_now else "Sluttiden är inte bekräftad",
         text=" ".join(sentences),
         passages=("Plats och tid", closed_at, closing if is_in_paragraph else ""),
-        answers=(press, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
+        answers=(confirm_answer, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
     )

@@ -1,4 +1,4 @@
-"""The attendance list beside the minutes: who is present at a §, and who comes or leaves there."""
+"""Views for the attendance list beside the minutes: tick who is present, and record who comes or leaves."""
 
 from __future__ import annotations
 
@@ -23,22 +23,24 @@ from app.meetings.minutes.services import attendance, movements
 @routes.pages.post(f"{routes.EDITOR_PATH}/narvaro")
 @requires(WRITE_MINUTES)
 def tick_presence(day: date) -> ViewResponse:
-    """Save only the presence ticks that changed, so that another writer's ticks are kept.
+    """Save the presence ticks that changed. The others are left alone, since another writer may have set them.
 
-    They apply from the posted §. A post without one, as in 1.1.0, concerns the whole meeting.
+    The ticks apply from the § in the field ``paragraph``. A form without it, as in 1.1.0, concerns the whole meeting.
+    The field ``from_start`` names one attendee whose tick applies from the first § instead.
     """
     meeting, facts = routes.load_writable_or_redirect(day)
     present_ids = set(request.form.getlist("present", type=int))
-    changed_ids = set(request.form.getlist("changed", type=int)) or present_ids.symmetric_difference(
-        request.form.getlist("was_present", type=int)
-    )
+    changed_ids = set(request.form.getlist("changed", type=int))
+    if not changed_ids:
+        changed_ids = present_ids ^ set(request.form.getlist("was_present", type=int))
     if "paragraph" not in request.form:
         run_or_flash(attendance.mark_presence, meeting, marks=_list_marks(facts, changed_ids, present_ids))
         return redirect_to_editor(facts, "narvaro")
 
     paragraph = db.or_404(routes.find_posted_paragraph(facts))
     if from_start_id := request.form.get("from_start", type=int):
-        paragraph, changed_ids = facts.at(1), {from_start_id}
+        paragraph = facts.at(1)
+        changed_ids = {from_start_id}
     for attendance_id in sorted(changed_ids):
         is_saved = run_or_flash(
             movements.set_presence_from,
@@ -47,9 +49,11 @@ def tick_presence(day: date) -> ViewResponse:
             paragraph_id=paragraph.id,
             present=attendance_id in present_ids,
         )
-        if is_saved and paragraph.place == 1 and not from_start_id:
+        if not is_saved:
+            continue
+        if paragraph.place == 1 and not from_start_id:  # a tick at the first § is a roll call
             confirm_roll(require_actor(), facts)
-        elif is_saved:
+        else:
             saved = queries.load_minutes(db.session(), meeting.id)
             flash(describe_presence(saved, db.or_404(saved.attendee(attendance_id))), "success")
     return redirect_to_editor(facts, "narvaro")

@@ -1,4 +1,4 @@
-"""The page for a signer who cannot sign."""
+"""The page for choosing a stand-in, who signs the minutes in the place of a signer who cannot."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 @routes.pages.route("/<day:day>/i-stallet", methods=GET_POST)
 @requires(policies.WRITE_MINUTES)
 def replace_signer(day: date) -> ViewResponse:
-    """List the signers, or save who signs in the place of the one in ``person``, or take that back."""
+    """Choose or remove the stand-in for the signer in the query argument ``person``. Without one, list the signers."""
     meeting, facts = routes.load_for_writer(day)
     if meeting.state in ATTESTED:
         return redirect_to("signing.attestation", day=day)
@@ -45,7 +45,9 @@ def replace_signer(day: date) -> ViewResponse:
         with form.catch_domain_errors():
             is_locked = routes.run_in_transaction(service, meeting, person_id=signer.person_id, **choice)
             return _redirect_after_change(meeting, versions, is_locked=is_locked)
-    signed_names = [s.name for version in versions for s in version.signers if version.signature_of(s.person_id)]
+    signed_names = []  # these people must sign again after the change
+    for version in versions:
+        signed_names += [other.name for other in version.signers if version.signature_of(other.person_id)]
     return form.render(
         "meetings/minutes/stand_in.html",
         meeting=meeting,
@@ -58,7 +60,7 @@ def replace_signer(day: date) -> ViewResponse:
 
 
 def _find_signer(facts: MinutesFacts, person_id: int) -> SignerFacts | None:
-    """Return the appointed signer. A link that names a stand-in leads to the one whose place it is."""
+    """Return the appointed signer. If the id is a stand-in's, redirect to the page of the signer whom they replace."""
     signer = find_appointed_signer(facts, person_id)
     if signer is not None:
         return signer

@@ -1,4 +1,8 @@
-"""The lock's questions about a §'s text: what it says of attendance, leftovers, and a reworded proposal."""
+"""Build the notes about a §'s text that are shown in the margin before the minutes are locked.
+
+They concern a recusal, arrival or departure that only the text mentions, leftover working notes, a decision that may
+only reword its proposal, and a newly elected chair who is not recorded as chairing.
+"""
 
 from typing import Any
 
@@ -30,8 +34,8 @@ def list_text_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note
     return notes
 
 
-def _get_origin(paragraph: ParagraphFacts) -> dict[str, Any]:
-    """An answer leads back to the lock page. A § that is locked by itself is locked from the editor."""
+def _get_return_args(paragraph: ParagraphFacts) -> dict[str, Any]:
+    """Return the URL arguments that lead back to the lock page. A § locked by itself returns to the editor instead."""
     return {} if paragraph.at_once else FROM_LOCK
 
 
@@ -41,13 +45,13 @@ def _build_event_note(facts: MinutesFacts, paragraph: ParagraphFacts, event: typ
     if event.kind is ChangeKind.RECUSED:
         title = f"Jäv står bara i texten i {paragraph.label}"
         url = url_for(
-            "minutes.recusal", day=facts.held_on, person=first_id, paragraf=paragraph.id, **_get_origin(paragraph)
+            "minutes.recusal", day=facts.held_on, person=first_id, paragraf=paragraph.id, **_get_return_args(paragraph)
         )
         answer = Answer("Anteckna jäv", url)
     else:
         title = f"{'Kom' if event.kind is ChangeKind.ARRIVED else 'Gick'} {names} under mötet?"
         url = url_for(
-            "minutes.movement", day=facts.held_on, place=paragraph.place, person=first_id, **_get_origin(paragraph)
+            "minutes.movement", day=facts.held_on, place=paragraph.place, person=first_id, **_get_return_args(paragraph)
         )
         answer = Answer("Anteckna närvaroändring", url)
     return Note(
@@ -82,7 +86,7 @@ def _build_leftover_note(facts: MinutesFacts, paragraph: ParagraphFacts, leftove
 
 
 def _build_proposal_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
-    url = url_for("minutes.mark_reworded", day=facts.held_on, **_get_origin(paragraph))
+    url = url_for("minutes.mark_reworded", day=facts.held_on, **_get_return_args(paragraph))
     fields = {"paragraph": str(paragraph.id), "digest": compute_decision(facts, paragraph).digest}
     proposal = list_printed_proposal(paragraph)
     return Note(
@@ -106,7 +110,7 @@ def _build_chair_note(facts: MinutesFacts, paragraph: ParagraphFacts, elected: A
         day=facts.held_on,
         attendance_id=elected.id,
         vad=ChangeKind.CHAIRING,
-        **_get_origin(paragraph),
+        **_get_return_args(paragraph),
     )
     fields = {"kind": ChangeKind.CHAIRING.value, "from_paragraph": str(following.id), "to_paragraph": str(TO_THE_END)}
     return Note(

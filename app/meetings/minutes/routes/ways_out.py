@@ -1,4 +1,8 @@
-"""The pages for a meeting that was opened by mistake, has the wrong day, lacked a quorum or goes on another day."""
+"""Pages for a meeting that did not go as planned.
+
+They take back an opening made by mistake, correct the day, record that the meeting could not be held, handle a lost
+quorum, and adjourn to another day or call that off.
+"""
 
 from __future__ import annotations
 
@@ -38,10 +42,14 @@ _UNOPENED = AGENDA_OPEN | {MeetingState.CANCELLED}
 
 
 def _list_written(meeting: Meeting) -> tuple[list[ParagraphFacts], int]:
-    """Return the §§ whose text would be dropped, and a version that changes with that text."""
+    """Return the §§ whose text would be dropped, and a checksum of them.
+
+    The checksum is the form's version, so that the form is refused if more is written after the page was shown.
+    """
     written = taking_back.list_written(db.session(), meeting) if meeting.state in WRITING_STATES else []
-    shown = [(paragraph.id, paragraph.version, beside) for paragraph, beside in written]
-    return [paragraph for paragraph, _ in written], crc32(repr(shown).encode()) % 10**9 + 1
+    contents = [(paragraph.id, paragraph.version, other_texts) for paragraph, other_texts in written]
+    checksum = crc32(repr(contents).encode()) % 10**9 + 1
+    return [paragraph for paragraph, _ in written], checksum
 
 
 def _list_decided(meeting: Meeting) -> list[ParagraphFacts]:
@@ -49,14 +57,14 @@ def _list_decided(meeting: Meeting) -> list[ParagraphFacts]:
     return outcomes.list_decided(queries.load_minutes(db.session(), meeting.id)) if is_writing else []
 
 
-def _describe(obstacle: DomainError | None) -> str:
+def _format_obstacle(obstacle: DomainError | None) -> str:
     return format_error(obstacle) if obstacle else ""
 
 
 @routes.pages.route("/<day:day>/angra-oppnandet", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def take_back_opening(day: date) -> ViewResponse:
-    """Say what is dropped, and take back the opening; a second click changes nothing."""
+    """Show which text would be dropped, and take back the opening. Safe to submit twice."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     if meeting.state in _UNOPENED:
         return redirect_to("meetings.workspace", day=day)
@@ -65,7 +73,7 @@ def take_back_opening(day: date) -> ViewResponse:
     if form.run_on_submit(taking_back.take_back_opening, meeting=meeting):
         kept = " Det som var skrivet finns under Borttaget." if written else ""
         return flash_and_redirect(f"Öppnandet är ångrat.{kept}", "meetings.workspace", day=day)
-    obstacle = _describe(taking_back.find_obstacle(db.session(), meeting))
+    obstacle = _format_obstacle(taking_back.find_obstacle(db.session(), meeting))
     return form.render(
         "meetings/minutes/take_back_opening.html",
         meeting=meeting,
@@ -97,7 +105,7 @@ def correct_day(day: date) -> ViewResponse:
         "meetings/minutes/correct_day.html",
         meeting=meeting,
         is_adjourned=is_adjourned,
-        obstacle=_describe(redating.find_obstacle(session, meeting)),
+        obstacle=_format_obstacle(redating.find_obstacle(session, meeting)),
     )
 
 
@@ -117,7 +125,7 @@ def record_not_held(day: date) -> ViewResponse:
     if form.run_on_submit(not_held.record_not_held, meeting=meeting):
         message = "Det är registrerat att sammanträdet inte kunde hållas. Ärendena väntar på ett annat sammanträde."
         return flash_and_redirect(message, "meetings.workspace", day=day)
-    obstacle = _describe(not_held.find_obstacle(session, meeting))
+    obstacle = _format_obstacle(not_held.find_obstacle(session, meeting))
     return form.render(
         "meetings/minutes/not_held.html",
         meeting=meeting,
@@ -128,7 +136,7 @@ def record_not_held(day: date) -> ViewResponse:
 
 
 def _list_ticked(meeting: Meeting) -> list[int]:
-    """Return those ticked as present, if they are too few. A full roster may be only the opening's assumption."""
+    """Return the people marked as present, if they are too few for a quorum. A fuller list may be only the default."""
     facts = queries.load_minutes(db.session(), meeting.id) if meeting.state in WRITING_STATES else None
     if facts is None or not facts.paragraphs or facts.table.quorum(1).reached:
         return []
@@ -151,7 +159,7 @@ def undo_not_held(day: date) -> ViewResponse:
 @routes.pages.route("/<day:day>/protokoll/inte-beslutsfor", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def no_quorum(day: date) -> ViewResponse:
-    """Show the ways on without a quorum, and leave the remaining items untreated."""
+    """Show the options when there is no quorum. A POST leaves the remaining items untreated."""
     meeting, facts = routes.load_writable_or_redirect(day)
     form = forms.UntreatedForm()
     form.from_paragraph_id.choices = list(forms.build_paragraph_choices(outcomes.list_untreatable(facts)).items())
@@ -206,25 +214,28 @@ def adjourn_to_day(day: date) -> ViewResponse:
         flash(f"Anteckna under Närvaro vilka som deltar den {ui.long_date(form.resumes_on.data)}.", "info")
         return redirect_to("minutes.edit", day=day)
     is_ahead = meeting.state is MeetingState.IN_SESSION or meeting.hours.last_day >= clock.today()
-    holders = _list_holders(meeting) if is_ahead else []
+    recipients = _list_recipients(meeting) if is_ahead else []
     return form.render(
         "meetings/minutes/adjourn_to_day.html",
         meeting=meeting,
-        names=list_names(holders, is_emailed=True),
-        by_hand=list_names(holders, is_emailed=False),
+        names=list_names(recipients, is_emailed=True),
+        by_hand=list_names(recipients, is_emailed=False),
     )
 
 
-def _list_holders(meeting: Meeting) -> list[Recipient]:
-    called = sending.load_convened(db.session(), meeting).everybody
-    others = [holder for answer in other_recipients(db.session(), meeting) for holder in answer]
-    return [*(Recipient(Audience.SUMMONED, person.name, bool(person.email)) for person in called), *others]
+def _list_recipients(meeting: Meeting) -> list[Recipient]:
+    """List everybody who should be notified of the day that the meeting resumes."""
+    summoned = sending.load_convened(db.session(), meeting).everybody
+    recipients = [Recipient(Audience.SUMMONED, person.name, is_emailed=bool(person.email)) for person in summoned]
+    for others in other_recipients(db.session(), meeting):
+        recipients += others
+    return recipients
 
 
 @routes.pages.route("/<day:day>/protokoll/aterupptas-inte", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def call_off_resumption(day: date) -> ViewResponse:
-    """Record that an adjourned meeting does not resume, tell people of it, or undo it."""
+    """Record that an adjourned meeting does not resume, notify people of that, or undo it."""
     meeting, facts = routes.load_for_writer(day)
     day_break = facts.called_off or next(reversed(facts.day_breaks), None)
     if day_break is None or not (facts.writable or facts.called_off):
@@ -239,8 +250,8 @@ def call_off_resumption(day: date) -> ViewResponse:
             flash("Ta bort närvaro som gällde den inställda dagen. Avsluta och lås sedan som vanligt.", "info")
         return redirect_to("minutes.edit" if facts.writable else "meetings.workspace", day=day)
     stored = writing.find_called_off(db.session(), meeting.id)
-    is_untold = day_break.resumes_on >= clock.today() and not (stored and stored.is_known)
-    holders = _list_holders(meeting) if is_untold else []
+    needs_notice = day_break.resumes_on >= clock.today() and not (stored and stored.is_known)
+    recipients = _list_recipients(meeting) if needs_notice else []
     return form.render(
         "meetings/minutes/call_off_resumption.html",
         meeting=meeting,
@@ -248,6 +259,6 @@ def call_off_resumption(day: date) -> ViewResponse:
         planned=sittings.format_moment(day_break.resumes_on, day_break.ends_at),
         decided=outcomes.list_decided(facts, day_break.place),
         remaining=facts.span_of(day_break.place, len(facts.paragraphs)),
-        names=list_names(holders, is_emailed=True),
-        by_hand=list_names(holders, is_emailed=False),
+        names=list_names(recipients, is_emailed=True),
+        by_hand=list_names(recipients, is_emailed=False),
     )
