@@ -1,4 +1,7 @@
-"""Keep a packet that may hold a withdrawn annex from everybody but the office."""
+"""Close and rebuild a meeting's packet (all its documents in one PDF) when an annex is withdrawn.
+
+A packet that may contain a withdrawn annex can be read only by the office.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def is_closed(session: Session, packet: Packet) -> bool:
-    """Tell whether the packet may hold a withdrawn annex. One of today's papers has none."""
+    """Return whether the packet may contain a withdrawn annex. One that matches the current documents cannot."""
     meeting = packet.meeting
     if packet.fingerprint == build_contents(session, meeting).fingerprint():
         return False
@@ -30,7 +33,7 @@ def is_closed(session: Session, packet: Packet) -> bool:
 
 
 def on_readable_annexes_changed(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Take outdated packets off the e-mails that have not left, and have a new one made."""
+    """Detach outdated packets from unsent e-mails, and request a new packet."""
     packets = queries.list_shared_packets(session, meeting.id)
     if not packets:
         return
@@ -43,8 +46,8 @@ def on_readable_annexes_changed(session: Session, actor: Actor | None, meeting: 
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """Say where an annex among the rows can be fetched in a packet, and who has got such a packet by e-mail."""
-    found = []
+    """List the packets that contain any of these items or files, with how they are read and who got them by e-mail."""
+    exposures = []
     for meeting in shared_annexes.list_meetings_with(session, rows):
         packets = queries.list_shared_packets(session, meeting.id)
         shared = shared_annexes.list_shared_annexes(session, meeting) if packets else ()
@@ -58,11 +61,12 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
         subjects = queries.list_summons_subjects(session, meeting.id, versions)
         receipts = list_receipts(session, {FILES: file_ids})
         if names := sorted({row.recipient for row in receipts if row.subject in subjects and row.sent_at}):
-            is_named_already = file_ids <= {*rows.get(FILES, ())}  # with all other e-mails of the rows
-            to = pluralize(len(names), "en person", "personer") if is_named_already else join_words(names)
-            sentences.append(f"Det har skickats med e-post till {to} och kan inte återkallas där.")
+            # If the packets themselves are among the rows, the exposure for sent e-mail names the recipients.
+            is_named_already = file_ids <= set(rows.get(FILES, ()))
+            recipients = pluralize(len(names), "en person", "personer") if is_named_already else join_words(names)
+            sentences.append(f"Det har skickats med e-post till {recipients} och kan inte återkallas där.")
         if sentences:
-            found.append(
+            exposures.append(
                 Exposure(f"Handlingspaketet till sammanträdet {meeting.day.text}, med bilagorna", " ".join(sentences))
             )
-    return found
+    return exposures
