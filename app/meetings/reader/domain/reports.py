@@ -1,4 +1,9 @@
-"""Reads the stored data of a document of the kind ``rapport`` as parts for a page. Pure."""
+"""Convert the stored data of a generated report (document kind ``rapport``) into parts for a web page. Pure.
+
+The data is the list of blocks that fills the Word template, with Swedish keys: ``rubrik1``–``rubrik4`` (headings),
+``stycke`` and ``ingress`` (text), ``tabellrubrik`` (a caption) with its ``uppstallning`` (a table or chart),
+``anmarkning`` (a remark) and ``bild`` (a picture). A chart becomes a table with bars.
+"""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -55,24 +60,31 @@ class ReportPart:
 
 
 def iter_report_parts(blocks: Iterable[Block], numbers: Mapping[int, str]) -> Iterator[ReportPart]:
-    """Yield the parts of ``kapitel`` or ``bilagor``. ``numbers`` are those of the headings, by bookmark."""
-    for is_prose, run in groupby(blocks, key=lambda block: not any(map(block.get, _NOT_PROSE))):
-        if is_prose:
+    """Yield the parts of a report's ``kapitel`` or ``bilagor``. ``numbers`` has the headings' numbers by bookmark."""
+    for is_prose, run in groupby(blocks, key=_is_prose):
+        if is_prose:  # consecutive blocks of text make one part, and a lead paragraph is shown as a plain one
             yield ReportPart(blocks=[{"stycke": block["ingress"]} if block.get("ingress") else block for block in run])
         else:
             yield from (_read_part(block, numbers) for block in run)
 
 
+def _is_prose(block: Block) -> bool:
+    return not any(block.get(key) for key in _NOT_PROSE)
+
+
 def map_heading_numbers(data: Block) -> dict[int, str]:
-    """Return the headings' numbers, which the text may cite, from the table of contents."""
-    contents = (data.get("innehall") or ()) if data.get("framsida") else ()
+    """Map bookmarks to heading numbers, from the table of contents. Only a report with a front page has one."""
+    if not data.get("framsida"):
+        return {}
+    contents = data.get("innehall") or ()
     return {entry["bokmarke"]: entry["nummer"] for row in contents for entry in row.get("poster", ())}
 
 
 def _read_part(block: Block, numbers: Mapping[int, str]) -> ReportPart:
     for level, key in enumerate(_HEADINGS, start=1):
         if block.get(key):
-            return ReportPart(heading=f"{numbers.get(block.get('bokmarke', 0), '')} {block[key]}".strip(), level=level)
+            number = numbers.get(block.get("bokmarke", 0), "")
+            return ReportPart(heading=f"{number} {block[key]}".strip(), level=level)
     if block.get("bild"):
         return ReportPart(picture=block.get("stycke") or "utan beskrivning")
     if block.get("anmarkning"):
@@ -85,42 +97,44 @@ def _read_part(block: Block, numbers: Mapping[int, str]) -> ReportPart:
 
 
 def _read_gauge(bar: Sequence[int]) -> Gauge | None:
+    """Read a row's ``stapel``: (start, length) for a plain bar, or (start, length, outline, mark) for a gauge."""
     return Gauge(bar[1], bar[2], bar[3] or None) if bar[2:] else None
 
 
 def _read_table(table: Block) -> Grid:
+    """Read a table. A column that holds only bars (``staplar``) is left out, and its bars go with the rows."""
     columns = table["kolumner"]
-    shown = [index for index, column in enumerate(columns) if not column.get("staplar")]
-    rows = [
-        GridRow(
-            [row["celler"][index] for index in shown],
-            [(row["stapel"][0], row["stapel"][1])] if row.get("stapel") else [],
-            is_heading=bool(row.get("rubrikrad")),
-            is_sum=bool(row.get("summa")),
-            gauge=_read_gauge(row.get("stapel") or ()),
-        )
-        for row in table["rader"]
-    ]
-    # The bars follow the column whose numbers they show.
-    series = [columns[index - 1]["rubrik"] for index in range(len(columns)) if index not in shown]
-    return Grid([(columns[index]["rubrik"], columns[index]["tal"]) for index in shown], rows, series[:1])
+    text_indexes = [index for index, column in enumerate(columns) if not column.get("staplar")]
+    rows = []
+    for row in table["rader"]:
+        cells = [row["celler"][index] for index in text_indexes]
+        bar = row.get("stapel") or ()
+        bars = [(bar[0], bar[1])] if bar else []
+        is_heading = bool(row.get("rubrikrad"))
+        rows.append(GridRow(cells, bars, is_heading, is_sum=bool(row.get("summa")), gauge=_read_gauge(bar)))
+    headings = [(columns[index]["rubrik"], columns[index]["tal"]) for index in text_indexes]
+    # A column of bars shows the numbers of the column before it, and is named after that one.
+    series = [columns[index - 1]["rubrik"] for index in range(len(columns)) if index not in text_indexes]
+    return Grid(headings, rows, series[:1])
 
 
 def _read_chart(chart: Block) -> Grid:
-    series = chart["serier"]
-    values = [0, 100 if chart.get("procent") else 0, *(value or 0 for line in series for value in line["varden"])]
+    """Read a chart as a table with a row for each label, and a column and a bar for each series."""
+    all_series = chart["serier"]
+    values = [0, 100] if chart.get("procent") else [0]  # the scale always includes these
+    for series in all_series:
+        values += [value or 0 for value in series["varden"]]
     lowest = min(values)
-    width = (max(values) - lowest) or 1
+    scale = (max(values) - lowest) or 1
 
-    def span(value: float) -> Span:
-        return int(100 * (min(value, 0) - lowest) / width), ceil(100 * abs(value) / width)
+    def to_bar(value: float) -> Span:
+        return int(100 * (min(value, 0) - lowest) / scale), ceil(100 * abs(value) / scale)
 
-    rows = [
-        GridRow(
-            [label, *(line["texter"][index] for line in series)], [span(line["varden"][index] or 0) for line in series]
-        )
-        for index, label in enumerate(chart["etiketter"])
-    ]
-    names = [line["rubrik"] for line in series]
-    first = "År" if all(map(_YEAR.match, chart["etiketter"])) else ""  # the data has no heading for the labels
-    return Grid([(first, False), *((name, True) for name in names)], rows, names)
+    rows = []
+    for index, label in enumerate(chart["etiketter"]):
+        texts = [series["texter"][index] for series in all_series]
+        bars = [to_bar(series["varden"][index] or 0) for series in all_series]
+        rows.append(GridRow([label, *texts], bars))
+    names = [series["rubrik"] for series in all_series]
+    label_heading = "År" if all(map(_YEAR.match, chart["etiketter"])) else ""  # the data has no heading for the labels
+    return Grid([(label_heading, False), *((name, True) for name in names)], rows, names)

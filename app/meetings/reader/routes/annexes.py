@@ -1,4 +1,7 @@
-"""How each annex is shown among the papers: as a document of Klubba's own, or as its pages and their text (ADR 19).
+"""Prepare annexes for the page where a meeting's documents are read (ADR 19).
+
+A Word file that Klubba generated is shown as HTML, rendered from its stored data. Any other file is shown as page
+images together with its extracted text.
 
 Nothing here checks rights. The annexes come from the functions that also guard their files.
 """
@@ -45,20 +48,20 @@ _DOCUMENT_CACHE_SIZE = 256  # some 10 to 100 kB each
 
 
 class ListedPaper(NamedTuple):
-    """An annex under its item. It has either a ``document``, or ``pages`` and ``text`` as far as there are any."""
+    """An annex as the page shows it: either as a ``document``, or with the ``pages`` and ``text`` that it has."""
 
     annex: AnnexRow
-    words: str
+    words: str  # its number and title
     path: str
-    version: str
-    kind: str
-    copied: bool  # it can be had as PDF too
-    provision: str  # of secrecy
+    version: str  # a query string that changes with the file
+    kind: str  # the file's format, such as "Word"
+    copied: bool  # whether it also has a PDF copy
+    provision: str  # the secrecy provision, or ""
     document: Markup | None = None
     pages: page_images.PageSizes = ()
     obstacle: str = ""  # why it has no pages
     text: Markup | None = None
-    about_text: str = ""
+    about_text: str = ""  # a remark on how complete the text is
     has_scans: bool = False
 
 
@@ -78,55 +81,63 @@ def read_annex(meeting: Meeting, annex: AnnexRow) -> ListedPaper:
 
 
 def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *, level: int) -> list[ListedPaper]:
-    """It takes at most two statements, however many they are."""
-    stored = queries.map_annex_files(db.session(), [annex.file_version_id for annex in annexes])
-    papers, uploads, deadline = [], {}, file_texts.compute_deadline()
+    """Build the papers in two passes, so that the text of all scanned pages is loaded in one SQL statement."""
+    files_by_id = queries.map_annex_files(db.session(), [annex.file_version_id for annex in annexes])
+    deadline = file_texts.compute_deadline()
+    papers = []
+    texts_by_file = {}  # for the files that are shown as pages; None if the text cannot be read yet
     for annex in annexes:
-        file = stored[annex.file_version_id]
+        file = files_by_id[annex.file_version_id]
         pdf_sha256 = annex_pages.get_pdf_sha256(annex, file.copy)
         paper = ListedPaper(
             annex,
-            f"{annex.number}, {annex.title}",
-            f"{page_url}/bilaga/{annex.number}",
-            f"?v={annex.sha256[:12]}",
-            _PROGRAM_NAMES.get(annex.media_type) or annex.filename.rpartition(".")[2].upper(),
-            pdf_sha256 not in {None, annex.sha256},
-            file.provision or "",
-            _find_document(annex, file, level),
+            words=f"{annex.number}, {annex.title}",
+            path=f"{page_url}/bilaga/{annex.number}",
+            version=f"?v={annex.sha256[:12]}",
+            kind=_PROGRAM_NAMES.get(annex.media_type) or annex.filename.rpartition(".")[2].upper(),
+            copied=pdf_sha256 not in {None, annex.sha256},
+            provision=file.provision or "",
+            document=_find_document(annex, file, level),
         )
         if not paper.document and annex.media_type not in IMAGES:
             is_shown = pdf_sha256 is not None or annex.media_type in INLINE_TYPES
             obstacle = "" if is_shown else annex_pages.explain_missing_pages(meeting, annex, file.copy)
             paper = paper._replace(pages=annex_pages.get_page_sizes(pdf_sha256), obstacle=obstacle)
-            uploads[file.id] = file_texts.find_text(annex, pdf_sha256, deadline)
+            texts_by_file[file.id] = file_texts.find_text(annex, pdf_sha256, deadline)
         papers.append(paper)
-    with_scans = [file_id for file_id, text in uploads.items() if text and text.has_scans]
-    scanned, template = queries.map_scanned_texts(db.session(), with_scans), file_texts.get_template()
+
+    ids_with_scans = [file_id for file_id, text in texts_by_file.items() if text and text.has_scans]
+    scanned_by_file = queries.map_scanned_texts(db.session(), ids_with_scans)
+    template = file_texts.get_template()
 
     def add_text(paper: ListedPaper) -> ListedPaper:
         file_id = paper.annex.file_version_id
-        if file_id not in uploads or (uploads[file_id] is None and paper.obstacle):
+        if file_id not in texts_by_file or (texts_by_file[file_id] is None and paper.obstacle):
             return paper
-        text, about = file_texts.render_text(template, uploads[file_id], scanned.get(file_id, ScannedText()), level)
-        return paper._replace(text=text, about_text=about, has_scans=file_id in with_scans)
+        scanned = scanned_by_file.get(file_id, ScannedText())
+        markup, remark = file_texts.render_text(template, texts_by_file[file_id], scanned, level)
+        return paper._replace(text=markup, about_text=remark, has_scans=file_id in ids_with_scans)
 
-    return list(map(add_text, papers))
+    return [add_text(paper) for paper in papers]
 
 
 def _find_document(annex: AnnexRow, file: queries.AnnexFile, level: int) -> Markup | None:
-    """Render a file that Klubba has written, from the data of that very version, if the file prints all of it."""
+    """Return a generated Word file as HTML, or None if that might show something else than the file does."""
     if file.data is None or file.edited_by_hand or annex.media_type != files.DOCX:
         return None  # an erased file is no longer a Word file
     template = current_app.jinja_env.get_template("meetings/reader/_document.html")
     document = _render_document(template, file.kind, file.data, annex.number, level)
-    with suppress(OSError):  # the file is gone, which its own link tells
+    with suppress(OSError):  # the file is missing, which its download link reports
         return document if document and _prints_everything(annex.sha256, file.kind, file.data) else None
     return None
 
 
 @lru_cache(maxsize=_DOCUMENT_CACHE_SIZE)
 def _prints_everything(sha256: str, kind: str, data_json: str) -> bool:
-    """Compare the stored file with what the delivered template prints, which is what the partials show."""
+    """Return whether the stored file has all that the built-in Word template prints, and so all that the HTML shows.
+
+    An association's own template may leave out parts of the data.
+    """
     from app.documents.file_text import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
 
     content, data = get_storage().get(sha256), json.loads(data_json)
@@ -141,7 +152,7 @@ def _prints_everything(sha256: str, kind: str, data_json: str) -> bool:
 
 @lru_cache(maxsize=_DOCUMENT_CACHE_SIZE)
 def _render_document(template: Template, kind: str, data_json: str, number: int, level: int) -> Markup | None:
-    """The data itself is the cache's key, so a passage that has been blanked is never shown from here."""
+    """Render a document's data as HTML. The data is part of the cache key, so erased text is never served from it."""
     data = json.loads(data_json)
     if not data:
         return None

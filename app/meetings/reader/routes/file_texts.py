@@ -1,4 +1,8 @@
-"""The text of uploaded annexes: read from the file when it is first shown, and kept in the process (ADR 19)."""
+"""Extract and render the text of uploaded annexes (ADR 19).
+
+A file is parsed when it is first shown, and the result is cached in the process. Each page load has a time budget for
+parsing, so a page with many new files may need a reload to show every text.
+"""
 
 import time
 from contextlib import suppress
@@ -17,15 +21,17 @@ from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.queries import AnnexRow
 
 _CACHE_SIZE = 256  # files
-_SECONDS_PER_PAGE = 4  # of reading files; the rest are read when the page is loaded again
+_SECONDS_PER_PAGE = 4  # the CPU time that one page load may spend on parsing
 
 
 @dataclass(frozen=True, slots=True)
 class _Source:
+    """The argument of :func:`_read`. The deadline is left out of comparisons, and so of the cache key."""
+
     sha256: str
     media_type: str
     deadline: float = field(compare=False)
-    is_copy_of_tracked: bool = False
+    is_copy_of_tracked: bool = False  # the PDF copy of a file with tracked changes
 
 
 def compute_deadline() -> float:
@@ -33,14 +39,17 @@ def compute_deadline() -> float:
 
 
 def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileText | None:
-    """Return the text of an annex, or else of its PDF copy; None while neither can be read."""
-    with suppress(OSError, ValueError):  # out of time; or the file is gone or broken, which its own link tells
+    """Return an annex's text, or None while it cannot be read.
+
+    The file's own text is preferred, since it has better tables. If shapes may cover some of its words, the text of the
+    PDF copy is used instead, unless that copy shows that nothing is covered.
+    """
+    with suppress(OSError, ValueError):  # out of time, or the file is missing or broken
         text = _read(_Source(annex.sha256, annex.media_type, deadline))
         if text and not text.may_be_covered:
             return text
         is_tracked = bool(text and text.has_tracked_changes)
         copy = _read(_Source(pdf_sha256, files.PDF, deadline, is_tracked)) if pdf_sha256 else None
-        # The file's own text has better tables, but needs a copy that was read whole and has nothing covered.
         if text and copy and not (copy.has_covered_words or copy.has_scans or copy.is_cut or copy.problem):
             return text
         return copy
@@ -63,7 +72,7 @@ def get_template() -> Template:
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def render_text(template: Template, text: FileText | None, scanned: ScannedText, level: int) -> tuple[Markup, str]:
-    """Return the markup, with headings of that level, and what is said about it."""
+    """Return the text as markup with headings of that level, and a remark for the reader on how complete it is."""
     if text is None:
         return Markup(), NOT_READ_YET
     html = template.render(blocks=text.fill_in(scanned), level=level, mask=mask_personal_numbers)

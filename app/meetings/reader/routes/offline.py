@@ -1,4 +1,4 @@
-"""What a device needs to keep a meeting's papers: the service workers, and the check of its copy (ADR 19)."""
+"""Views for reading a meeting's documents offline: the service workers, and the check of a saved copy (ADR 19)."""
 
 from datetime import date
 
@@ -42,6 +42,6 @@ def _serve_worker_script(name: str, *, scope: str) -> Response:
 @requires(PUBLIC)
 @anonymous_view
 def saved_copy() -> ViewResponse:
-    """Say whether a device may keep the copy that it has a receipt for. A stranger is always told no."""
+    """Answer "ja" if the device may keep the copy whose receipt it sends, and otherwise "nej"."""
     may_stay = saved_copies.may_stay(db.session(), request.headers.get(RECEIPT_HEADER, ""))
     return Response("ja" if may_stay else "nej", content_type="text/plain; charset=utf-8")

@@ -1,7 +1,8 @@
-"""The receipt that comes with the page of papers, by which a device asks whether its copy may stay (ADR 19).
+"""Let a device check whether it may keep its offline copy of a meeting's documents (ADR 19).
 
-It is signed, and names the login, the meeting and what the page showed. It opens nothing, so it may outlive
-the session.
+The page comes with a signed *receipt*, which names the login, the meeting and a short hash of each thing shown. The
+device later sends the receipt back, and deletes its copy if the reader has lost access to any of it. The receipt gives
+access to nothing, so it may outlive the session.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from app.meetings.reader import domain, queries
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_MARK_LENGTH = 4  # characters for each annex: a proxy limits the size of a header
+_HASH_LENGTH = 4  # characters for each annex: a proxy limits the size of a header
 
 
 def may_be_saved(meeting: Meeting) -> bool:
@@ -39,21 +40,21 @@ def may_be_saved(meeting: Meeting) -> bool:
 
 def build_receipt(meeting: Meeting, papers: agenda_queries.Papers, *, user_id: int, login_id: int) -> str:
     version = papers.sent.version if papers.sent else 0
-    marks = "".join(_list_marks(papers.annexes, papers.sent))
-    content = f"{user_id}.{login_id}.{meeting.id}.{meeting.day.slug}.{version}.{marks}"
+    hashes = "".join(_list_hashes(papers.annexes, papers.sent))
+    content = f"{user_id}.{login_id}.{meeting.id}.{meeting.day.slug}.{version}.{hashes}"
     return f"{content}.{_sign(content)}"
 
 
 def may_stay(session: Session, receipt: str) -> bool:
     """Return whether the reader could still open everything in the copy, after logging in.
 
-    A session that has lapsed changes nothing, but one that has been closed does. So does what has been withdrawn
-    or erased, but not what a later summons has added or replaced.
+    The copy must go if the login has been closed, or something in it has been withdrawn or erased. It may stay if the
+    session has only expired, or a later summons has added or replaced annexes.
     """
     content, _, signature = receipt.rpartition(".")
     if not hmac.compare_digest(_sign(content).encode(), signature.encode()):
         return False
-    user_id, login_id, meeting_id, day, version, marks = content.split(".")
+    user_id, login_id, meeting_id, day, version, hashes = content.split(".")
     person_id = queries.find_person_of_login(session, login_id=int(login_id), user_id=int(user_id))
     meeting = queries.find_meeting(session, int(meeting_id))
     if person_id is None or meeting is None or meeting.day.slug != day or not may_be_saved(meeting):
@@ -63,16 +64,18 @@ def may_stay(session: Session, receipt: str) -> bool:
         return False
     papers = agenda_queries.load_papers(session, meeting, as_draft=actor.may(PLAN_MEETINGS, meeting))
     sent = find_sent_papers(session, meeting, int(version)) if int(version) else None
-    readable = _list_marks((*papers.annexes, *(sent.annexes if sent else ())), sent)
-    return {marks[start : start + _MARK_LENGTH] for start in range(0, len(marks), _MARK_LENGTH)} <= set(readable)
+    sent_annexes = sent.annexes if sent else ()
+    readable_hashes = set(_list_hashes((*papers.annexes, *sent_annexes), sent))
+    saved_hashes = {hashes[start : start + _HASH_LENGTH] for start in range(0, len(hashes), _HASH_LENGTH)}
+    return saved_hashes <= readable_hashes
 
 
-def _list_marks(annexes: Iterable[AnnexRow], sent: SentPapers | None) -> list[str]:
-    """Mark each annex, and the text of the summons, which only an erasure changes."""
+def _list_hashes(annexes: Iterable[AnnexRow], sent: SentPapers | None) -> list[str]:
+    """Return a short hash of each annex, and one of the summons's text, which only an erasure changes."""
     parts = [f"{annex.file_version_id}:{annex.sha256}" for annex in annexes]
     if sent:
         parts.append(repr([(item.heading, item.presenter, item.background, item.clauses) for item in sent.items]))
-    return [urlsafe_b64encode(sha256(part.encode()).digest())[:_MARK_LENGTH].decode() for part in parts]
+    return [urlsafe_b64encode(sha256(part.encode()).digest())[:_HASH_LENGTH].decode() for part in parts]
 
 
 def _sign(content: str) -> str:
