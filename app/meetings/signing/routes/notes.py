@@ -1,4 +1,8 @@
-"""What a signer is told in the margin: changes since she read, comments, and what the office has left or confirmed."""
+"""Build the notes that a signer sees in the margin of the minutes.
+
+They show changes since the version that the signer last read, open comments, wordings that the office has confirmed,
+and unsaved text. A ``place`` is a §'s number, or ``review.FRONT`` for the front page.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,7 @@ if TYPE_CHECKING:
 def list_signer_notes(
     session: Session, version: MinutesVersion, actor: Actor, unsaved: Sequence[UnsavedText]
 ) -> list[Note]:
-    """List the notes beside a frozen version. None of them refuses a signature."""
+    """List the notes beside a locked version. They only inform, and never prevent signing."""
     return [
         *_list_changes(session, version, actor),
         *_list_comments(session, version, actor),
@@ -63,7 +67,7 @@ def _list_changes(session: Session, version: MinutesVersion, actor: Actor) -> It
 
 
 def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> Iterator[Note]:
-    """Yield the comments at each place where one is open."""
+    """Yield a note with the comments of each place that has an open one."""
     comments = review_queries.list_comments(session, version)
     if not comments:
         return
