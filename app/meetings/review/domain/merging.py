@@ -19,23 +19,25 @@ _MAX_GUESSED_CHANGES = 8
 
 
 class _Change(NamedTuple):
+    """The tokens from ``start`` up to ``end`` are replaced by ``text``."""
+
     start: int
     end: int
     text: str
 
 
 class Alignment(NamedTuple):
-    """``kept[i]`` is line i as reworded, empty if deleted. ``added[i]`` comes before it; the last, at the end."""
+    """An edited text, lined up with the lines of its original."""
 
-    kept: list[str]
-    added: list[list[str]]
+    kept: list[str]  # kept[i] is the new wording of original line i, or "" if it was deleted
+    added: list[list[str]]  # added[i] are the new lines before original line i; the last entry comes after them all
 
 
 def align(old: Sequence[str], new: Sequence[str]) -> Alignment:
     alignment = Alignment([], [[]])
-    for i, j in pair_lines([*map(fold_line, old)], [*map(fold_line, new)], old, new):
-        line = "" if j is None else new[j]
-        if i is None:
+    for old_index, new_index in pair_lines([*map(fold_line, old)], [*map(fold_line, new)], old, new):
+        line = "" if new_index is None else new[new_index]
+        if old_index is None:
             alignment.added[-1].append(line)
         else:
             alignment.kept.append(line)
@@ -45,8 +47,9 @@ def align(old: Sequence[str], new: Sequence[str]) -> Alignment:
 
 def merge_lines(original: Sequence[str], one: Sequence[str], other: Sequence[str]) -> list[str] | None:
     """Return the lines with the changes of both sides, or None if they conflict."""
-    ours, theirs = align(original, one), align(original, other)
-    merged = [*ours.added[0], *(line for line in theirs.added[0] if line not in ours.added[0])]
+    ours = align(original, one)
+    theirs = align(original, other)
+    merged = _merge_added(ours.added[0], theirs.added[0])
     for index, line in enumerate(original):
         wording = merge_words(line, ours.kept[index], theirs.kept[index])
         our_added, their_added = ours.added[index + 1], theirs.added[index + 1]
@@ -54,8 +57,12 @@ def merge_lines(original: Sequence[str], one: Sequence[str], other: Sequence[str
         is_rewritten_twice = not (ours.kept[index] or theirs.kept[index]) and our_added != their_added
         if wording is None or is_rewritten_twice:
             return None
-        merged += [wording, *our_added, *(each for each in their_added if each not in our_added)]
+        merged += [wording, *_merge_added(our_added, their_added)]
     return [line for line in merged if line]
+
+
+def _merge_added(ours: list[str], theirs: list[str]) -> list[str]:
+    return ours + [line for line in theirs if line not in ours]
 
 
 def merge_words(original: str, one: str, other: str) -> str | None:
@@ -67,7 +74,11 @@ def merge_words(original: str, one: str, other: str) -> str | None:
 
 
 def iter_possible_originals(one: str, other: str) -> Iterator[str]:
-    """Yield each text that two lines can have come from without a conflict: it has one side of every difference."""
+    """Yield each original from which two edited lines can have come without a conflict.
+
+    At every difference only one side has changed, so the original has the other side's words. This tries every
+    combination, and yields nothing if there are too many.
+    """
     changes = _list_changes(one, other)
     if len(changes) <= _MAX_GUESSED_CHANGES:
         for chosen in product((False, True), repeat=len(changes)):
@@ -80,7 +91,7 @@ def _list_changes(before: str, after: str) -> list[_Change]:
     old, new = _TOKEN.findall(f" {before}"), _TOKEN.findall(f" {after}")
     if len(old) + len(new) > _MAX_TOKENS:
         return [_Change(0, len(old), after)]
-    # The bar keeps the leading space from being folded away.
+    # Compare folded tokens. The "|" keeps fold_line from stripping a token's leading space.
     old_keys = [fold_line(f"|{token}") for token in old]
     new_keys = [fold_line(f"|{token}") for token in new]
     opcodes = SequenceMatcher(None, old_keys, new_keys, autojunk=False).get_opcodes()

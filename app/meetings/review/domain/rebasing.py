@@ -1,10 +1,11 @@
-"""Bring a Word copy of a § up to date with the lines that have been reworded in Klubba since it was fetched. Pure.
+"""Bring a Word copy of a § up to date with lines that have been reworded in Klubba since it was downloaded. Pure.
 
-Where the two changes to a line do not conflict, today's line takes the place of the printed one, and the merged line
-that of the returned one. The file then reads as if it had been fetched today.
+A line has three versions: *printed* (as downloaded), *today* (in Klubba) and *returned* (in the uploaded file). If both
+later versions reword it without a conflict, the caller uses today's line in place of the printed one, and the merged
+line in place of the returned one. The file then reads as if it had been downloaded today.
 
-Only a hash is kept of a printed line. If both sides have changed it without tracking, its text is found by
-trying the possible originals against that hash.
+Only a hash (a *key*) is kept of a printed line. If both sides have changed it, and Word did not track the change, its
+text is recovered by hashing the possible originals until one matches.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -29,27 +30,40 @@ class Rebased(NamedTuple):
 def iter_rebased(
     printed: Sequence[str], known: Mapping[str, Line], today: Sequence[Line], returned: Sequence[Line], keys: Keys
 ) -> Iterator[Rebased]:
-    """``printed`` has the keys of the printed lines, and ``known`` the lines that some of them stand for."""
-    texts = {key: known[key].text for key in printed if key in known}
+    """Yield each printed line that has changed in Klubba and can be merged with the returned line.
+
+    ``printed`` has the keys of the printed lines, and ``known`` the lines for those keys whose text is known.
+    """
     changed_today = [line for line in today if keys.of(line) not in printed]
-    for ours in changed_today if len(texts) < len(set(printed)) else ():
-        likeness = {line.text: measure_likeness(ours.text, line.text) for line in returned}
-        for text in iter_possible_originals(ours.text, max(likeness, key=likeness.__getitem__)):
-            texts.setdefault(keys.of(replace(ours, text=text)), text)
-    originals = [texts.get(key, "") for key in printed]
+    texts_by_key = {key: known[key].text for key in printed if key in known}
+    if len(texts_by_key) < len(set(printed)):
+        for line in changed_today:
+            for text in iter_possible_originals(line.text, _find_most_similar(line, returned).text):
+                texts_by_key.setdefault(keys.of(replace(line, text=text)), text)
+    originals = [texts_by_key.get(key, "") for key in printed]
 
-    def map_rewordings(lines: Sequence[Line]) -> dict[int, int]:
-        indexes = {}
-        for i, j in pair_lines(printed, [*map(keys.of, lines)], originals, [line.text for line in lines]):
-            if i is None or j is None:
-                continue
-            if measure_likeness(originals[i], lines[j].text) >= SAME_LINE:
-                indexes[i] = j
-        return indexes
+    today_indexes = _match_lines(printed, originals, today, keys)
+    for printed_index, returned_index in _match_lines(printed, originals, returned, keys).items():
+        if printed_index not in today_indexes:
+            continue
+        today_line = today[today_indexes[printed_index]]
+        if today_line not in changed_today:
+            continue
+        returned_line = returned[returned_index]
+        if merged := merge_words(originals[printed_index], today_line.text, returned_line.text):
+            yield Rebased(printed_index, returned_index, today_line, replace(returned_line, text=merged))
 
-    in_today = map_rewordings(today)
-    for i, j in map_rewordings(returned).items():
-        if i in in_today and (ours := today[in_today[i]]) in changed_today:
-            merged = merge_words(originals[i], ours.text, returned[j].text)
-            if merged:
-                yield Rebased(i, j, ours, replace(returned[j], text=merged))
+
+def _find_most_similar(line: Line, candidates: Sequence[Line]) -> Line:
+    return max(candidates, key=lambda candidate: measure_likeness(line.text, candidate.text))
+
+
+def _match_lines(printed: Sequence[str], originals: Sequence[str], lines: Sequence[Line], keys: Keys) -> dict[int, int]:
+    """Map the index of each printed line to that of the same or a reworded line among ``lines``."""
+    indexes = {}
+    for old, new in pair_lines(printed, [keys.of(line) for line in lines], originals, [line.text for line in lines]):
+        if old is None or new is None:
+            continue
+        if measure_likeness(originals[old], lines[new].text) >= SAME_LINE:
+            indexes[old] = new
+    return indexes

@@ -1,4 +1,9 @@
-"""Which att-satser may be changed from Word, and how they are recognised in a file (rule DEC). Pure."""
+"""Recognise att-satser in a Word copy of the minutes, and decide which may be changed from there (rule DEC). Pure.
+
+An att-sats is one clause of a decision. The template prints a *lead-in* such as "Styrelsen beslutar" and the word "att"
+before it, but neither is stored. A clause that something else depends on, such as a ruling on an application, an
+election or a ballot, can be changed only in Klubba's own fields.
+"""
 
 import re
 from collections.abc import Collection, Sequence
@@ -16,7 +21,7 @@ from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.review.domain.merging import align
 
 _ATT = re.compile(r"att\s+", re.IGNORECASE)
-_OWN_LEAD_INS = r"(?:(?:förbunds)?styrelsen|presidiet|arbetsutskottet) beslutar|beslut"
+_COMMON_LEAD_INS = r"(?:(?:förbunds)?styrelsen|presidiet|arbetsutskottet) beslutar|beslut"
 _TAKING_NOTE = {ClauseSource.NOTED, ClauseSource.FILED}
 
 
@@ -33,12 +38,12 @@ def strip_opening(text: str, decision_words: str) -> str:
 
 def strip_lead_in(text: str, decision_words: str) -> str:
     """Remove "Styrelsen beslutar" or the charter's own words, if they stand alone or before "att"."""
-    own = re.escape(decision_words.strip(" :")) or _OWN_LEAD_INS
-    return re.sub(rf"(?i)^(?:{own}|{_OWN_LEAD_INS})[\s:]*(?:(?:att:?)?$|(?=att\s))", "", text)
+    charter_lead_in = re.escape(decision_words.strip(" :")) or _COMMON_LEAD_INS
+    return re.sub(rf"(?i)^(?:{charter_lead_in}|{_COMMON_LEAD_INS})[\s:]*(?:(?:att:?)?$|(?=att\s))", "", text)
 
 
 def adds_to_decision(line: Line, previous: Line, decision_words: str, *, is_in_decision: bool) -> bool:
-    """Say whether an added line is a decision, and not a part of a list such as "LSG föreslår: att …"."""
+    """Return whether an added line belongs to the decision, and not to a list such as "LSG föreslår: att …"."""
     if strip_lead_in(line.text, decision_words) != line.text:
         return True
     if is_in_decision:
@@ -52,35 +57,37 @@ def has_ruling(paragraph: ParagraphFacts, decision: Decision) -> bool:
 
 
 def reads_as_ruling(text: str) -> bool:
-    """Say whether an att-sats grants, refuses or sets a condition. In a § with a ruling, only its fields may."""
+    """Return whether an att-sats grants, refuses or sets a condition. In a § with a ruling, only the ruling may."""
     return states_verdict(text) or text.startswith((CONDITION_LABEL.strip(), REASONS_LABEL.strip()))
 
 
 def list_editable(paragraph: ParagraphFacts, decision: Decision, elections: Collection[str]) -> list[Clause] | None:
-    """List the att-satser whose words nothing depends on; None if none may be added either.
+    """List the att-satser that may be changed from Word, or return None if none may be added either.
 
-    ``elections`` has the digests of those that give somebody a seat.
+    ``elections`` has the digests of the clauses that elect somebody to an office.
     """
     is_undecided = paragraph.draft.outcome in endings.UNDECIDED
     if is_undecided or paragraph.deliberation.ballots or paragraph.standing is StandingPart.ATTESTERS:
         return None
-    moved_keys = {key for motion in paragraph.deliberation.motions for key in motion.keys}
+    keys_in_motions = {key for motion in paragraph.deliberation.motions for key in motion.keys}
     editable: dict[str, Clause] = {}  # a repeated text is printed once
     for clause in decision.clauses:
         if has_ruling(paragraph, decision):
             is_plain = clause.source is ClauseSource.FREE and not reads_as_ruling(clause.text)
         else:
             is_plain = clause.is_typed or clause.source in _TAKING_NOTE
-        is_bound = clause.key in moved_keys or digest_clause(clause.text) in elections
-        if is_plain and not is_bound and "\n" not in clause.text:
+        is_referred_to = clause.key in keys_in_motions or digest_clause(clause.text) in elections
+        if is_plain and not is_referred_to and "\n" not in clause.text:
             editable.setdefault(clause.text, clause)
     return list(editable.values())
 
 
 def with_typed_outcome(paragraph: ParagraphFacts, decision: Decision) -> Draft:
-    """Return the draft with the att-sats that "noted" or "filed" generates as a typed one, which can be edited."""
+    """Return the draft with the att-sats that "noted" or "filed" generates turned into a typed, editable one."""
     draft = paragraph.draft
-    for clause in () if has_ruling(paragraph, decision) else decision.clauses:
+    if has_ruling(paragraph, decision):
+        return draft
+    for clause in decision.clauses:
         if clause.source in _TAKING_NOTE and not clause.is_typed:
             draft = draft.with_outcome(Outcome.DECIDED)
             if all(each.text != clause.text for each in decision.typed):
@@ -89,7 +96,10 @@ def with_typed_outcome(paragraph: ParagraphFacts, decision: Decision) -> Draft:
 
 
 def replace_clauses(typed: Sequence[Clause], old: Sequence[str], new: Sequence[str]) -> list[tuple[int | None, str]]:
-    """Return the keys and texts of all typed att-satser, after the editable ones have gone from ``old`` to ``new``."""
+    """Return the key and text of every typed att-sats, with the editable ones changed from ``old`` to ``new``.
+
+    An added clause has the key None.
+    """
     alignment = align(old, new)
     clauses: list[tuple[int | None, str]] = []
     for clause in typed:

@@ -1,6 +1,10 @@
-"""Find the §§ among the lines of minutes in Word, whatever the template (ADR 82). Pure.
+"""Find the §§ among the lines of minutes in a Word file, whatever the template (ADR 82). Pure.
 
-A ``Layout`` is what was printed: a hash of every line, § by § after the cover. It holds none of the text.
+:func:`build_layout` runs on a file as Klubba printed it, and finds each § by its heading. The resulting ``Layout`` has
+a hash (a *key*) of every line, § by § after the cover, and none of the text.
+
+:func:`divide` runs on the same file after somebody has edited it, and uses the layout to find the §§ again, although
+headings may have been changed, moved or deleted.
 """
 
 import re
@@ -29,7 +33,7 @@ class Section(NamedTuple):
 
     paragraph_id: int
     label: str
-    heading_at: int  # more than 0 if the number stands above the heading
+    heading_at: int  # the heading's index in ``keys``; more than 0 if the § number is on a line above it
     style: str  # of the heading
     keys: Sequence[str]
 
@@ -37,68 +41,92 @@ class Section(NamedTuple):
 Layout = Sequence[Section]
 
 
+class _Opening(NamedTuple):
+    heading: Heading
+    start: int  # the index of the §'s first line
+    heading_line: int
+
+
 @dataclass(frozen=True, slots=True)
 class Keys:
-    """Gives a line the same key when only its § number or its page number has changed."""
+    """Computes the key of a line. It stays the same when only the line's § number or page number changes."""
 
-    label: re.Pattern[str]
+    label: re.Pattern[str]  # matches a § number
     hash_text: Callable[[str], str]
 
     @classmethod
     def for_labels(cls, labels: Iterable[str], hash_text: Callable[[str], str]) -> "Keys":
-        shapes = {re.sub(r"\d+", r"\\d+", r"\s*".join(map(re.escape, fold_line(label).split()))) for label in labels}
-        return cls(re.compile(rf"(?:{'|'.join(sorted(shapes))})(?!\S)" if shapes else "(?!)"), hash_text)
+        """Recognise § numbers that are written like these labels, with any digits and spacing."""
+        patterns = set()
+        for label in labels:
+            any_spacing = r"\s*".join(re.escape(word) for word in fold_line(label).split())
+            patterns.add(re.sub(r"\d+", r"\\d+", any_spacing))
+        if not patterns:
+            return cls(re.compile("(?!)"), hash_text)  # never matches
+        return cls(re.compile(rf"(?:{'|'.join(sorted(patterns))})(?!\S)"), hash_text)
 
     def find_label(self, line: Line) -> str:
-        """Return the § number that begins a heading; none for a sentence such as "§ 5 i stadgarna gäller."."""
+        """Return the § number that begins a heading, or "". A sentence such as "§ 5 i stadgarna gäller." has none."""
         text = fold_line(line.text)
         match = self.label.match(text)
-        rest = text[match.end() :] if match else ""
-        is_sentence = rest.startswith(" ") and not line.is_heading and (rest[1].islower() or rest.endswith("."))
-        return match[0] if match and not is_sentence else ""
+        if match is None:
+            return ""
+        after = text[match.end() :]
+        is_sentence = after.startswith(" ") and not line.is_heading and (after[1].islower() or after.endswith("."))
+        return "" if is_sentence else match[0]
 
     def strip_label(self, line: Line) -> str:
         label, text = self.find_label(line), fold_line(line.text)
         return _PAGE_NUMBER.sub("", text.removeprefix(label).strip()) if label else text
 
     def of(self, line: Line) -> str:
-        return self.hash_text(("§\t" if self.find_label(line) else "") + self.strip_label(line))
+        prefix = "§\t" if self.find_label(line) else ""
+        return self.hash_text(prefix + self.strip_label(line))
 
 
 def build_layout(lines: Sequence[Line], headings: Sequence[Heading], keys: Keys) -> list[Section]:
-    """Divide a file that Klubba has printed. A list of the §§, first or last, is not taken for the §§ themselves."""
+    """Divide a file that Klubba has printed into the cover and its §§.
+
+    A table of contents also lists the headings in order. The real headings are taken to be the series that has
+    the most of them, and of those the one that spans the most lines.
+    """
     texts = [fold_line(line.text) for line in lines]
     candidates = [_list_heading_lines(lines, texts, heading) for heading in headings]
-    found = max(_iter_series(candidates), key=lambda series: (len(series), _measure_span(series)), default={})
-    starts, floor = [(0, Heading(COVER, "", ""), 0)], 1
-    for number, at in sorted(found.items()):
-        label = fold_line(headings[number].label)
-        above = range(at, max(at - _ABOVE_HEADING, floor) - 1, -1)
-        starts.append(
-            (next((index for index in above if keys.find_label(lines[index]) == label), at), headings[number], at)
-        )
-        floor = at + 1
-    ends = [*(start for start, _, _ in starts[1:]), len(lines)]
-    return [
-        Section(heading.paragraph_id, heading.label, at - start, lines[at].style, [*map(keys.of, lines[start:end])])
-        for (start, heading, at), end in zip(starts, ends, strict=True)
-    ]
+    heading_lines = max(_iter_series(candidates), key=lambda series: (len(series), _measure_span(series)), default={})
+
+    openings = [_Opening(Heading(COVER, "", ""), start=0, heading_line=0)]
+    for heading_index, heading_line in sorted(heading_lines.items()):
+        heading = headings[heading_index]
+        # The § begins at its number, which may be a few lines above the heading.
+        highest = max(heading_line - _ABOVE_HEADING, openings[-1].heading_line + 1)
+        upwards = range(heading_line, highest - 1, -1)
+        numbered = [index for index in upwards if keys.find_label(lines[index]) == fold_line(heading.label)]
+        openings.append(_Opening(heading, numbered[0] if numbered else heading_line, heading_line))
+
+    ends = [opening.start for opening in openings[1:]] + [len(lines)]
+    sections = []
+    for (heading, start, heading_line), end in zip(openings, ends, strict=True):
+        line_keys = [keys.of(line) for line in lines[start:end]]
+        style = lines[heading_line].style
+        sections.append(Section(heading.paragraph_id, heading.label, heading_line - start, style, line_keys))
+    return sections
 
 
 def _list_heading_lines(lines: Sequence[Line], texts: Sequence[str], heading: Heading) -> list[int]:
+    """List the indexes of the lines that may be this heading. Lines in a heading style are preferred."""
     words, label = fold_line(heading.words), fold_line(heading.label)
     indexes = [index for index, text in enumerate(texts) if text == words or (words in text and label in text)]
     return [index for index in indexes if lines[index].is_heading] or indexes
 
 
 def _iter_series(candidates: Sequence[Sequence[int]]) -> Iterator[dict[int, int]]:
-    """Yield a line for each §, once for every time that the file goes through them."""
+    """Yield each pass that the file makes through the headings in order, as a map from heading index to line index."""
     last = 0
     while True:
         series = {}
-        for number, indexes in enumerate(candidates):
+        for heading_index, indexes in enumerate(candidates):
             if later := [index for index in indexes if index > last]:
-                series[number] = last = later[0]
+                series[heading_index] = last = later[0]
         if not series:
             return
         yield series
@@ -109,7 +137,7 @@ def _measure_span(series: Mapping[int, int]) -> int:
 
 
 def map_owners(layout: Layout) -> dict[str, int]:
-    """Return, by key, the § of each line that no other § has."""
+    """Map the key of each line that occurs in only one § to that §'s id."""
     counts = Counter(key for section in layout for key in set(section.keys))
     return {key: section.paragraph_id for section in layout for key in section.keys if counts[key] == 1}
 
@@ -121,80 +149,105 @@ def measure_remainder(layout: Layout, lines: Sequence[Line], keys: Keys) -> floa
 
 
 def divide(layout: Layout, lines: Sequence[Line], keys: Keys) -> dict[int, Sequence[Line]]:
-    """Return an edited file's lines by §, in the file's order. A § that is gone is left out.
+    """Return an edited file's lines by § id, in the file's order. A deleted § is left out.
 
-    A § is known by its heading, else by a changed heading above its text or with its number, else by its text.
-    An added § stays among the lines of the one before it.
+    Each § is located by the surest sign that remains: its unchanged heading, else a changed heading that has its
+    number or its text below, else a line of its text. An added § stays among the lines of the one before it.
     """
     finder = _Finder(layout, lines, keys)
-    finder.take_best(finder.score_same_heading)
-    finder.take_best(finder.score_changed_heading)
-    finder.take_best(finder.score_own_text)
-    edges = sorted({0: COVER, **{start: paragraph_id for paragraph_id, start in finder.starts.items()}}.items())
-    return {owner: lines[start:end] for (start, owner), (end, _) in pairwise([*edges, (len(lines), COVER)])}
+    finder.assign_best(finder.score_same_heading)
+    finder.assign_best(finder.score_changed_heading)
+    finder.assign_best(finder.score_unique_text)
+    ids_by_start = {0: COVER} | {start: paragraph_id for paragraph_id, start in finder.starts.items()}
+    boundaries = [*sorted(ids_by_start), len(lines)]
+    return {ids_by_start[start]: lines[start:end] for start, end in pairwise(boundaries)}
 
 
 _Score = tuple[float, ...] | None
+"""How well a line fits as a §'s heading. Higher is better, and None is no match."""
+
+
+class _Match(NamedTuple):
+    points: tuple[float, ...]
+    at: int
+    section: Section
 
 
 class _Finder:
-    """Finds where each § begins, the surest ones first."""
+    """Finds the line where each § begins. Each ``score_`` method rates the line at index ``at`` for one §."""
 
     def __init__(self, layout: Layout, lines: Sequence[Line], keys: Keys) -> None:
-        self.starts: dict[int, int] = {}
-        self._cover, *self._sections = layout
+        self.starts: dict[int, int] = {}  # line index by § id
+        self._sections = layout[1:]  # without the cover
         self._lines = lines
-        self._keys = [*map(keys.of, lines)]
+        self._keys = [keys.of(line) for line in lines]
         self._labels = ["".join(keys.find_label(line).split()) for line in lines]
-        self._owners: Mapping[str, int] = map_owners(layout)
-        self._headings = {section.keys[section.heading_at] for section in self._sections}
-        self._printed = {key for section in layout for key in section.keys}
-        self._taken = {0}
+        self._owners = map_owners(layout)
+        self._heading_keys = {section.keys[section.heading_at] for section in self._sections}
+        self._printed_keys = {key for section in layout for key in section.keys}
+        self._taken = {0}  # lines that begin a § or the cover
 
-    def take_best(self, score: Callable[[Section, int], _Score]) -> None:
-        scored = [
-            (points, -at, section)
-            for section in self._sections
-            if section.paragraph_id not in self.starts
-            for at in range(len(self._lines))
-            if (points := score(section, at)) is not None
-        ]
-        for _, negated, section in sorted(scored, key=lambda each: each[:2], reverse=True):
-            if section.paragraph_id not in self.starts and -negated not in self._taken:
-                start = self._find_start(section, -negated)
-                self.starts[section.paragraph_id] = start
-                self._taken.update(range(start, -negated + 1))
+    def assign_best(self, score: Callable[[Section, int], _Score]) -> None:
+        """Give lines to the §§ that are not yet found, the best scores first. The earlier line wins a tie."""
+        matches = []
+        for section in self._sections:
+            if section.paragraph_id in self.starts:
+                continue
+            for at in range(len(self._lines)):
+                points = score(section, at)
+                if points is not None:
+                    matches.append(_Match(points, at, section))
+        for match in sorted(matches, key=lambda match: (match.points, -match.at), reverse=True):
+            if match.section.paragraph_id not in self.starts and match.at not in self._taken:
+                start = self._find_start(match.section, match.at)
+                self.starts[match.section.paragraph_id] = start
+                self._taken.update(range(start, match.at + 1))
 
     def _find_start(self, section: Section, at: int) -> int:
-        above = takewhile(lambda index: index not in self._taken, range(at, at - section.heading_at - 2, -1))
-        return next((index for index in above if self._labels[index]), at) if section.heading_at else at
+        """Return the line of the § number if the template prints it above the heading, else the heading's line."""
+        if not section.heading_at:
+            return at
+        for index in range(at, at - section.heading_at - 2, -1):
+            if index in self._taken:
+                break
+            if self._labels[index]:
+                return index
+        return at
 
     def _list_below(self, section: Section, at: int) -> list[str]:
-        """Return the keys of the §'s own lines that follow before another heading."""
-        below = self._keys[at + 1 : at + 1 + 2 * len(section.keys)]
-        return [key for key in takewhile(lambda key: key not in self._headings, below) if key in section.keys]
+        """Return the keys of the §'s printed lines that follow this line before the next heading."""
+        nearby = self._keys[at + 1 : at + 1 + 2 * len(section.keys)]
+        before_next_heading = takewhile(lambda key: key not in self._heading_keys, nearby)
+        return [key for key in before_next_heading if key in section.keys]
 
     def _has_number(self, section: Section, at: int) -> bool:
-        return "".join(fold_line(section.label).split()) in self._labels[max(at - section.heading_at, 0) : at + 1]
+        """Return whether the §'s number is on this line, or as far above it as it was printed."""
+        label = "".join(fold_line(section.label).split())
+        return label in self._labels[max(at - section.heading_at, 0) : at + 1]
 
     def score_same_heading(self, section: Section, at: int) -> _Score:
         if self._keys[at] != section.keys[section.heading_at]:
             return None
-        below, has_style = self._list_below(section, at), self._lines[at].style == section.style
+        below = self._list_below(section, at)
+        has_style = self._lines[at].style == section.style
         if not has_style and not below and self._keys[at] not in self._owners:
-            return None  # its line in a list of the §§
+            return None  # the §'s entry in a table of contents
         return has_style, len(below), self._has_number(section, at), at
 
     def score_changed_heading(self, section: Section, at: int) -> _Score:
-        line = self._lines[at]
-        is_heading = self._labels[at] or (line.is_heading and line.style == section.style)
-        if self._keys[at] in self._printed or not (
-            is_heading or (section.heading_at and self._has_number(section, at))
-        ):
+        if self._keys[at] in self._printed_keys:
             return None
-        own = sum(self._owners.get(key) == section.paragraph_id for key in self._list_below(section, at))
-        has_number = self._has_number(section, at) and line.style == section.style
-        return (own, has_number) if own or has_number else None
+        line = self._lines[at]
+        has_style = line.style == section.style
+        has_number = self._has_number(section, at)
+        looks_like_heading = self._labels[at] or (line.is_heading and has_style) or (section.heading_at and has_number)
+        if not looks_like_heading:
+            return None
+        unique_below = sum(self._owners.get(key) == section.paragraph_id for key in self._list_below(section, at))
+        is_numbered_heading = has_number and has_style
+        return (unique_below, is_numbered_heading) if unique_below or is_numbered_heading else None
 
-    def score_own_text(self, section: Section, at: int) -> _Score:
-        return () if self._owners.get(self._keys[at]) == section.paragraph_id and not self._labels[at] else None
+    def score_unique_text(self, section: Section, at: int) -> _Score:
+        """Match any line that only this § had. All score the same, so the first one wins."""
+        is_unique = self._owners.get(self._keys[at]) == section.paragraph_id
+        return () if is_unique and not self._labels[at] else None

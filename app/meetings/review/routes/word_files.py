@@ -1,4 +1,4 @@
-"""The page that takes back minutes edited in Word, and the buttons at its comments."""
+"""The page for uploading minutes that were edited in Word, and the actions on the comments that result."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def may_comment(actor: Actor | None, obj: object | None) -> bool:
     return actor.may(COMMENT_MINUTES, version) if version else actor.may(REVIEW_DRAFT, obj)
 
 
-# Hand in minutes that were edited in Word: whoever may comment on them.
+# Anybody who may comment on the minutes may upload an edited copy.
 RETURN_MINUTES = permission("review.return", may_comment)
 
 
@@ -55,7 +55,7 @@ def read_word(day: date) -> ViewResponse:
     minutes.load_minutes(session, meeting.id)  # 404 before the meeting is opened
     endpoint = "review.newest" if is_locked else "review.draft"
     if form.validate_on_submit() and (reading := _read_upload(form, day)):
-        flash(_describe(meeting, reading), "success" if reading.added else "info")
+        flash(_summarize_upload(meeting, reading), "success" if reading.added else "info")
         return redirect_to(endpoint, day=day)
     return form.render(
         "meetings/review/read_word.html",
@@ -68,19 +68,22 @@ def read_word(day: date) -> ViewResponse:
 
 
 def _read_upload(form: EditedMinutesForm, day: date) -> word_files.Reading | None:
+    """Compare the file without holding the write lock, since that is slow, and then store the comments."""
     upload = form.file.data
     outcome = None
     with form.catch_domain_errors():
-        with db.without_lock() as reading:
-            meeting = agenda_queries.get_meeting_on(reading, day)
-            edits = word_files.read_edits(reading, meeting=meeting, filename=upload.filename, content=upload.read())
+        with db.without_lock() as read_session:
+            meeting = agenda_queries.get_meeting_on(read_session, day)
+            edits = word_files.read_edits(
+                read_session, meeting=meeting, filename=upload.filename, content=upload.read()
+            )
         with db.transaction() as session:
             session.expire_all()
             outcome = word_files.add_edits(session, actor=require_actor(), meeting=meeting, edits=edits)
     return outcome
 
 
-def _describe(meeting: Meeting, reading: word_files.Reading) -> str:
+def _summarize_upload(meeting: Meeting, reading: word_files.Reading) -> str:
     if reading.resolved and not reading.added:
         return "Kommentarer som är lösta i Word har avslutats. Allt annat i filen är redan inläst."
     if not reading.added:

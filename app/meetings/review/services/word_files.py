@@ -1,11 +1,17 @@
-"""Minutes that have been edited in Word: their changes become comments, which the secretary applies (ADR 82)."""
+"""Turn the changes in minutes that were edited in Word into review comments, and apply them (ADR 82).
+
+1. :func:`stamp_draft` puts a signed *stamp* in a downloaded draft: a hash of each line, § by §.
+2. :func:`read_edits` compares an uploaded file with its stamp, or with the locked version that it is a copy of.
+3. :func:`add_edits` stores each difference as a comment. A fingerprint keeps a second upload from repeating it.
+4. :func:`apply_edit` merges a comment's change into the §, when the secretary accepts it.
+"""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
 
@@ -33,7 +39,7 @@ from app.meetings.minutes.queries.frozen import list_versions
 from app.meetings.minutes.services import access, writing
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.review import domain, queries, services
-from app.meetings.review.domain import merging, word_clauses, word_edits, word_layout
+from app.meetings.review.domain import merging, word_clauses, word_comparison, word_edits, word_layout
 from app.meetings.review.domain.word_edits import Edit, Present, Target
 from app.meetings.review.domain.word_layout import COVER, Heading, Keys, Layout, Section
 from app.meetings.review.models import ReviewComment, WordEdit
@@ -43,7 +49,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 _record_audit = audit_log.Recorder("review")
-_LEAST_REMAINDER = 0.3  # with less in common, the file has been used for something else
+_MIN_SHARED_LINES = 0.3  # a file with a smaller share of the printed lines counts as another document
 
 
 def _get_stamper(meeting: Meeting) -> Stamper:
@@ -63,18 +69,18 @@ def _build_layout(meeting: Meeting, file: ReturnedFile, headings: Sequence[Headi
 
 
 def stamp_draft(session: Session, meeting: Meeting, content: bytes) -> bytes:
-    """Return the draft's Word file with a stamp of what it says, so that later changes can be told from it."""
+    """Return the draft's Word file with a stamp of its lines, against which later changes are detected."""
     layout = _build_layout(meeting, read_returned(content), _list_headings(minutes.load_minutes(session, meeting.id)))
     return add_stamp(content, _get_stamper(meeting).pack(layout))
 
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """The comments that a file gave, and how many it had given before."""
+    """The result of an upload."""
 
     added: Sequence[ReviewComment]
-    repeated: int
-    resolved: int  # of the repeated ones, since they have now been resolved in Word
+    repeated: int  # the number of edits that an earlier upload already had
+    resolved: int  # how many of those were closed, because they have since been resolved in Word
 
 
 def read_edits(session: Session, *, meeting: Meeting, filename: str, content: bytes) -> list[word_edits.Edit]:
@@ -91,13 +97,14 @@ def read_edits(session: Session, *, meeting: Meeting, filename: str, content: by
         returned = read_returned(content)
     except NotWordError:
         raise DomainError("review.other_file", field="file") from None
-    _find_open_version_id(session, meeting.id)
+    _find_open_version_id(session, meeting.id)  # refuses signed minutes
     facts = minutes.load_minutes(session, meeting.id)
-    return list(word_edits.list_edits(_compare(session, meeting, facts, returned), returned.lines))
+    comparison = _build_comparison(session, meeting, facts, returned)
+    return list(word_comparison.list_edits(comparison, returned.lines))
 
 
 def _find_open_version_id(session: Session, meeting_id: int) -> int | None:
-    """Return None for a draft. Refuses minutes that are signed."""
+    """Return the id of the locked version, or None for a draft. Raise ``review.attested`` for signed minutes."""
     version = minutes.find_current_version(session, meeting_id)
     if version is not None and not services.is_open(version):
         raise DomainError("review.attested")
@@ -151,7 +158,7 @@ def _resolve_as_in_word(session: Session, actor: Actor, comment: ReviewComment, 
 
 
 def _pair_with_fingerprints(meeting: Meeting, edits: Sequence[Edit]) -> Iterator[tuple[str, Edit]]:
-    """Count along, since a file may make the same change twice in one §."""
+    """Yield each edit with its fingerprint. That includes a count, since a § may have the same change twice."""
     seen: Counter[str] = Counter()
     for edit in edits:
         identity = f"{edit.paragraph_id} {edit.identity}"
@@ -159,27 +166,30 @@ def _pair_with_fingerprints(meeting: Meeting, edits: Sequence[Edit]) -> Iterator
         yield _get_stamper(meeting).hash_text(f"{identity} {seen[identity]}"), edit
 
 
-def _compare(session: Session, meeting: Meeting, facts: MinutesFacts, returned: ReturnedFile) -> word_edits.Comparison:
-    """Collect what the file was made from, and what the minutes say today."""
-    layout, source = _find_source(session, meeting, returned)
+def _build_comparison(
+    session: Session, meeting: Meeting, facts: MinutesFacts, returned: ReturnedFile
+) -> word_edits.Comparison:
+    """Collect the lines that the file had when it was downloaded, and the minutes as they would be printed today."""
+    layout, locked_file = _find_source(session, meeting, returned)
     keys = _build_keys(meeting, layout)
     context = access.build_current_context(session, facts)
     today = read_returned(files.render_document(session, PROTOKOLL, context).content)
-    printed = word_layout.divide(_build_layout(meeting, today, _list_headings(facts)), today.lines, keys)
+    today_by_id = word_layout.divide(_build_layout(meeting, today, _list_headings(facts)), today.lines, keys)
     parts = domain.map_parts_by_place(context)
-    present = {COVER: Present(printed[COVER], {}, domain.extract_texts(domain.FRONT, context))}
+    present = {COVER: Present(today_by_id[COVER], {}, domain.extract_texts(domain.FRONT, context))}
     elections = queries.list_election_digests(session, meeting.id)
     for paragraph in facts.paragraphs:
         part = parts[paragraph.number]
         present[paragraph.id] = Present(
-            lines=printed.get(paragraph.id, ()),
+            lines=today_by_id.get(paragraph.id, ()),
             fields=_map_fields(facts, paragraph, elections),
             parts=domain.extract_texts(paragraph.number, part),
             is_attested=_is_attested(paragraph),
             has_ruling=word_clauses.has_ruling(paragraph, compute_decision(facts, paragraph)),
             proposal=[part["forslag_inledning"], *part["forslag"]],
         )
-    lines = [*returned.lines, *returned.untracked, *(source.lines if source else ()), *today.lines]
+    # The layout has only hashes. A printed line's text is known if any of these versions still has it.
+    lines = [*returned.lines, *returned.untracked, *(locked_file.lines if locked_file else ()), *today.lines]
     secret_ids = secrecy.map_grounds(session, "paragraph", [paragraph.id for paragraph in facts.paragraphs])
     known = {keys.of(line): line for line in lines}
     return word_edits.Comparison(
@@ -194,25 +204,33 @@ def _compare(session: Session, meeting: Meeting, facts: MinutesFacts, returned: 
     )
 
 
-def _find_source(session: Session, meeting: Meeting, returned: ReturnedFile) -> tuple[Layout, ReturnedFile | None]:
-    """Return what was printed: as a draft's stamp says, or as the locked version with the file's title and time."""
-    stamp = _get_stamper(meeting).unpack(returned.origin.stamp)
-    sources: list[tuple[Layout, ReturnedFile | None]] = [([Section(*each) for each in stamp], None)] if stamp else []
+class _Source(NamedTuple):
+    layout: Layout
+    locked_file: ReturnedFile | None  # None for a draft, whose file is not stored
+
+
+def _find_source(session: Session, meeting: Meeting, returned: ReturnedFile) -> _Source:
+    """Return the download that a file is a copy of. Of several locked versions, the most similar one is chosen."""
+    sources = []
+    if stamp := _get_stamper(meeting).unpack(returned.origin.stamp):
+        sources.append(_Source([Section(*fields) for fields in stamp], None))
     ids = queries.map_paragraph_ids(session, meeting.id)
-    for version in () if returned.origin.stamp else list_versions(session, meeting.id, None):
+    # Locked minutes have no stamp, and are recognised by their title and time of creation.
+    versions = () if returned.origin.stamp else list_versions(session, meeting.id, None)
+    for version in versions:
         try:
             locked = read_returned(files.read_content(version.file_version))
         except NotWordError:  # erased
             continue
         if (locked.origin.title, locked.origin.created) == (returned.origin.title, returned.origin.created):
             headings = [Heading(ids[row["tal"]], row["nummer"], row["rubrik"]) for row in version.data["paragrafer"]]
-            sources.append((_build_layout(meeting, locked, headings), locked))
+            sources.append(_Source(_build_layout(meeting, locked, headings), locked))
 
-    def measure(source: tuple[Layout, ReturnedFile | None]) -> float:
-        return word_layout.measure_remainder(source[0], returned.lines, _build_keys(meeting, source[0]))
+    def measure_shared_lines(source: _Source) -> float:
+        return word_layout.measure_remainder(source.layout, returned.lines, _build_keys(meeting, source.layout))
 
-    best = max(sources, key=measure, default=None)
-    if best is None or measure(best) < _LEAST_REMAINDER:
+    best = max(sources, key=measure_shared_lines, default=None)
+    if best is None or measure_shared_lines(best) < _MIN_SHARED_LINES:
         raise DomainError("review.other_file", field="file")
     return best
 
@@ -230,7 +248,7 @@ def _list_generated_sentences(facts: MinutesFacts) -> list[str]:
 
 
 def _map_fields(facts: MinutesFacts, paragraph: ParagraphFacts, elections: Collection[str]) -> dict[Target, list[str]]:
-    """Return the lines of each field that a change in Word may be put into. Reading and applying both ask here."""
+    """Return the lines of each field that a change in Word may be applied to."""
     if _is_attested(paragraph):
         return {}
     fields = {
@@ -246,6 +264,7 @@ def _map_fields(facts: MinutesFacts, paragraph: ParagraphFacts, elections: Colle
 
 
 def _merge_into_field(edit: WordEdit, today: Sequence[str]) -> list[str] | None:
+    """Make the edit to the field as it was at the upload, and merge that with today's. None if they conflict."""
     original = today if edit.field_text is None else edit.field_text.splitlines()  # earlier releases kept none
     edited = word_edits.replace_lines(original, edit.old_text.splitlines(), edit.new_text.splitlines())
     return None if edited is None else merging.merge_lines(original, today, edited)
@@ -279,7 +298,7 @@ def _require_unlocked(session: Session, meeting: Meeting) -> None:
 
 
 def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: int) -> ReviewComment:
-    """Put a change from Word into its field and resolve its comment; a second press changes nothing.
+    """Apply a change from Word to its field and resolve its comment. Safe to call twice.
 
     Raises:
         DomainError: ``review.locked``, ``review.not_applicable``, ``review.text_changed``, ``immediate.frozen``.
@@ -294,24 +313,24 @@ def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: 
         raise DomainError("review.not_applicable")
     _require_unlocked(session, meeting)
     row, facts, paragraph = lock_decision_for_edit(session, meeting, comment.paragraph_id)
-    own = _map_fields(facts, paragraph, queries.list_election_digests(session, meeting.id)).get(edit.target)
-    if own is None:
+    current_lines = _map_fields(facts, paragraph, queries.list_election_digests(session, meeting.id)).get(edit.target)
+    if current_lines is None:
         raise DomainError("review.not_applicable")
-    lines = _merge_into_field(edit, own)
-    if lines is None:
+    merged_lines = _merge_into_field(edit, current_lines)
+    if merged_lines is None:
         raise DomainError("review.text_changed")
     decision = compute_decision(facts, paragraph)
     values: dict[str, Any] = {name: getattr(row, name) for name in ("heading", "background", "notes", "dispatch_to")}
     clauses = [(clause.key, clause.text) for clause in decision.typed]
     if edit.target is Target.CLAUSE:
-        if word_clauses.has_ruling(paragraph, decision) and any(map(word_clauses.reads_as_ruling, lines)):
+        if word_clauses.has_ruling(paragraph, decision) and any(map(word_clauses.reads_as_ruling, merged_lines)):
             raise DomainError("review.not_applicable")  # the § has got its ruling since the file was read
         decision = store_decision(session, row, word_clauses.with_typed_outcome(paragraph, decision), facts=facts)
-        clauses = word_clauses.replace_clauses(decision.typed, own, lines)
+        clauses = word_clauses.replace_clauses(decision.typed, current_lines, merged_lines)
     elif edit.target in {Target.BACKGROUND, Target.NOTES}:
-        values[edit.target.value] = reword(values[edit.target.value], lines)
+        values[edit.target.value] = reword(values[edit.target.value], merged_lines)
     else:
-        values[edit.target.value] = "\n".join(lines)
+        values[edit.target.value] = "\n".join(merged_lines)
     writing.save_paragraph(
         session,
         actor=actor,

@@ -1,7 +1,8 @@
 """Which changes in a Word copy go into a field, and which are left to the secretary."""
 
 from app.kernel.text.word_lines import Line
-from app.meetings.review.domain.word_edits import Comparison, Present, Target, list_edits
+from app.meetings.review.domain.word_comparison import list_edits
+from app.meetings.review.domain.word_edits import Comparison, Present, Target
 from app.meetings.review.domain.word_layout import COVER, Heading, Keys, build_layout
 
 TITLE = Line("Protokoll")
