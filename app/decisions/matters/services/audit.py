@@ -16,7 +16,7 @@ from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.invariants import list_violations
-from app.decisions.matters.services.legacy import Doubt, list_doubts
+from app.decisions.matters.services.legacy import FindingCandidate, list_legacy_candidates
 from app.decisions.matters.services.quorum import ONLY_PROPOSED
 from app.decisions.matters.services.rereading import list_unsettled
 from app.decisions.matters.services.unruled import list_caseless_of_meeting, list_unruled
@@ -59,38 +59,42 @@ class Finding:
 def list_findings(session: Session) -> list[Finding]:
     """Check every decision, and list what the office has not closed. Read-only."""
     violations = [
-        Doubt(FindingKind.VIOLATION, violation.invariant, violation.sentence, violation.case_id, violation.paragraph_id)
+        FindingCandidate(
+            FindingKind.VIOLATION, violation.invariant, violation.sentence, violation.case_id, violation.paragraph_id
+        )
         for violation in list_violations(session)
     ]
     for sentence, case_id in last_day.iter_early_notices(session):
-        violations.append(Doubt(FindingKind.VIOLATION, last_day.INVARIANT, sentence, case_id, None))
+        violations.append(FindingCandidate(FindingKind.VIOLATION, last_day.INVARIANT, sentence, case_id, None))
     blamed = {(violation.invariant, violation.paragraph_id) for violation in violations}
-    doubts = [
-        doubt
-        for doubt in (*list_doubts(session), *list_unsettled(session), *list_unruled(session))
-        if doubt.kind is not FindingKind.OTHER_BODY or ("I3", doubt.paragraph_id) not in blamed
+    candidates = [
+        candidate
+        for candidate in (*list_legacy_candidates(session), *list_unsettled(session), *list_unruled(session))
+        if candidate.kind is not FindingKind.OTHER_BODY or ("I3", candidate.paragraph_id) not in blamed
     ]
     closed = queries.list_closed_keys(session)
     # A locked §'s questions never change, but the sentences about them have changed between releases.
     read = queries.list_closed_violations(session, ("I4", "I5"))
     violations = [each for each in violations if (each.invariant, each.paragraph_id) not in read]
-    by_key = {_compute_key(doubt): doubt for doubt in (*violations, *doubts)}
-    findings = [_build_finding(session, key, doubt) for key, doubt in by_key.items() if key not in closed]
+    by_key = {_compute_key(candidate): candidate for candidate in (*violations, *candidates)}
+    findings = [_build_finding(session, key, candidate) for key, candidate in by_key.items() if key not in closed]
     return sorted(findings, key=lambda finding: (finding.case_id or 0, finding.paragraph_id or 0, finding.invariant))
 
 
-def _compute_key(doubt: Doubt) -> str:
-    """Hash a doubt into a stable key; a violation with other amounts gets a new one."""
-    source = doubt.sentence.removesuffix(ONLY_PROPOSED) if doubt.kind is FindingKind.VIOLATION else doubt.source
-    identity = f"{doubt.kind}:{doubt.invariant}:{doubt.case_id}:{doubt.paragraph_id}:{source}"
+def _compute_key(candidate: FindingCandidate) -> str:
+    """Hash a candidate into a stable key; a violation with other amounts gets a new one."""
+    source = (
+        candidate.sentence.removesuffix(ONLY_PROPOSED) if candidate.kind is FindingKind.VIOLATION else candidate.source
+    )
+    identity = f"{candidate.kind}:{candidate.invariant}:{candidate.case_id}:{candidate.paragraph_id}:{source}"
     return hashlib.sha256(identity.encode()).hexdigest()[:16]
 
 
-def _build_finding(session: Session, key: str, doubt: Doubt) -> Finding:
-    sentence, case_id = " ".join(doubt.sentence.split()), doubt.case_id
-    finding = Finding(key, doubt.kind, doubt.invariant, sentence, case_id, doubt.paragraph_id)
-    if doubt.paragraph_id is not None:
-        paragraph = minutes.get_paragraph(session, doubt.paragraph_id)
+def _build_finding(session: Session, key: str, candidate: FindingCandidate) -> Finding:
+    sentence, case_id = " ".join(candidate.sentence.split()), candidate.case_id
+    finding = Finding(key, candidate.kind, candidate.invariant, sentence, case_id, candidate.paragraph_id)
+    if candidate.paragraph_id is not None:
+        paragraph = minutes.get_paragraph(session, candidate.paragraph_id)
         meeting = agenda_queries.get_meeting(session, paragraph.meeting_id)
         year = meeting.held_on.year
         pattern = settings_queries.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
@@ -138,13 +142,13 @@ def _store_finding(session: Session, finding: Finding, stored: DecisionFinding |
 
 def store_caseless_findings(session: Session, meeting_id: int) -> None:
     """Store the findings on §§ without a case at the last signature, so that nothing is paid before the next check."""
-    doubts = {_compute_key(doubt): doubt for doubt in list_caseless_of_meeting(session, meeting_id)}
-    if not doubts:
+    candidates = {_compute_key(candidate): candidate for candidate in list_caseless_of_meeting(session, meeting_id)}
+    if not candidates:
         return
     known_keys = {row.key for row in queries.list_open(session, locked=True)} | queries.list_closed_keys(session)
-    for key, doubt in doubts.items():
+    for key, candidate in candidates.items():
         if key not in known_keys:
-            _store_finding(session, _build_finding(session, key, doubt))
+            _store_finding(session, _build_finding(session, key, candidate))
 
 
 def run_check() -> None:

@@ -30,32 +30,32 @@ _SETTING_ASIDE = endings.RETURNS | {Outcome.WITHDRAWN}
 
 
 @dataclass(frozen=True, slots=True)
-class Doubt:
-    """A reason to read a §. ``source`` tells it from others of its kind at the same §."""
+class FindingCandidate:
+    """A reason to review a §. The audit turns it into a finding unless the office has already closed that finding."""
 
     kind: FindingKind
     invariant: str
     sentence: str
     case_id: int | None
     paragraph_id: int | None
-    source: int | str = 0
+    source: int | str = 0  # distinguishes it from others of its kind at the same §
 
 
-def list_doubts(session: Session) -> list[Doubt]:
-    """List the doubts about every matter, assignment and report from 0.1.0 and 0.2.0."""
-    doubts: list[Doubt] = []
+def list_legacy_candidates(session: Session) -> list[FindingCandidate]:
+    """List the candidates for every matter, assignment and report from 0.1.0 and 0.2.0."""
+    candidates: list[FindingCandidate] = []
     for case_id in queries.list_case_ids(session):
         if matter := find_matter(session, case_id):
-            doubts += _check_matter(matter)
-    return [*doubts, *_check_assignments(session), *_check_reports(session)]
+            candidates += _check_matter(matter)
+    return [*candidates, *_check_assignments(session), *_check_reports(session)]
 
 
-def _check_assignments(session: Session) -> Iterator[Doubt]:
-    """Yield doubts about old assignments altered at attestation or in a corrected §."""
+def _check_assignments(session: Session) -> Iterator[FindingCandidate]:
+    """Yield candidates for old assignments altered at attestation or in a corrected §."""
     for entry, paragraph_id in list_altered_assignments(session):
         sentence = f"Ett uppdrag ändrades vid justeringen: {entry.actor_name} {entry.sentence}."
         where = (minutes.get_paragraph(session, paragraph_id).case_id, paragraph_id)
-        yield Doubt(FindingKind.ASSIGNMENT, "I7", sentence, *where, entry.id)
+        yield FindingCandidate(FindingKind.ASSIGNMENT, "I7", sentence, *where, entry.id)
     case_ids_by_paragraph = {
         commission.paragraph_id: commission.case_id
         for commission in assignments.list_commissions(session)
@@ -65,11 +65,11 @@ def _check_assignments(session: Session) -> Iterator[Doubt]:
         for row in rows:
             sentence = f"Rättelse {row.number} ändrar paragrafen, men inte dess uppdrag."
             where = (case_ids_by_paragraph[paragraph_id], paragraph_id)
-            yield Doubt(FindingKind.CORRECTION, "I7", sentence, *where, row.id)
+            yield FindingCandidate(FindingKind.CORRECTION, "I7", sentence, *where, row.id)
 
 
-def _check_reports(session: Session) -> Iterator[Doubt]:
-    """Yield doubts about assignments reported by a § that did more than take note.
+def _check_reports(session: Session) -> Iterator[FindingCandidate]:
+    """Yield candidates for assignments reported by a § that did more than take note.
 
     Only the report that the program wrote names that §.
     """
@@ -84,13 +84,13 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
                 "Kontrollera att den avslutar uppdraget."
             )
             where = (paragraph.case_id, paragraph.id)
-            yield Doubt(FindingKind.ASSIGNMENT, "I7", sentence, *where, f"report {assignment.id}")
+            yield FindingCandidate(FindingKind.ASSIGNMENT, "I7", sentence, *where, f"report {assignment.id}")
 
 
-def _check_matter(matter: Matter) -> Iterator[Doubt]:
-    """Yield doubts about a matter's text-only §§: in effect, awaiting or later."""
+def _check_matter(matter: Matter) -> Iterator[FindingCandidate]:
+    """Yield candidates for a matter's text-only §§: in effect, awaiting or later."""
     signed = queries.list_signed(matter.session, matter.case_id)
-    by_record = {candidate.record_id: candidate for candidate in signed}
+    by_record = {decision.record_id: decision for decision in signed}
     ruled = {
         row.record_id: MatterRuling.from_json(row.content)
         for row in queries.list_applied(matter.session, matter.case_id)
@@ -104,46 +104,48 @@ def _check_matter(matter: Matter) -> Iterator[Doubt]:
             yield from _check_paragraph(matter, effect, paragraph)
         elif paragraph is None and effect.kept_clauses:
             yield from _check_wording(effect, effect.kept_clauses, matter.case_id, None)
-    unruled = [candidate for candidate in signed if candidate.text_only and candidate.record_id not in ruled]
+    unruled = [decision for decision in signed if decision.text_only and decision.record_id not in ruled]
     awaiting = matter.find_awaiting()
     if awaiting and awaiting.record_id in by_record:
         yield from _check_awaiting(matter, by_record[awaiting.record_id], unruled)
     if effects and not effects[0].ruling.verdict.postpones and effects[0].record_id in by_record:
         later = signed[signed.index(by_record[effects[0].record_id]) + 1 :]
-        for candidate in later:
-            if candidate in unruled and not (awaiting and awaiting.record_id == candidate.record_id):
-                yield from _check_later(matter, candidate)
+        for decision in later:
+            if decision in unruled and not (awaiting and awaiting.record_id == decision.record_id):
+                yield from _check_later(matter, decision)
 
 
-def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -> Iterator[Doubt]:
-    """Yield doubts about a §'s wording, motions, outcome, corrections and body."""
+def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -> Iterator[FindingCandidate]:
+    """Yield candidates for a §'s wording, motions, outcome, corrections and body."""
     session, paragraph_id = matter.session, signed.paragraph_id or 0
     where = (matter.case_id, paragraph_id)
     yield from _check_wording(effect, signed.clauses, *where)
     if minutes.has_deliberation(session, paragraph_id):
         sentence = "Paragrafen har yrkanden eller en omröstning. Kontrollera att det som vann är det beslut som gäller."
-        yield Doubt(FindingKind.DELIBERATION, "I4", sentence, *where)
+        yield FindingCandidate(FindingKind.DELIBERATION, "I4", sentence, *where)
     is_set_aside = minutes.get_paragraph(session, paragraph_id).outcome in _SETTING_ASIDE
     if is_set_aside and not effect.ruling.verdict.postpones:
         sentence = "Enligt paragrafens utfall avgjordes inte hela ärendet, men ett beslut gäller."
-        yield Doubt(FindingKind.OTHER_OUTCOME, "I4", sentence, *where)
+        yield FindingCandidate(FindingKind.OTHER_OUTCOME, "I4", sentence, *where)
     for row in corrections.map_corrections_by_paragraph(session, [paragraph_id]).get(paragraph_id, ()):
         sentence = f"Rättelse {row.number} ändrar paragrafen, men inte det beslut som gäller."
-        yield Doubt(FindingKind.CORRECTION, "I1", sentence, *where, row.id)
+        yield FindingCandidate(FindingKind.CORRECTION, "I1", sentence, *where, row.id)
     if not matter.is_decided_by(signed.body_id):
         sentence = f"Beslutet grundas på en paragraf från {signed.body_name}, som bara bereder."
-        yield Doubt(FindingKind.OTHER_BODY, "I3", sentence, *where)
+        yield FindingCandidate(FindingKind.OTHER_BODY, "I3", sentence, *where)
 
 
-def _check_wording(effect: Effect, clauses: Sequence[str], case_id: int, paragraph_id: int | None) -> Iterator[Doubt]:
-    """Yield doubts if the clauses differ from the ruling's, or one person entered it."""
+def _check_wording(
+    effect: Effect, clauses: Sequence[str], case_id: int, paragraph_id: int | None
+) -> Iterator[FindingCandidate]:
+    """Yield candidates if the clauses differ from the ruling's, or one person entered it."""
     where = (case_id, paragraph_id, effect.record_id)
     if _without_immediate(clauses) not in _list_wordings(effect.ruling):
         sentence = "Paragrafens att-satser är inte exakt de som hör till det beslut som gäller."
-        yield Doubt(FindingKind.OTHER_WORDING, "I1", sentence, *where)
+        yield FindingCandidate(FindingKind.OTHER_WORDING, "I1", sentence, *where)
     if effect.ground:
         sentence = f"Beslutet fördes in av en enda person, med en motivering: {effect.ground}"
-        yield Doubt(FindingKind.GROUND, "I1", sentence, *where)
+        yield FindingCandidate(FindingKind.GROUND, "I1", sentence, *where)
 
 
 def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
@@ -160,18 +162,20 @@ def _without_immediate(clauses: Sequence[str]) -> tuple[str, ...]:
     return tuple(text for text in clauses if text != endings.IMMEDIATE_CLAUSE)
 
 
-def _check_awaiting(matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]) -> Iterator[Doubt]:
-    """Yield a doubt when another body's § may have blocked the deciding body's."""
-    for other in [candidate for candidate in unruled if not matter.is_decided_by(candidate.body_id)][-1:]:
+def _check_awaiting(
+    matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]
+) -> Iterator[FindingCandidate]:
+    """Yield a candidate when another body's § may have blocked the deciding body's."""
+    for other in [decision for decision in unruled if not matter.is_decided_by(decision.body_id)][-1:]:
         sentence = (
             f"Paragrafen är justerad men har inte fått verkan. Ärendet har också varit uppe i "
             f"{other.body_name}, som bara bereder."
         )
-        yield Doubt(FindingKind.OTHER_BODY, "I3", sentence, matter.case_id, awaiting.paragraph_id)
+        yield FindingCandidate(FindingKind.OTHER_BODY, "I3", sentence, matter.case_id, awaiting.paragraph_id)
 
 
-def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[Doubt]:
-    """Yield a doubt if the deciding body's later § did more than take note."""
+def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[FindingCandidate]:
+    """Yield a candidate if the deciding body's later § did more than take note."""
     session, paragraph_id = matter.session, signed.paragraph_id or 0
     only_takes_note = (
         set(_without_immediate(signed.clauses)) <= _TAKING_NOTE
@@ -182,4 +186,4 @@ def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[Doubt]:
         sentence = (
             "Paragrafen kom efter att ärendet var avgjort och har inte fått verkan. Kontrollera om den ändrar beslutet."
         )
-        yield Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, paragraph_id)
+        yield FindingCandidate(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, paragraph_id)

@@ -17,7 +17,7 @@ from app.association.register.domain.wording import format_as_subclause
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.queries import evidence
-from app.decisions.matters.services.legacy import Doubt
+from app.decisions.matters.services.legacy import FindingCandidate
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recount import PROPOSAL, Recount, has_same_substance, list_conditions, recount
 from app.kernel.text.clauses import join_clauses
@@ -28,20 +28,20 @@ from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind
 
 
-def list_unsettled(session: Session) -> list[Doubt]:
-    """List the doubts about every matter's latest ruling, and about decisions that carry none."""
-    doubts: list[Doubt] = []
+def list_unsettled(session: Session) -> list[FindingCandidate]:
+    """List the candidates for every matter's latest ruling, and for decisions that carry none."""
+    candidates: list[FindingCandidate] = []
     load_minutes = cache(partial(minutes.load_minutes, session))
     for case_id in queries.list_case_ids(session):
         if queries.list_applied(session, case_id) and (matter := find_matter(session, case_id)):
-            doubts += _check_matter(matter, load_minutes)
+            candidates += _check_matter(matter, load_minutes)
     for decision in evidence.list_text_decisions(session):
         if matter := find_matter(session, decision.case_id):
-            doubts += _check_text_decision(matter, decision)
-    return doubts
+            candidates += _check_text_decision(matter, decision)
+    return candidates
 
 
-def _check_matter(matter: Matter, load_minutes: Callable[[int], MinutesFacts]) -> Iterator[Doubt]:
+def _check_matter(matter: Matter, load_minutes: Callable[[int], MinutesFacts]) -> Iterator[FindingCandidate]:
     session, signed = matter.session, queries.list_signed(matter.session, matter.case_id)
     yield from _check_corrected(matter)
     applied = {row.record_id for row in queries.list_applied(session, matter.case_id) if row.origin is Origin.MINUTES}
@@ -55,17 +55,17 @@ def _check_matter(matter: Matter, load_minutes: Callable[[int], MinutesFacts]) -
         if sentence := matter.compare_with_annexes(
             each.record_id, evidence.list_annex_data(session, each.paragraph_id)
         ):
-            yield Doubt(FindingKind.OTHER_WORDING, "I1", sentence, *where, "annex")
+            yield FindingCandidate(FindingKind.OTHER_WORDING, "I1", sentence, *where, "annex")
         facts = load_minutes(minutes.get_paragraph(session, each.paragraph_id or 0).meeting_id)
         counted = recount(facts, facts.by_id(each.paragraph_id or 0))
         is_unasked = evidence.is_locked_earlier(session, each.paragraph_id)
         for motion, sentence in _list_idle_motions(counted, ruling, is_unasked=is_unasked):
-            yield Doubt(FindingKind.DELIBERATION, "I4", sentence, *where, f"motion {motion.id}")
+            yield FindingCandidate(FindingKind.DELIBERATION, "I4", sentence, *where, f"motion {motion.id}")
         typed = [clause for clause in counted.paragraph.draft.clauses if clause.source is ClauseSource.FREE]
         free = [clause.text for clause in typed if clause.text in each.clauses]
         if is_unasked and (other := amounts.describe_other_amounts(free, ruling)):
             sentence = f"Paragrafen har en fritt skriven att-sats. {other}"
-            yield Doubt(FindingKind.OTHER_WORDING, "I1", sentence, *where, "amount")
+            yield FindingCandidate(FindingKind.OTHER_WORDING, "I1", sentence, *where, "amount")
 
 
 def _list_idle_motions(
@@ -116,8 +116,8 @@ def _names_only_other_amounts(text: str, ruling: MatterRuling, proposed: MatterR
     return bool(named) and named == other and change not in named
 
 
-def _check_corrected(matter: Matter) -> Iterator[Doubt]:
-    """Yield a doubt if a rättelse has changed the terms without the signatures that it needs."""
+def _check_corrected(matter: Matter) -> Iterator[FindingCandidate]:
+    """Yield a candidate if a rättelse has changed the terms without the signatures that it needs."""
     change = evidence.find_corrected_ruling(matter.session, matter.case_id)
     if change is None:
         return
@@ -129,13 +129,13 @@ def _check_corrected(matter: Matter) -> Iterator[Doubt]:
     signed_for = filter(None, (before, *evidence.list_countersigned(matter.session, paragraph_id)))
     if not any(has_same_substance(after, ruling) for ruling in signed_for):
         sentence = "En rättelse har ändrat beslutet utan underskrift av både ordföranden och en justerare."
-        yield Doubt(FindingKind.CORRECTION, "I1", sentence, matter.case_id, paragraph_id, "ruling")
+        yield FindingCandidate(FindingKind.CORRECTION, "I1", sentence, matter.case_id, paragraph_id, "ruling")
 
 
-def _check_text_decision(matter: Matter, decision: evidence.TextDecision) -> Iterator[Doubt]:
-    """Yield a doubt about a decision between meetings that left a pending matter as it was.
+def _check_text_decision(matter: Matter, decision: evidence.TextDecision) -> Iterator[FindingCandidate]:
+    """Yield a candidate for a decision between meetings that left a pending matter as it was.
 
-    The next § does not remove the doubt, since that meeting may not have known of the decision.
+    It is reported also after the next §, since that meeting may not have known of the decision.
     """
     effects, rows = matter.list_effects(), queries.list_applied(matter.session, matter.case_id)
     in_effect = {effect.record_id for effect in effects if not effect.ruling.verdict.postpones}
@@ -155,4 +155,4 @@ def _check_text_decision(matter: Matter, decision: evidence.TextDecision) -> Ite
         f"{decision.label} den {format_day(decision.decided_on)} har inte fått någon verkan på {matter.title}. "
         f"{'Beslutet var' if decision.is_carried else 'Styrelsen avslog förslaget'} {wording}."
     )
-    yield Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, None, decision.label)
+    yield FindingCandidate(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, None, decision.label)

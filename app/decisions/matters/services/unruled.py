@@ -15,7 +15,7 @@ from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import evidence, findings, unruled
 from app.decisions.matters.services import lifecycle
-from app.decisions.matters.services.legacy import Doubt
+from app.decisions.matters.services.legacy import FindingCandidate
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -24,28 +24,28 @@ from app.kernel.database import db
 from app.meetings.minutes import queries as minutes
 
 
-def list_unruled(session: Session) -> list[Doubt]:
+def list_unruled(session: Session) -> list[FindingCandidate]:
     """List the signed §§ that may decide on an application or a grant, and have no ruling. Read-only."""
     cases = register_hooks.list_funding_cases(session)
     if not cases:
         return []
     board_id = organisation.get_board(session).id
-    linked = [doubt for case in cases for doubt in _check_case(session, case, board_id)]
+    linked = [candidate for case in cases for candidate in _check_case(session, case, board_id)]
     return [*linked, *_check_caseless(session, cases, board_id)]
 
 
-def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[Doubt]:
+def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[FindingCandidate]:
     """List what :func:`list_unruled` says of one meeting's §§ without a case."""
     cases = register_hooks.list_funding_cases(session)
     return list(_check_caseless(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
 
 
-def _build_doubt(case: FundingCase, paragraph_id: int, sentence: str) -> Doubt:
+def _build_candidate(case: FundingCase, paragraph_id: int, sentence: str) -> FindingCandidate:
     """Both checks give the same key, so a finding stays the same when its § gets the case."""
-    return Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, case.case_id, paragraph_id, "unruled")
+    return FindingCandidate(FindingKind.LATER_PARAGRAPH, "I3", sentence, case.case_id, paragraph_id, "unruled")
 
 
-def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[Doubt]:
+def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[FindingCandidate]:
     for signed in queries.list_signed(session, case.case_id):
         if signed.ruling or signed.paragraph_id is None or not case.was_open_on(signed.meeting_on):
             continue
@@ -58,7 +58,7 @@ def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[
                 f"Paragrafen hör till ärendet om {case.title}, men beslutet finns bara som text och har inte fått "
                 "verkan. Kontrollera om den avgör eller ändrar något."
             )
-            yield _build_doubt(case, signed.paragraph_id, sentence)
+            yield _build_candidate(case, signed.paragraph_id, sentence)
 
 
 def _is_dealt_with(matter: Matter, signed: DecisionRecorded) -> bool:
@@ -77,7 +77,7 @@ def _is_dealt_with(matter: Matter, signed: DecisionRecorded) -> bool:
 
 def _check_caseless(
     session: Session, cases: Sequence[FundingCase], board_id: int, meeting_id: int | None = None
-) -> Iterator[Doubt]:
+) -> Iterator[FindingCandidate]:
     for paragraph, meeting in unruled.list_caseless(session, board_id, meeting_id):
         if not paragraph.texts:
             continue
@@ -88,7 +88,7 @@ def _check_caseless(
                     f"Paragrafen nämner {case.title}, men hör inte till något ärende och har inte fått verkan. "
                     "Kontrollera om den avgör eller ändrar något."
                 )
-                yield _build_doubt(case, paragraph.id, sentence)
+                yield _build_candidate(case, paragraph.id, sentence)
 
 
 def can_link(session: Session, finding: DecisionFinding) -> bool:
