@@ -1,4 +1,8 @@
-"""The recorded appeals, the decisions that can be appealed, and what doubt there is about a decision in effect."""
+"""Queries about appeals against decisions, and about whether a decision may be carried out.
+
+A ``Doubt`` is a reason why a decision may not stand: an appeal, a stay, an annulment, a pending rättelse or an open
+audit finding. A remedy is the matter that goes back to the board after a court has annulled its decision.
+"""
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -28,7 +32,7 @@ from app.meetings.minutes.queries.writing import find_day_of_paragraph
 
 
 class Appealable(NamedTuple):
-    """A signed §, or a decision between meetings. ``key`` is the id of the §, or else of the record."""
+    """A decision that can be appealed. ``key`` is the id of its §, or of its record if it was made between meetings."""
 
     key: int
     label: str
@@ -41,7 +45,7 @@ class Appealable(NamedTuple):
 
 
 def list_signed_paragraphs(session: Session, meeting: Meeting) -> list[Appealable]:
-    """List the §§ that all have signed, in the whole minutes or each by itself."""
+    """List a meeting's fully signed §§: all of them once the minutes are attested, else those attested immediately."""
     statement = select(Paragraph).filter_by(meeting_id=meeting.id).where(Paragraph.number.is_not(None))
     if meeting.state not in ATTESTED:
         versions = minutes.list_immediate_versions(session, meeting.id)
@@ -99,7 +103,7 @@ _IS_APPLIED_RULING = (
     (SignedRuling.case_id == Appeal.case_id) & SignedRuling.content.is_not(None) & SignedRuling.applied_at.is_not(None)
 )
 _IS_AGAINST_RULING = exists().where(_IS_APPLIED_RULING, SignedRuling.record_id == Appeal.record_id)
-# After a decision between meetings, a delegate's ruling only corrects it.
+# A later ruling exists. After a decision between meetings, a delegated or urgent one is only a correction.
 _IS_DECIDED_ANEW = exists().where(
     _IS_APPLIED_RULING,
     SignedRuling.record_id > Appeal.record_id,
@@ -113,7 +117,7 @@ def has_appeals(case_id: SQLColumnExpression[int | None]) -> ColumnElement[bool]
 
 
 def has_meeting_appeals(meeting_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Build a column for a statement that is run anyway, so that only an appeal costs one of its own."""
+    """Build an EXISTS column to add to another query, so that a meeting without appeals needs no extra query."""
     appealed = aliased(Paragraph)
     return exists().where(Appeal.paragraph_id == appealed.id, appealed.meeting_id == meeting_id)
 
@@ -124,9 +128,9 @@ def is_record_annulled(session: Session, record_id: int) -> bool:
 
 
 def list_court_doubts(session: Session, case_id: int, record_id: int) -> list[Doubt]:
-    """List the appeals that bear on the ruling in effect, which rests on ``record_id``, the gravest first.
+    """List the doubts that appeals cast on the ruling in effect (from ``record_id``), the most serious first.
 
-    One against a ruling that it has replaced counts for as long as it is open, or its annulment stands.
+    An appeal against an earlier ruling in the case counts too, while it is open or its annulment still stands.
     """
     still_counts = (Appeal.outcome != AppealOutcome.ANNULLED) | _STANDS_ANNULLED
     is_inherited = (Appeal.case_id == case_id) & _IS_AGAINST_RULING & still_counts
@@ -165,15 +169,16 @@ def find_open_remedy(session: Session, appeal: Appeal) -> WaitingMatter | None:
 
 
 def _is_before_board(session: Session, appeal: Appeal) -> bool:
-    """Tell whether the matter waits for a meeting or is on an agenda.
+    """Return whether the annulled decision has been brought back: it waits for a meeting or is on an agenda.
 
-    Once the board has had it, a decision that carried a ruling needs a new ruling. For any other, that is enough.
+    If the decision had no ruling, it is enough that the board has since handled the remedy. Otherwise the annulment
+    stands until there is a new ruling.
     """
-    queued = session.get(WaitingMatter, appeal.waiting_matter_id) if appeal.waiting_matter_id else None
+    remedy = session.get(WaitingMatter, appeal.waiting_matter_id) if appeal.waiting_matter_id else None
     has_ruling = session.scalar(
         select(exists().where(SignedRuling.record_id == (appeal.record_id or 0), SignedRuling.content.is_not(None)))
     )
-    if queued and (queued.waits or (queued.dropped_at is None and not has_ruling)):
+    if remedy and (remedy.waits or (remedy.dropped_at is None and not has_ruling)):
         return True
     if appeal.case_id is None:
         return False
@@ -200,9 +205,10 @@ def _select_may_have_doubts() -> Statement:
 
 
 def list_decision_doubts(session: Session, case_id: int, record_id: int | None, reference: str) -> list[Doubt]:
-    """List the doubts about the decision in effect in a case, the gravest first.
+    """List the doubts about the decision in effect in a case, the most serious first.
 
-    ``record_id`` is the record that it rests on; None stands for that of the case's last ruling.
+    ``record_id`` is the decision's record, by default that of the case's last ruling. ``reference`` names the decision
+    in messages.
     """
     if record_id is None:
         applied = (row for row in reversed(list_applied(session, case_id)) if row.content)
@@ -215,7 +221,7 @@ def list_decision_doubts(session: Session, case_id: int, record_id: int | None, 
 
 
 def find_court_hold(session: Session, case_id: int | None) -> Doubt | None:
-    """Return the annulment or the stay that holds back the decision in effect in a case."""
+    """Return the annulment or stay that stops the case's decision from being carried out, if there is one."""
     doubts = list_decision_doubts(session, case_id, None, "") if case_id else []
     return next((doubt for doubt in doubts if doubt.is_from_court and doubt.holds), None)
 
@@ -225,7 +231,7 @@ def _sort_by_gravity(doubts: Iterable[Doubt]) -> list[Doubt]:
 
 
 def _find_open_findings(session: Session, case_id: int) -> Iterator[Doubt]:
-    """Any § of the case can put its decision in doubt. A finding about an uppdrag does not."""
+    """Yield a doubt for the case's first open audit finding. Findings about an uppdrag do not count."""
     statement = select(DecisionFinding.key).where(
         findings.IS_OPEN, DecisionFinding.case_id == case_id, DecisionFinding.kind != FindingKind.ASSIGNMENT
     )
@@ -256,7 +262,7 @@ def _describe_appeals(appeals: Iterable[Appeal]) -> list[Doubt]:
 
 
 def map_public_doubts(session: Session, meeting_ids: Collection[int]) -> dict[tuple[int, str], Doubt]:
-    """Map (meeting id, § label) to the gravest doubt that appeals cast. Whatever shows a § publicly asks here."""
+    """Map (meeting id, § label) to the most serious doubt from appeals, for the pages that show §§ to the public."""
     if not meeting_ids:
         return {}
     statement = (

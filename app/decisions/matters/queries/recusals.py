@@ -1,4 +1,4 @@
-"""Who has been recorded as recused in a case (rules K12, K13)."""
+"""Queries for the recusals (jäv) recorded in a case, in minutes or in answers per capsulam (rules K12, K13)."""
 
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
@@ -21,7 +21,7 @@ from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
 
 
 class Recusal(NamedTuple):
-    """A jäv that minutes or an answer per capsulam have recorded."""
+    """A person's recorded recusal in one case."""
 
     case_id: int
     person_id: int
@@ -34,6 +34,8 @@ class Recusal(NamedTuple):
 
 
 class _Entry(NamedTuple):
+    """A row of ``_select_entries``. One from minutes has ``held_on``; one per capsulam has ``answered_at``."""
+
     case_id: int
     person_id: int
     name: str
@@ -47,23 +49,24 @@ class _Entry(NamedTuple):
 
 
 def list_recusals(session: Session, case_ids: Collection[int | None], on: date | None = None) -> list[Recusal]:
-    """List the recusals that hold in these cases: today, or ``on`` the day of an earlier act.
+    """List the recusals in force in these cases, today or on the day ``on``.
 
-    A person's latest entry counts, so a body that later finds no jäv ends it. So does the office's release.
+    Only a person's latest entry counts. A recusal ends when the body later finds no jäv, or the office releases it.
     """
     ids = sorted(filter(None, case_ids))
     entries = db.fetch_all(session, _Entry, _select_entries(case_ids=ids)) if ids else []
-    latest = {
-        (entry.case_id, entry.person_id): entry
-        for entry in sorted(entries, key=lambda entry: (entry.day, not entry.is_dismissed, entry.name))
-        if on is None or entry.day <= on
-    }
-    recusals = [Recusal(*entry[:3], entry.day) for entry in latest.values() if not entry.is_dismissed]
+    latest = {}
+    # On the same day, a recusal sorts after a dismissal and so overrides it.
+    for entry in sorted(entries, key=lambda entry: (entry.day, not entry.is_dismissed, entry.name)):
+        if on is None or entry.day <= on:
+            latest[entry.case_id, entry.person_id] = entry
+    in_force = [entry for entry in latest.values() if not entry.is_dismissed]
+    recusals = [Recusal(entry.case_id, entry.person_id, entry.name, entry.day) for entry in in_force]
     releases = list_releases(session, ids) if recusals else ()
-    return [recusal for recusal in recusals if not any(_ends(release, recusal, on) for release in releases)]
+    return [recusal for recusal in recusals if not any(_is_released(recusal, release, on) for release in releases)]
 
 
-def _ends(release: RecusalRelease, recusal: Recusal, on: date | None) -> bool:
+def _is_released(recusal: Recusal, release: RecusalRelease, on: date | None) -> bool:
     is_same = (release.case_id, release.person_id) == (recusal.case_id, recusal.person_id)
     has_ceased = on is None or release.ceased_on is None or release.ceased_on <= on
     return is_same and recusal.recorded_on <= release.recorded_through and has_ceased
@@ -76,6 +79,7 @@ def list_releases(session: Session, case_ids: Collection[int]) -> Sequence[Recus
 
 @prepared
 def _select_entries(*, case_ids: Sequence[int]) -> Statement:
+    """Select the recusals in minutes, which span a range of §§, together with those in answers per capsulam."""
     first = aliased(Paragraph)
     last = aliased(Paragraph)
     covers = and_(first.position <= Paragraph.position, or_(last.id.is_(None), Paragraph.position <= last.position))

@@ -1,4 +1,4 @@
-"""Signed §§ that decide in words alone, and that nobody was asked about."""
+"""Queries for the audit check of signed §§ that decide in free text, without a ruling (``services.unruled``)."""
 
 from collections.abc import Sequence
 
@@ -15,7 +15,7 @@ from app.meetings.minutes.models import Paragraph
 
 
 def list_caseless(session: Session, body_id: int, meeting_id: int | None) -> Sequence[tuple[Paragraph, Meeting]]:
-    """List a body's signed §§ without a case that were written here, of one meeting or of all."""
+    """List a body's signed §§ that have no case, from one meeting or from all. Imported meetings are left out."""
     statement = (
         select(Paragraph, Meeting)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
@@ -29,12 +29,13 @@ def list_caseless(session: Session, body_id: int, meeting_id: int | None) -> Seq
     return [(paragraph, meeting) for paragraph, meeting in session.execute(statement) if not meeting.is_imported]
 
 
-def list_unanswered_words(session: Session, paragraph_id: int) -> list[str]:
-    """List a §'s own words, if it has no ruling and no answer that it decides nothing."""
+def list_unconfirmed_clauses(session: Session, paragraph_id: int) -> list[str]:
+    """List a §'s free-text clauses, unless it has a ruling or the secretary has confirmed what they mean."""
     facts = minutes.load_minutes(session, minutes.get_paragraph(session, paragraph_id).meeting_id)
     paragraph = facts.by_id(paragraph_id)
-    answer = paragraph.draft.confirmation
-    if paragraph.ruling or (answer and (answer.upholds or DECIDES_NOTHING in answer.statement)):
+    confirmation = paragraph.draft.confirmation
+    is_confirmed = confirmation and (confirmation.upholds or DECIDES_NOTHING in confirmation.statement)
+    if paragraph.ruling or is_confirmed:
         return []
     return compute_decision(facts, paragraph).own_words
 

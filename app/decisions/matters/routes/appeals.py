@@ -86,7 +86,7 @@ def show(appeal_id: int) -> ViewResponse:
     remedy = queries.find_open_remedy(session, appeal)
     if form.run_on_submit(services.update_appeal, appeal_id=appeal.id):
         if remedy and remedy.dropped_at:
-            _flash_fate(remedy)
+            _flash_remedy_status(remedy)
         return flash_and_redirect("Uppgifterna om överklagandet är sparade.", "appeals.show", appeal_id=appeal.id)
     paragraph = minutes.get_paragraph(session, appeal.paragraph_id) if appeal.paragraph_id else None
     names_by_sender = services.hold_recipients(session, appeal.case_id) if appeal.case_id else []
@@ -124,12 +124,12 @@ def remove(appeal_id: int) -> ViewResponse:
         services.remove_appeal(session, actor=require_actor(), appeal_id=appeal.id)
     flash("Överklagandet är borttaget.", "success")
     if remedy:
-        _flash_fate(remedy)
+        _flash_remedy_status(remedy)
     return cast("ViewResponse", redirect(back_url, 303))
 
 
-def _flash_fate(remedy: WaitingMatter) -> None:
-    """Say what has become of the board's matter about an annulment that is taken back."""
+def _flash_remedy_status(remedy: WaitingMatter) -> None:
+    """After an annulment is taken back, say whether its matter for the board was dropped or is still on an agenda."""
     if remedy.dropped_at:
         flash("Ärendet om rättelse är struket från de väntande ärendena.", "success")
     else:
@@ -144,7 +144,7 @@ def _build_decision_url(session: Session, appeal: Appeal) -> str:
 
 
 def build_doubt_url(doubt: Doubt) -> str:
-    """Return the page that ends a doubt, or "" if the reader may not open it."""
+    """Return the URL of the page where a doubt is resolved, or "" if the user may not open it."""
     return url_if_allowed(doubt.endpoint, **doubt.url_values)
 
 
@@ -154,7 +154,7 @@ def _build_link(appeal: Appeal) -> PanelLink:
 
 
 def render_section(session: Session, meeting: Meeting, actor: Actor, _forms: Mapping[str, Form]) -> str:
-    """List a meeting's appeals on the page after it, with the way to record one."""
+    """Render the list of a meeting's appeals for *Efter mötet*, with a link for recording a new one."""
     if not actor.may(READ_RULING):
         return ""
     links = [_build_link(appeal) for appeal in queries.list_meeting_appeals(session, meeting.id)]

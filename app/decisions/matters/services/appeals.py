@@ -1,4 +1,7 @@
-"""Recording an appeal against a decision (laglighetsprövning), what the court does, and the way back to the board."""
+"""Records appeals against decisions (laglighetsprövning), and the court's stays and judgments.
+
+After a final annulment, the office queues a remedy: a waiting matter in which the board corrects the decision.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -51,12 +54,12 @@ def record_appeal(session: Session, *, actor: Actor, decision: Appealable, cours
 
 
 def update_appeal(session: Session, *, actor: Actor, appeal_id: int, course: AppealCourse) -> None:
-    """Store how the appeal stands now. A mistake is taken back by leaving it out; the log keeps each state."""
+    """Save the appeal's current status. A mistake is undone by clearing its field; the audit log keeps every state."""
     appeal = queries.get_appeal(session, appeal_id)
     check_appeal_course(course, decided_on=appeal.decided_on, today=clock.today())
     if course == appeal.course:
         return
-    with _telling_of_hold(session, appeal.case_id):
+    with _notifying_if_hold_changes(session, appeal.case_id):
         for name, value in asdict(course).items():
             setattr(appeal, name, value)
     if not course.is_finally_annulled:
@@ -69,12 +72,13 @@ def remove_appeal(session: Session, *, actor: Actor, appeal_id: int) -> None:
     appeal = queries.get_appeal(session, appeal_id)
     _log(session, actor, appeal, "removed", "tog bort ett felaktigt registrerat överklagande av")
     _drop_remedy(session, actor, appeal)
-    with _telling_of_hold(session, appeal.case_id):
+    with _notifying_if_hold_changes(session, appeal.case_id):
         session.delete(appeal)
 
 
 @contextmanager
-def _telling_of_hold(session: Session, case_id: int | None) -> Iterator[None]:
+def _notifying_if_hold_changes(session: Session, case_id: int | None) -> Iterator[None]:
+    """Call ``hold_changed`` if the block adds, changes or removes a stay or an annulment of the case's decision."""
     before = queries.find_court_hold(session, case_id)
     yield
     session.flush()
@@ -84,7 +88,7 @@ def _telling_of_hold(session: Session, case_id: int | None) -> Iterator[None]:
 
 
 def _drop_remedy(session: Session, actor: Actor, appeal: Appeal) -> None:
-    """Drop the matter that an annulment queued. One that is on an agenda is the office's to take off."""
+    """Drop the annulment's remedy if it is still waiting. If it is on an agenda, the office must remove it."""
     matter = queries.find_open_remedy(session, appeal)
     if matter and matter.waits:
         reason = "Uppgiften om att beslutet är slutligt upphävt har tagits tillbaka."
@@ -117,19 +121,18 @@ def bring_back_to_board(session: Session, *, actor: Actor, appeal_id: int) -> No
 
 
 def _find_unused_origin(session: Session, paragraph_id: int) -> Origin:
-    """The § may have queued other matters, and one origin is never queued twice."""
+    """Return the §'s first unused origin. Origins are unique, and the § may already have queued other matters."""
     origins = (Origin(paragraph_id=paragraph_id, part=part) for part in count(1))
     return next(origin for origin in origins if agenda_queries.find_matter_by_origin(session, origin) is None)
 
 
 def _log(session: Session, actor: Actor, appeal: Appeal, action: str, lead: str) -> None:
-    subject = (
-        register.get_case(session, appeal.case_id)
-        if appeal.case_id
-        else agenda_queries.get_meeting(
-            session, minutes.get_paragraph(session, db.require(appeal.paragraph_id)).meeting_id
-        )
-    )
+    subject: audit_log.HasIdentity
+    if appeal.case_id:
+        subject = register.get_case(session, appeal.case_id)
+    else:
+        paragraph = minutes.get_paragraph(session, db.require(appeal.paragraph_id))
+        subject = agenda_queries.get_meeting(session, paragraph.meeting_id)
     course = {name: str(value) for name, value in asdict(appeal.course).items() if value and name != "court_case"}
     sentence = f"{lead} {appeal.reference}: {appeal.course.status.lower()}"
     _record_audit(session, actor, subject, action, sentence, appeal_id=appeal.id, **course)

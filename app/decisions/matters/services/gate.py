@@ -141,7 +141,7 @@ class _Situation:
             return not self._list_applied()
         if decision.paragraph_id is None or find_funding_case(self.matter.session, decision.case_id) is None:
             return False
-        return bool(unruled.list_unanswered_words(self.matter.session, decision.paragraph_id))
+        return bool(unruled.list_unconfirmed_clauses(self.matter.session, decision.paragraph_id))
 
     @property
     def signed_with(self) -> MatterRuling | None:

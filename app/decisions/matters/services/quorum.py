@@ -1,4 +1,7 @@
-"""Invariant I20: what was decided had a quorum, vacant seats counted. Read-only."""
+"""Audit check that every decision had a quorum (invariant I20). Read-only.
+
+A quorum is more than half of the ordinary seats, vacant ones included.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -22,16 +25,17 @@ ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är 
 def describe_missing_quorum(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, seats: Sequence[seat_queries.SeatRow]
 ) -> str:
-    """Say that a § decided something with too few serving, unless the matter has been decided again.
+    """Return a sentence if a § was decided without a quorum; "" if it had one, needed none or has been superseded.
 
-    ``seats`` are all the body's. Somebody whose seat had ended is not counted.
+    ``seats`` are all of the body's seats. A person whose seat had ended by the day of the § is not counted.
     """
     place = paragraph.place
     day = facts.day_of(place)
     former_ids = unseated.collect_former_ids(seats, day)
     table = facts.table
     if 2 * unseated.count_lawfully_serving(table, place, former_ids) <= facts.seats:
-        # With a seat for everybody, a substitute who was minuted in a vacant seat counts whatever the number is today.
+        # The registered number of seats may have changed since the meeting. Recount with a seat for every attendee,
+        # so that a substitute who was minuted as serving in a vacant seat still counts.
         table = replace(facts, seats=len(facts.attendees)).table
     serving = unseated.count_lawfully_serving(table, place, former_ids)
     if 2 * serving > facts.seats or not needs_quorum(facts, paragraph):
@@ -45,15 +49,15 @@ def describe_missing_quorum(
 
 def list_per_capsulam_without_quorum(session: Session) -> Iterator[tuple[str, int | None]]:
     """Yield a sentence and the case of each decision per capsulam that too few answered."""
-    for question in evidence.list_decided_per_capsulam(session):
-        day = db.require(question.decided_on)
+    for decision in evidence.list_decided_per_capsulam(session):
+        day = db.require(decision.decided_on)
         size = settings_queries.count_board_seats(session, day)
-        former_ids = unseated.collect_former_ids(seat_queries.list_body_seats(session, body_id=question.body_id), day)
-        voter_ids = {voter.id for voter in question.holders if voter.person_id not in former_ids}
-        answers = sum(answer.voter_id in voter_ids for answer in question.counted)
+        former_ids = unseated.collect_former_ids(seat_queries.list_body_seats(session, body_id=decision.body_id), day)
+        voter_ids = {voter.id for voter in decision.holders if voter.person_id not in former_ids}
+        answers = sum(answer.voter_id in voter_ids for answer in decision.counted)
         if 2 * answers <= size.seats:
-            lead = f"Styrelsen var inte beslutsför i {question.label} den {format_day(day)}"
-            yield f"{lead}: {_describe(answers, size)}", question.case_id
+            lead = f"Styrelsen var inte beslutsför i {decision.label} den {format_day(day)}"
+            yield f"{lead}: {_describe(answers, size)}", decision.case_id
 
 
 def _describe(serving: int, size: BoardSize) -> str:

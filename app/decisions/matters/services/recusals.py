@@ -1,4 +1,4 @@
-"""A recorded jäv keeps a person out of the case until it is released (rules K12, K13)."""
+"""Enforces recorded recusals (jäv), and lets the office release one that has ceased or was wrong (rules K12, K13)."""
 
 from collections.abc import Collection
 from datetime import date
@@ -61,7 +61,7 @@ def release_recusal(
 
 
 def undo_release(session: Session, *, actor: Actor, case_id: int, release_id: int) -> None:
-    """Let a jäv hold again. A second press does nothing."""
+    """Delete a release, so that the recusal applies again. Does nothing if it is already deleted."""
     for release in list_releases(session, [case_id]):
         if release.id == release_id:
             case = register.get_case(session, case_id)
@@ -70,7 +70,7 @@ def undo_release(session: Session, *, actor: Actor, case_id: int, release_id: in
 
 
 def map_hints(session: Session, case_ids: Collection[int]) -> dict[int, list[RecusalHint]]:
-    """Remind a later meeting of the recusals. It records its own, since a jäv can cease."""
+    """Map each case to reminders of its recusals. A later meeting must record them again, since a jäv can cease."""
     hints: dict[int, list[RecusalHint]] = {}
     for row in list_recusals(session, case_ids):
         reason = f"jäv antecknades den {format_day(row.recorded_on)}"

@@ -1,4 +1,8 @@
-"""Signed §§ on an application or a grant that had no effect, and giving one its case afterwards."""
+"""Audit check for signed §§ that seem to decide on an application or a grant but have no ruling.
+
+Only a ruling, the structured form of a decision, changes an application. A § that decides in free text has no effect,
+so the office is asked to review it. If the § lacks a case, the office can link it to one and then enter its ruling.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -30,30 +34,34 @@ def list_unruled(session: Session) -> list[FindingCandidate]:
     if not cases:
         return []
     board_id = organisation.get_board(session).id
-    linked = [candidate for case in cases for candidate in _check_case(session, case, board_id)]
-    return [*linked, *_check_caseless(session, cases, board_id)]
+    candidates: list[FindingCandidate] = []
+    for case in cases:
+        candidates += _check_case(session, case, board_id)
+    candidates += _check_caseless(session, cases, board_id)
+    return candidates
 
 
 def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[FindingCandidate]:
-    """List what :func:`list_unruled` says of one meeting's §§ without a case."""
+    """Run the check on one meeting only, and only on its §§ without a case."""
     cases = register_hooks.list_funding_cases(session)
     return list(_check_caseless(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
 
 
 def _build_candidate(case: FundingCase, paragraph_id: int, sentence: str) -> FindingCandidate:
-    """Both checks give the same key, so a finding stays the same when its § gets the case."""
+    """Use the same identity for §§ with and without a case, so that linking a § does not create a second finding."""
     return FindingCandidate(FindingKind.LATER_PARAGRAPH, "I3", sentence, case.case_id, paragraph_id, "unruled")
 
 
 def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[FindingCandidate]:
+    """Yield the §§ in a case where the deciding body decided in free text only."""
     for signed in queries.list_signed(session, case.case_id):
         if signed.ruling or signed.paragraph_id is None or not case.was_open_on(signed.meeting_on):
             continue
         matter = find_matter(session, case.case_id)
         is_deciding_body = matter.is_decided_by(signed.body_id) if matter else signed.body_id == board_id
-        if not is_deciding_body or (matter and _is_dealt_with(matter, signed)):
+        if not is_deciding_body or (matter and _is_handled_elsewhere(matter, signed)):
             continue
-        if unruled.list_unanswered_words(session, signed.paragraph_id):
+        if unruled.list_unconfirmed_clauses(session, signed.paragraph_id):
             sentence = (
                 f"Paragrafen hör till ärendet om {case.title}, men beslutet finns bara som text och har inte fått "
                 "verkan. Kontrollera om den avgör eller ändrar något."
@@ -61,14 +69,15 @@ def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[
             yield _build_candidate(case, signed.paragraph_id, sentence)
 
 
-def _is_dealt_with(matter: Matter, signed: DecisionRecorded) -> bool:
-    """Tell whether the § has had a ruling, is overtaken, or is already somebody's task or another finding."""
+def _is_handled_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
+    """Return whether the § awaits or has a ruling, is superseded by a later one, or is covered by another check."""
     awaiting = matter.find_awaiting()
     if awaiting and awaiting.record_id == signed.record_id:
         return True
     if unruled.has_applied_ruling(matter.session, signed.record_id) or lifecycle.has_later_ruling(matter, signed):
         return True
-    # ``legacy`` reads the text-only §§ that follow a decision.
+    # Either a ruling from this § or a later one is in effect, or this is a text-only § that follows a decision.
+    # The check in ``legacy`` reports the latter.
     return any(
         effect.record_id >= signed.record_id or (signed.text_only and not effect.ruling.verdict.postpones)
         for effect in matter.list_effects()
@@ -78,12 +87,13 @@ def _is_dealt_with(matter: Matter, signed: DecisionRecorded) -> bool:
 def _check_caseless(
     session: Session, cases: Sequence[FundingCase], board_id: int, meeting_id: int | None = None
 ) -> Iterator[FindingCandidate]:
+    """Yield the §§ without a case that mention an application or a grant, and do more than take note of it."""
     for paragraph, meeting in unruled.list_caseless(session, board_id, meeting_id):
         if not paragraph.texts:
             continue
         open_cases = [case for case in cases if case.was_open_on(meeting.held_on)]
         for case in list_named_cases(open_cases, [paragraph.heading, *paragraph.texts]):
-            if not only_takes_note(unruled.list_unanswered_words(session, paragraph.id), case.name):
+            if not only_takes_note(unruled.list_unconfirmed_clauses(session, paragraph.id), case.name):
                 sentence = (
                     f"Paragrafen nämner {case.title}, men hör inte till något ärende och har inte fått verkan. "
                     "Kontrollera om den avgör eller ändrar något."
@@ -92,7 +102,7 @@ def _check_caseless(
 
 
 def can_link(session: Session, finding: DecisionFinding) -> bool:
-    """Tell whether an open finding is about a § without a case, which could rule on the finding's matter."""
+    """Return whether the finding is open, its § has no case, and its case has a matter that can take a ruling."""
     paragraph = findings.find_paragraph(session, finding)
     if finding.closed_at or paragraph is None or paragraph.case_id is not None:
         return False
@@ -100,16 +110,18 @@ def can_link(session: Session, finding: DecisionFinding) -> bool:
 
 
 def can_unlink(session: Session, finding: DecisionFinding) -> bool:
-    """Tell whether the finding's § was signed without its case, and nothing rests on the link yet."""
+    """Return whether the § was linked to the case after signing, and no ruling from it has taken effect yet."""
     paragraph = findings.find_paragraph(session, finding)
     if paragraph is None or paragraph.record_id is None or paragraph.case_id != finding.case_id:
         return False
-    frozen = findings.find_frozen_row(session, paragraph.id)
-    return frozen is not None and not frozen["dnr"] and not unruled.has_applied_ruling(session, paragraph.record_id)
+    as_signed = findings.find_frozen_row(session, paragraph.id)
+    if as_signed is None or as_signed["dnr"]:  # "dnr" is the case number in the signed minutes
+        return False
+    return not unruled.has_applied_ruling(session, paragraph.record_id)
 
 
 def _lock_finding(session: Session, key: str) -> DecisionFinding:
-    """Return the finding with its matter locked, as a stated ruling locks it."""
+    """Lock and return a finding. Its matter is locked too, so that no ruling can be entered meanwhile."""
     finding = next(row for row in findings.list_related(session, key, locked=True) if row.key == key)
     if matter := find_matter(session, finding.case_id):
         matter.lock()
@@ -117,40 +129,40 @@ def _lock_finding(session: Session, key: str) -> DecisionFinding:
 
 
 def link_paragraph(session: Session, *, actor: Actor, key: str) -> None:
-    """Register a finding's signed § in the finding's case, so that two people can state its ruling."""
+    """Register a finding's § in the finding's case. One person can then enter its ruling, and another confirm it."""
     finding = _lock_finding(session, key)
     if not can_link(session, finding):
         raise DomainError("matter.findings_changed")
-    row = db.require(findings.find_paragraph(session, finding))
+    paragraph = db.require(findings.find_paragraph(session, finding))
     case = register_queries.get_case(session, db.require(finding.case_id))
-    facts = minutes.load_minutes(session, row.meeting_id)
-    paragraph = facts.by_id(row.id)
+    facts = minutes.load_minutes(session, paragraph.meeting_id)
+    paragraph_facts = facts.by_id(paragraph.id)
     record = register_records.register_decision(
         session,
         actor=actor,
         case_id=case.id,
-        meeting_on=facts.day_of(paragraph.place),
+        meeting_on=facts.day_of(paragraph_facts.place),
         body_name=facts.body_name,
-        paragraph_label=paragraph.label,
-        file_version_id=db.require(evidence.find_holding_version(session, row.id)).file_version_id,
+        paragraph_label=paragraph_facts.label,
+        file_version_id=db.require(evidence.find_holding_version(session, paragraph.id)).file_version_id,
     )
-    row.case = case
-    row.record_id = record.id
+    paragraph.case = case
+    paragraph.record_id = record.id
     lifecycle.record_audit(session, actor, case, "linked", f"kopplade {finding.reference} till ärendet")
 
 
 def unlink_paragraph(session: Session, *, actor: Actor, key: str) -> None:
-    """Take back :func:`link_paragraph`, and a stated ruling that nobody has confirmed."""
+    """Undo :func:`link_paragraph`, and delete any ruling that was entered for the § but not confirmed."""
     finding = _lock_finding(session, key)
     if not can_unlink(session, finding):
         raise DomainError("matter.findings_changed")
-    row = db.require(findings.find_paragraph(session, finding))
-    case = db.require(row.case)
-    record_id = db.require(row.record_id)
-    for stated in queries.list_unconfirmed(session, record_id):
-        session.delete(stated)
-    row.case = None
-    row.record_id = None
+    paragraph = db.require(findings.find_paragraph(session, finding))
+    case = db.require(paragraph.case)
+    record_id = db.require(paragraph.record_id)
+    for ruling in queries.list_unconfirmed(session, record_id):
+        session.delete(ruling)
+    paragraph.case = None
+    paragraph.record_id = None
     content = f"Beslut {finding.reference} registrerades i ärendet av misstag"
     register_records.register_record(session, actor=actor, case_id=case.id, dated=clock.today(), content=content)
     lifecycle.record_audit(session, actor, case, "unlinked", f"tog bort kopplingen till {finding.reference}")
