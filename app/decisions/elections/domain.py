@@ -1,4 +1,7 @@
-"""A signed election of chair or vice chair, set against the seats (FinsamL 17 §). Pure."""
+"""Compares a signed election of chair or vice chair with the register of seats (FinsamL 17 §). Pure.
+
+An election in the minutes does not change the seats by itself. The staff either enter it in the register or decline to.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -16,21 +19,23 @@ SENTENCES = {
 
 @dataclass(frozen=True, slots=True)
 class Election:
+    """One person's election to an office, as stated in an att-sats of a signed §."""
+
     paragraph_id: int
-    key: str  # of the wording, and of the election among those that it holds
+    key: str  # the clause's digest, and the election's index within the clause
     meeting_id: int
-    day: date  # the meeting's address
+    day: date  # identifies the meeting in URLs
     held_on: date
-    clause: str  # as corrected
+    clause: str  # with rättelser applied
     office: Office
-    person_id: int | None  # None: the words name no ledamot
+    person_id: int | None  # None if the clause names no known ledamot
     name: str
     first_day: date
     last_day: date | None
-    is_certain: bool  # written from stored facts, and not read from words
+    is_certain: bool  # the person and the days were stored with the clause, not parsed from its text
     is_being_corrected: bool
     is_entered: bool | None  # False: declined; None: unanswered
-    follows_entered_wording: bool  # a rättelse has replaced words that were entered
+    follows_entered_wording: bool  # an earlier wording was entered, and a rättelse has since replaced it
 
     @property
     def slug(self) -> str:
@@ -42,24 +47,30 @@ class Election:
 
 
 def is_in_register(election: Election, seats: Sequence[SeatFacts]) -> bool:
-    """Tell whether the seats already say what the election does, as after a re-election for the same time."""
-    held = [seat for seat in seats if seat.person_id == election.person_id and seat.role is election.office.role]
+    """Return whether the seats already match the election, as after a re-election for the same period."""
+    if election.follows_entered_wording:
+        return False
+    ledamot_seats = _list_ledamot_seats(election, seats)
     days = [election.first_day]
-    if election.last_day:
-        own = [seat for seat in seats if seat.person_id == election.person_id and seat.role in REGULAR_SEATS]
-        days += [election.last_day] if any(covers(seat, election.last_day) for seat in own) else []
-    return not election.follows_entered_wording and all(any(covers(seat, day) for seat in held) for day in days)
+    if election.last_day and any(covers(seat, election.last_day) for seat in ledamot_seats):
+        days.append(election.last_day)
+    office_seats = [seat for seat in ledamot_seats if seat.role is election.office.role]
+    return all(any(covers(seat, day) for seat in office_seats) for day in days)
+
+
+def _list_ledamot_seats(election: Election, seats: Sequence[SeatFacts]) -> list[SeatFacts]:
+    return [seat for seat in seats if seat.person_id == election.person_id and seat.role in REGULAR_SEATS]
 
 
 def is_current(
     election: Election, elections: Sequence[Election], seats: Sequence[SeatFacts], *, today: date, term_end: date
 ) -> bool:
-    """Tell whether an election still says who holds the office. ``term_end`` is that of its first day."""
+    """Return whether an election still decides who holds the office. ``term_end`` ends the term in which it begins."""
     if min(election.last_day or date.max, term_end) < today:
         return False
-    own = [seat for seat in seats if seat.person_id == election.person_id and seat.role in REGULAR_SEATS]
-    if own and all(seat.valid_to and seat.valid_to < today for seat in own):
-        return False
+    ledamot_seats = _list_ledamot_seats(election, seats)
+    if ledamot_seats and all(seat.valid_to and seat.valid_to < today for seat in ledamot_seats):
+        return False  # the person has left the board
     if any(_supersedes(later, election, today) for later in elections):
         return False
     has_later_holder = any(seat.valid_from > election.first_day for seat in list_holders(seats, election.office, today))
@@ -69,10 +80,10 @@ def is_current(
 def _supersedes(later: Election, election: Election, today: date) -> bool:
     if later.held_on <= election.held_on or later.first_day > today or later.is_entered is False:
         return False
-    is_same_person = later.person_id is not None and later.person_id == election.person_id
-    return is_same_person or (
-        later.office is election.office and (later.office is Office.CHAIR or not election.is_certain)
-    )
+    if later.person_id is not None and later.person_id == election.person_id:
+        return True
+    # There is only one chair, but a second vice chair need not replace the first.
+    return later.office is election.office and (later.office is Office.CHAIR or not election.is_certain)
 
 
 def list_replaceable(election: Election, elections: Sequence[Election], seats: Sequence[SeatFacts]) -> list[SeatFacts]:

@@ -1,4 +1,4 @@
-"""The office's reading of a signed election."""
+"""The form where the staff confirm who a signed § elected as chair or vice chair, and for which period."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -20,8 +20,8 @@ class EnterForm(forms.Form):
     last_day = forms.DateField("Till och med", description="Lämna tomt för resten av mandatperioden.")
     replaces_id = RadioField("Vem ersätts som vice ordförande?", validate_choice=False)
 
-    def offer(self, seats: Sequence[SeatFacts]) -> None:
-        """Offer the ledamöter and the vice chairs from the first day on."""
+    def set_choices(self, seats: Sequence[SeatFacts]) -> None:
+        """Fill in the choices: the ledamöter who can be elected, and the vice chairs who can be replaced."""
         day = self.first_day.data or self.first_day.object_data
         regulars = (seat for seat in seats if seat.role in REGULAR_SEATS and (seat.valid_to or day) >= day)
         self.person_id.choices = {_NOBODY: "Välj en ledamot"} | {str(seat.person_id): seat.name for seat in regulars}
@@ -34,7 +34,9 @@ class EnterForm(forms.Form):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        chosen = self.replaces_id.data
-        replaces_id = int(chosen) if chosen in (self.replaces_id.choices or ()) else 0
-        is_other = replaces_id not in {0, self.person_id.data}
-        return self.service_kwargs_except("replaces_id") | {"replaces_id": replaces_id if is_other else None}
+        """The arguments for ``enter_election``. A vice chair who is re-elected replaces nobody."""
+        choice = self.replaces_id.data
+        replaces_id = None
+        if choice in (self.replaces_id.choices or ()) and choice != _NOBODY and int(choice) != self.person_id.data:
+            replaces_id = int(choice)
+        return self.service_kwargs_except("replaces_id") | {"replaces_id": replaces_id}

@@ -1,4 +1,4 @@
-"""What the office has done about a signed election."""
+"""Stores whether the staff have entered a signed election of chair or vice chair in the register of seats."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from app.kernel.database.db import Base
 
 
 class ElectionAnswer(Base):
-    """An election has been entered among the seats, or declined. A rättelse of its words gives it another key."""
+    """The answer for one election: entered or declined. ``key`` depends on the wording, so a rättelse asks again."""
 
     __tablename__ = "election_answer"
 

@@ -1,4 +1,9 @@
-"""The elections of chair and vice chair in the board's signed §§, as the rättelser have left them."""
+"""Finds the elections of chair and vice chair in the board's signed minutes.
+
+One query fetches every signed att-sats that mentions "ordförande", and rättelser are applied to its text. If the clause
+was generated from a stored ``OfficeElection`` and is unchanged, that row says who was elected. Otherwise the names and
+days are parsed from the text, and the staff must confirm them.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -35,7 +40,7 @@ _LONGEST_TERM = timedelta(days=366 * MAX_TERM_YEARS)
 
 
 class _Row(NamedTuple):
-    """An att-sats, once for each combination of its §'s rättelser, stored elections and answers."""
+    """A row of ``_select_clauses``. The joins repeat each clause for every rättelse, stored election and answer."""
 
     paragraph_id: int
     meeting_id: int
@@ -58,6 +63,13 @@ class _Row(NamedTuple):
     is_entered: bool
 
 
+class _Elected(NamedTuple):
+    person_id: int | None
+    office: Office
+    first_day: date | None
+    last_day: date | None
+
+
 @dataclass(frozen=True, slots=True)
 class BoardElections:
     """The elections that are current or answered, oldest first, and all seats of the board."""
@@ -76,7 +88,8 @@ def load_elections(session: Session) -> BoardElections:
     today = clock.today()
     rows = db.fetch_all(session, _Row, _select_clauses(since=today - _LONGEST_TERM))
     paragraphs = [list(group) for _, group in groupby(rows, key=lambda row: row.paragraph_id)]
-    if not any(any(read_elections(clause)) for group in paragraphs for clause in _list_corrected_clauses(group)):
+    clauses = (clause for group in paragraphs for clause in _list_corrected_clauses(group))
+    if not any(any(read_elections(clause)) for clause in clauses):
         return BoardElections()
     seats = seat_queries.list_body_seats(session, body_id=organisation.get_board(session).id)
     charter = settings_queries.get_charter(session)
@@ -93,10 +106,12 @@ def load_elections(session: Session) -> BoardElections:
 
 
 def _list_corrected_clauses(rows: Sequence[_Row]) -> list[str]:
-    clauses = [" ".join(text.split()) for text in {row.position: row.text for row in rows}.values()]
-    for _, was, should_be in sorted(
-        {(row.correction_number, row.was, row.should_be) for row in rows if row.correction_number}
-    ):
+    """Return one §'s clauses, with its rättelser applied in order."""
+    text_by_position = {row.position: row.text for row in rows}
+    clauses = [" ".join(text.split()) for text in text_by_position.values()]
+    corrections = {(row.correction_number, row.was, row.should_be) for row in rows if row.correction_number}
+    for _, was, should_be in sorted(corrections):
+        # Clauses are stored without their leading "att", but a rättelse may quote it.
         clauses = [f"att {clause}".replace(was, should_be).removeprefix("att ") for clause in clauses]
     return clauses
 
@@ -117,16 +132,11 @@ def _read_clause(clause: str, rows: Sequence[_Row], seats: Sequence[SeatRow]) ->
     digest = digest_clause(clause)
     stored = next((row for row in rows if row.clause_digest == digest), None)
     names = {seat.person_id: seat.name for seat in seats}
-    found: list[tuple[int | None, Office, date | None, date | None]] = []
     if stored:
-        found.append((stored.person_id, stored.office, stored.first_day, stored.last_day))
-    for reading in () if stored else read_elections(clause):
-        named = (seat for seat in seats if seat.role in REGULAR_SEATS and mentions_name(reading.names, seat.name))
-        person_ids: Sequence[int | None] = sorted({seat.person_id for seat in named})
-        found += [
-            (person_id, reading.office, reading.first_day, reading.last_day) for person_id in person_ids or [None]
-        ]
-    for number, (person_id, office, first_day, last_day) in enumerate(found):
+        elected = [_Elected(stored.person_id, stored.office, stored.first_day, stored.last_day)]
+    else:
+        elected = list(_parse_elected(clause, seats))
+    for number, (person_id, office, first_day, last_day) in enumerate(elected):
         yield Election(
             paragraph_id=source.paragraph_id,
             key=f"{digest}-{number}",
@@ -146,16 +156,26 @@ def _read_clause(clause: str, rows: Sequence[_Row], seats: Sequence[SeatRow]) ->
         )
 
 
+def _parse_elected(clause: str, seats: Sequence[SeatRow]) -> Iterator[_Elected]:
+    for reading in read_elections(clause):
+        named = (seat for seat in seats if seat.role in REGULAR_SEATS and mentions_name(reading.names, seat.name))
+        person_ids: Sequence[int | None] = sorted({seat.person_id for seat in named})
+        for person_id in person_ids or [None]:
+            yield _Elected(person_id, reading.office, reading.first_day, reading.last_day)
+
+
 def _is_first_day_known(stored: _Row) -> bool:
-    """An election without a time holds from the meeting's day, if the meeting had only one."""
+    """Without a stated period, an election applies from the day of the meeting, provided that it lasted one day."""
     return stored.first_day is not None or not (stored.has_worded_term or stored.ends_on)
 
 
 @prepared
 def _select_clauses(*, since: date) -> Statement:
-    """Select all in one statement, since Översikt asks on every visit."""
-    waits = exists().where(CorrectionProposal.paragraph_id == Paragraph.id, CorrectionProposal.closed_at.is_(None))
-    waits = waits.where(CorrectionProposal.first_page.is_(None))
+    """Select everything in one statement, since Översikt runs it on every visit. "rdförande" matches both O and o."""
+    has_open_proposal = exists().where(
+        CorrectionProposal.paragraph_id == Paragraph.id, CorrectionProposal.closed_at.is_(None)
+    )
+    has_open_proposal = has_open_proposal.where(CorrectionProposal.first_page.is_(None))
     return (
         select(
             Paragraph.id.label("paragraph_id"),
@@ -165,7 +185,7 @@ def _select_clauses(*, since: date) -> Statement:
             Meeting.ends_on,
             DecisionClause.position,
             DecisionClause.text,
-            waits.label("is_being_corrected"),
+            has_open_proposal.label("is_being_corrected"),
             Correction.number.label("correction_number"),
             Correction.was,
             Correction.should_be,

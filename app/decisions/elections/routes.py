@@ -1,4 +1,8 @@
-"""An election's row after the meeting, its task, and the page where the office confirms it."""
+"""Pages for entering a signed election of chair or vice chair in the register of seats.
+
+Each election is a row in the checklist *Efter mötet* and a task on Översikt. A clear-cut election is entered straight
+from the checklist; any other needs the confirmation form.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +48,7 @@ def enter(day: date, key: str) -> ViewResponse:
             return flash_and_redirect(domain.SENTENCES["elections.changed"], "after.index", day=day)
         return redirect_to("after.index", day=day)
     form = EnterForm(data=asdict(election))
-    form.offer(board.seats)
+    form.set_choices(board.seats)
     if request.form.get("do") == "decline":
         if form.run_service(services.decline_election, actor=require_actor(), election=election):
             return flash_and_redirect("Uppdragen ändras inte.", "after.index", day=day)
@@ -74,8 +78,8 @@ def _build_row(session: Session, actor: Actor, board: BoardElections, election: 
     if not board.is_open(election):
         return replace(row, state="Registrerat", mark="done", is_done=True)
     replaced = [seat.name for seat in domain.list_replaceable(election, board.elections, board.seats)]
-    if question := _find_question(board, election, replaced):
-        return replace(row, note=question, state="Inte registrerat", actions=[Action("Registrera valet", href)])
+    if reason := _explain_why_form_is_needed(board, election, replaced):
+        return replace(row, note=reason, state="Inte registrerat", actions=[Action("Registrera valet", href)])
 
     def run(_answer: object) -> None:
         services.enter_election(
@@ -97,16 +101,16 @@ def _build_row(session: Session, actor: Actor, board: BoardElections, election: 
     )
 
 
-def _find_question(board: BoardElections, election: Election, replaced: list[str]) -> str:
-    """Say what keeps the press from entering an election; "" if nothing does."""
+def _explain_why_form_is_needed(board: BoardElections, election: Election, replaced: list[str]) -> str:
+    """Return why the election cannot be entered straight from the checklist, or "" if it can."""
     if election.is_being_corrected:
         return domain.SENTENCES["elections.being_corrected"]
     if election.follows_entered_wording:
         return "Paragrafen har rättats sedan uppdragen ändrades. Kontrollera vem som är vald, och från vilken dag."
     if not election.is_certain:
         return "Klubba har läst valet ur beslutets text. Bekräfta vem som är vald, och från vilken dag."
-    own = (seat for seat in board.seats if seat.person_id == election.person_id and seat.role in REGULAR_SEATS)
-    if not any(covers(seat, election.first_day) for seat in own):
+    seats = (seat for seat in board.seats if seat.person_id == election.person_id and seat.role in REGULAR_SEATS)
+    if not any(covers(seat, election.first_day) for seat in seats):
         return f"{election.name} är inte registrerad som ledamot den {format_day(election.first_day)}."
     if election.office is Office.VICE_CHAIR and replaced:
         return f"Ange om {election.name} ersätter {join_words(replaced, 'eller')} som vice ordförande."
@@ -114,7 +118,7 @@ def _find_question(board: BoardElections, election: Election, replaced: list[str
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """List the elections that are neither entered nor declined. Each is a task of its own, since rights follow it."""
+    """List a task for each election that is neither entered nor declined. Permissions depend on who is chair."""
     if not actor.may(MANAGE_ASSOCIATION):
         return []
     board = queries.load_elections(session)

@@ -1,4 +1,4 @@
-"""Entering a signed election among the seats, or declining to."""
+"""Enters a signed election of chair or vice chair in the register of seats, or records that the staff declined to."""
 
 from datetime import date
 
@@ -29,7 +29,7 @@ def enter_election(
     last_day: date | None = None,
     replaces_id: int | None = None,
 ) -> None:
-    """Change the seats as the office has read the election."""
+    """Give the person the office, with the values that the staff have confirmed, and mark the election as entered."""
     if _lock_unentered(session, election).is_being_corrected:
         raise DomainError("elections.being_corrected")
     give_office(
@@ -41,12 +41,12 @@ def enter_election(
         last_day=last_day,
         replaces_id=replaces_id,
     )
-    _answer(session, actor, election, is_entered=True)
+    _save_answer(session, actor, election, is_entered=True)
 
 
 def decline_election(session: Session, *, actor: Actor, election: Election) -> None:
     """Leave the seats as they are. The election can still be entered later."""
-    _answer(session, actor, _lock_unentered(session, election), is_entered=False)
+    _save_answer(session, actor, _lock_unentered(session, election), is_entered=False)
 
 
 def _lock_unentered(session: Session, election: Election) -> Election:
@@ -57,7 +57,7 @@ def _lock_unentered(session: Session, election: Election) -> Election:
     return current
 
 
-def _answer(session: Session, actor: Actor, election: Election, *, is_entered: bool) -> None:
+def _save_answer(session: Session, actor: Actor, election: Election, *, is_entered: bool) -> None:
     session.merge(
         ElectionAnswer(
             paragraph_id=election.paragraph_id, key=election.key, is_entered=is_entered, answered_at=clock.now()
