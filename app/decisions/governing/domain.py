@@ -1,4 +1,4 @@
-"""Which version of a styrdokument applies when, and who may read it. Pure."""
+"""Rules for governing documents (styrdokument): when each version applies, and who may read them. Pure."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -42,8 +42,10 @@ def compute_periods(first_days: Sequence[date], repealed_on: date | None) -> lis
         replaced_on = min(filter(None, [*first_days[index + 1 :], repealed_on]), default=None)
         if replaced_on is None:
             periods.append(Period(first_day, None))
+        elif first_day < replaced_on:
+            periods.append(Period(first_day, replaced_on - timedelta(days=1)))
         else:
-            periods.append(Period(first_day, replaced_on - timedelta(days=1)) if first_day < replaced_on else None)
+            periods.append(None)
     return periods
 
 

@@ -1,4 +1,4 @@
-"""Styrdokument and their decided versions."""
+"""Tables for governing documents (styrdokument) and their adopted versions."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from app.kernel.database.db import Base, enum_check
 
 
 class GoverningDocument(Base):
-    """A styrdokument, with the one new version that may be on its way to the board."""
+    """A governing document. The ``proposed_*`` columns hold a new version that the board has yet to decide on."""
 
     __tablename__ = "governing_document"
     __table_args__ = (enum_check("kind", GoverningKind),)
@@ -33,7 +33,7 @@ class GoverningDocument(Base):
     proposed_file_id: Mapped[int | None] = mapped_column(ForeignKey(FileVersion.id))
     proposed_from: Mapped[date | None]
     meeting_on: Mapped[date | None]  # while the proposal is on the board's agenda
-    awaiting_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # a § whose ruling is to be stated
+    awaiting_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # a signed § with no ruling yet
     settled_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # the last § to adopt or reject
 
     case: Mapped[Case] = relationship()
@@ -44,13 +44,13 @@ class GoverningDocument(Base):
         return any(other.is_correction and other.record_id == version.record_id for other in self.versions)
 
     def has_other_wording(self, version: GoverningVersion) -> bool:
-        """Say whether the version's file is, or may be, something else than the board decided."""
+        """Return whether the file may differ from what the board adopted: it is unchecked, or has been corrected."""
         check = version.wording_check
         return check is not None and (not check.completions or self.has_correction(version))
 
 
 class GoverningVersion(Base):
-    """A version that the gate has put into effect (it has a record), or that the office has registered."""
+    """A version that a signed § adopted (it has a ``record_id``), or that the office registered with a reference."""
 
     __tablename__ = "governing_version"
 
@@ -62,8 +62,9 @@ class GoverningVersion(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
     paragraph_label: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     reference: Mapped[str] = mapped_column(default="", info=holds.typed("Beslut om ett styrdokument"))
-    is_correction: Mapped[bool] = mapped_column(default=False)  # the same §'s file, with the board's changes
-    wording_check_id: Mapped[int | None] = mapped_column(ForeignKey(OwnDuty.id))  # if the § may have changed the file
+    is_correction: Mapped[bool] = mapped_column(default=False)  # a new file with the amendments made in the same §
+    # The office's duty to compare the file with the §, if the board may have amended the text at the meeting.
+    wording_check_id: Mapped[int | None] = mapped_column(ForeignKey(OwnDuty.id))
 
     file: Mapped[FileVersion] = relationship()
     wording_check: Mapped[OwnDuty | None] = relationship()

@@ -1,4 +1,7 @@
-"""The versions with their periods, as each reader may see them."""
+"""Queries for governing documents (styrdokument): which version applies when, and who may read it.
+
+A ``reader`` of None is the public.
+"""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -53,7 +56,7 @@ def _select_documents() -> Statement:
 
 
 def list_documents(session: Session, reader: Actor | None, *conditions: ColumnElement[bool]) -> list[GoverningDocument]:
-    """What is secret is read only by those who read the register (rule O3)."""
+    """List the documents that the reader may see. Confidential ones require access to the register (rule O3)."""
     documents = list_all(session, *conditions)
     ids = [] if READ_REGISTER.allows(reader) else [document.id for document in documents]
     secret = secrecy.map_grounds(session, GoverningDocument, ids)
@@ -69,6 +72,7 @@ def find_by_case(session: Session, case_id: int) -> GoverningDocument | None:
 
 
 def list_waiting(session: Session) -> Sequence[GoverningDocument]:
+    """List the documents whose proposed version is waiting to be put on an agenda."""
     statement = select(GoverningDocument).filter_by(meeting_on=None, awaiting_record_id=None)
     statement = statement.where(GoverningDocument.proposed_file_id.is_not(None))
     return session.scalars(statement.order_by(GoverningDocument.id)).all()
@@ -77,13 +81,16 @@ def list_waiting(session: Session) -> Sequence[GoverningDocument]:
 def is_proposal(session: Session, annex: Annex) -> bool:
     """Say whether the annex is the proposed file, under the item that would adopt it."""
     statement = select(AgendaItem).join(GoverningDocument, GoverningDocument.case_id == AgendaItem.case_id)
-    is_this = AgendaItem.id == annex.agenda_item_id, GoverningDocument.proposed_file_id == annex.file_version_id
-    item = session.scalar(statement.where(*is_this))
+    conditions = AgendaItem.id == annex.agenda_item_id, GoverningDocument.proposed_file_id == annex.file_version_id
+    item = session.scalar(statement.where(*conditions))
     return bool(item and item.ruling)
 
 
 def is_adopted_as_sent(session: Session, document: GoverningDocument, paragraph_id: int) -> bool:
-    """Say whether the §'s only annex is the proposed file, as last sent, and nothing was written at the table."""
+    """Return whether the § adopted the proposed file exactly as it was sent out with the last summons.
+
+    The file must be the §'s only annex, and no text may have been added to the § at the meeting.
+    """
     meeting = get_meeting(session, session.get_one(Paragraph, paragraph_id).meeting_id)
     facts = load_minutes(session, meeting.id)
     (paragraph,) = (row for row in facts.paragraphs if row.id == paragraph_id)
@@ -100,11 +107,11 @@ def is_adopted_as_sent(session: Session, document: GoverningDocument, paragraph_
 
 
 def list_versions(session: Session, reader: Actor | None, documents: Sequence[GoverningDocument]) -> list[VersionRow]:
-    """List the documents' versions, each one's latest first."""
+    """List each document's versions, latest first. A version whose § a court has stayed or annulled has no period."""
     checksums = {version.file.sha256 for document in documents for version in document.versions}
-    secret = {} if READ_REGISTER.allows(reader) else secrecy.map_file_grounds(session, checksums)
+    secret_files = {} if READ_REGISTER.allows(reader) else secrecy.map_file_grounds(session, checksums)
     appeals = select(Appeal).where(Appeal.record_id.in_(select(GoverningVersion.record_id)))
-    stopped = {
+    court_statuses = {
         appeal.record_id: appeal.course.status
         for appeal in (session.scalars(appeals) if checksums else ())
         if classify_appeal(appeal.course) in {DoubtKind.ANNULLED, DoubtKind.STAYED}
@@ -112,13 +119,15 @@ def list_versions(session: Session, reader: Actor | None, documents: Sequence[Go
     rows = []
     for document in documents:
         versions = sorted(document.versions, key=lambda version: (version.decided_on, version.applies_from, version.id))
-        first_days = {version: version.applies_from for version in versions if version.record_id not in stopped}
+        first_days = {version: version.applies_from for version in versions if version.record_id not in court_statuses}
         periods = dict(zip(first_days, compute_periods(list(first_days.values()), document.repealed_on), strict=True))
         for version in reversed(versions):
             is_withheld = document.has_other_wording(version) and not READ_REGISTER.allows(reader)
-            is_readable = version.file.sha256 not in secret and not is_withheld
+            is_readable = version.file.sha256 not in secret_files and not is_withheld
             rows.append(
-                VersionRow(document, version, periods.get(version), is_readable, stopped.get(version.record_id, ""))
+                VersionRow(
+                    document, version, periods.get(version), is_readable, court_statuses.get(version.record_id, "")
+                )
             )
     return rows
 
@@ -135,12 +144,13 @@ def list_delegation_rules(session: Session, reader: Actor, day: date) -> list[Ve
 
 
 def list_published(session: Session, today: date) -> list[VersionRow]:
-    """The one gate to the web: public, in force, as decided, not secret, and with every finding approved."""
+    """List the versions to show on the web: public, in force, readable by anybody, and with no unapproved finding."""
     rows = list_applying(session, None, today, today, GoverningDocument.is_public.is_(True))
     return [row for row in rows if row.is_readable and not list_findings(session, [row.version.file])]
 
 
 def list_findings(session: Session, files: Iterable[FileVersion]) -> list[FileFinding]:
+    """List the sensitive data that screening has found in the files, and that nobody has approved for publishing."""
     findings = screening.list_file_findings(session, {file.sha256: file.filename for file in files})
     return screening.list_unapproved_findings(session, findings)
 

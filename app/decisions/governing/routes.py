@@ -1,4 +1,4 @@
-"""The list of styrdokument, each one's versions, the office's forms, and the public list."""
+"""Pages for governing documents (styrdokument): the list, the versions, the office's forms, and the public list."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def _get_version(document_id: int, version_id: int) -> VersionRow:
     return db.or_404(next((row for row in rows if row.version.id == version_id and row.is_readable), None))
 
 
-def _map_places(rows: Iterable[VersionRow]) -> dict[DecisionCited, str]:
+def _map_decision_urls(rows: Iterable[VersionRow]) -> dict[DecisionCited, str]:
     return map_decision_urls(db.session(), require_actor(), {row.cited for row in rows if row.cited})
 
 
@@ -78,7 +78,7 @@ def index() -> ViewResponse:
         "decisions/governing/index.html",
         day=day,
         rows=rows,
-        places=_map_places(rows),
+        places=_map_decision_urls(rows),
         others=[document for document in documents if document not in applying and (may_keep or document.versions)],
         withheld=withheld,
         board_id=board_id,
@@ -97,7 +97,7 @@ def show(document_id: int) -> ViewResponse:
 @pages.post(_DOCUMENT)
 @requires(KEEP_GOVERNING)
 def release(document_id: int) -> ViewResponse:
-    """Approve the findings that keep the present or a coming version off the web."""
+    """Approve the screening findings that keep the current or a future version from being published."""
     return _show_or_release(document_id)
 
 
@@ -108,9 +108,9 @@ def _show_or_release(document_id: int) -> ViewResponse:
     document = _get_document(document_id)
     rows = queries.list_versions(session, actor, [document])
     may_keep = actor.may(KEEP_GOVERNING)
-    outgoing = [row.version.file for row in rows if row.applies(today, date.max)]
-    outgoing += filter(None, [document.proposed_file])
-    findings = queries.list_findings(session, outgoing) if may_keep and document.is_public else []
+    files_to_publish = [row.version.file for row in rows if row.applies(today, date.max)]
+    files_to_publish += filter(None, [document.proposed_file])
+    findings = queries.list_findings(session, files_to_publish) if may_keep and document.is_public else []
     form = forms.ReleaseForm(version=editing.content_version([(each.sha256, each.description) for each in findings]))
     if form.validate_on_submit() and form.run_service(
         approve_findings, actor=actor, findings=findings, reason=form.release_reason.data or ""
@@ -120,7 +120,7 @@ def _show_or_release(document_id: int) -> ViewResponse:
         "decisions/governing/show.html",
         document=document,
         rows=rows,
-        places=_map_places(rows),
+        places=_map_decision_urls(rows),
         findings=findings,
         is_published=any(row.document is document for row in queries.list_published(session, today)),
         reviews=own_duties.list_occurrences(session, own_duties.list_for_case(session, document.case_id), today),
@@ -242,7 +242,7 @@ def public_index() -> ViewResponse:
 @pages.get("/styrdokument/<int:document_id>")
 @requires(PUBLIC)
 def public_file(document_id: int) -> ViewResponse:
-    """Send the version that applies today. The upload's own name has not been screened."""
+    """Send today's version. It is named after the document, since the uploaded file's name has not been screened."""
     rows = queries.list_published(db.session(), clock.today())
     row = db.or_404(next((row for row in rows if row.document.id == document_id), None))
     stored = row.version.file

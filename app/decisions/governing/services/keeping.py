@@ -1,4 +1,8 @@
-"""Adding styrdokument, and registering, proposing and correcting their versions."""
+"""The office's changes to governing documents (styrdokument).
+
+A new version is either proposed to the board, whose signed § then puts it into effect (see ``matter``), or registered
+directly, if it was decided by the members or outside Klubba.
+"""
 
 from __future__ import annotations
 
@@ -97,7 +101,7 @@ def edit_document(session: Session, *, actor: Actor, document: GoverningDocument
 def _end_or_resume_reviews(
     session: Session, actor: Actor, document: GoverningDocument, repealed_on: date | None
 ) -> None:
-    """End the reviews with a repeal. They carry its day, so that they can be resumed if it is taken back."""
+    """End the document's review duties when it is repealed, or resume those that ended with a repeal that is undone."""
     wording_check_ids = {version.wording_check_id for version in document.versions}
     for duty in list_for_case(session, document.case_id):
         if duty.ended_on == document.repealed_on and duty.id not in wording_check_ids:
@@ -115,7 +119,7 @@ def _register_file(
     actor: Actor,
     document: GoverningDocument,
     upload: Upload,
-    what: str,
+    description: str,
     after: FileVersion | None = None,
 ) -> FileVersion:
     file = files.store(
@@ -128,7 +132,7 @@ def _register_file(
         content=upload.content,
         after=after,
     )
-    content = f"{document.name}, {what}"
+    content = f"{document.name}, {description}"
     register_records.register_record(
         session, actor=actor, case_id=document.case_id, content=content, file_version_ids=[file.id]
     )
@@ -136,7 +140,7 @@ def _register_file(
 
 
 def register_version(session: Session, *, actor: Actor, document: GoverningDocument, decided: DecidedVersion) -> None:
-    """Register the members' decisions, or an earlier one. It never stands in for a § that has a ruling."""
+    """Register a version decided by the members or outside Klubba. Refused for a day when the board ruled on it."""
     GoverningMatter(session, document).lock()
     if decided.file is None:
         raise DomainError("governing.no_file", field="file")
@@ -149,9 +153,8 @@ def register_version(session: Session, *, actor: Actor, document: GoverningDocum
     ruled_days = [signed.meeting_on for signed in list_signed(session, document.case_id) if signed.ruling]
     if decided_on in [document.meeting_on, *ruled_days]:
         raise DomainError("governing.in_minutes", field="decided_on")
-    if document.proposed_file and decided_on >= max(
-        (version.decided_on for version in document.versions), default=date.max
-    ):
+    latest_decided_on = max((version.decided_on for version in document.versions), default=date.max)
+    if document.proposed_file and decided_on >= latest_decided_on:
         raise DomainError("governing.proposed")
     file = _register_file(session, actor, document, decided.file, f"gäller från {first_day}")
     document.versions.append(
@@ -163,7 +166,7 @@ def register_version(session: Session, *, actor: Actor, document: GoverningDocum
 def correct_file(
     session: Session, *, actor: Actor, document: GoverningDocument, version: GoverningVersion, file: Upload
 ) -> None:
-    """Add the wording that the board decided, beside the file that it had before it."""
+    """Add a file with the board's amendments, as a new version from the same §. The proposed file is kept."""
     if version.record_id is None:
         raise DomainError("governing.not_adopted")
     stored = _register_file(session, actor, document, file, f"med ändringarna i {version.paragraph_label}")
@@ -175,7 +178,7 @@ def correct_file(
 
 
 def remove_version(session: Session, *, actor: Actor, document: GoverningDocument, version: GoverningVersion) -> None:
-    """Take back the office's own registration. Its file stays in the register."""
+    """Remove a version or a corrected file that the office added by mistake. The file stays in the register."""
     if version.record_id and not version.is_correction:
         raise DomainError("governing.adopted")
     sentence = f"tog bort en felregistrerad version från {version.applies_from}"
@@ -187,7 +190,9 @@ def remove_version(session: Session, *, actor: Actor, document: GoverningDocumen
 def _lock_for_proposal(session: Session, document: GoverningDocument) -> GoverningMatter:
     matter = GoverningMatter(session, document)
     matter.lock()
-    has_begun = any(each.ruling and each.meeting.state not in AGENDA_OPEN for each in list_deciding(matter))
+    has_begun = any(
+        treatment.ruling and treatment.meeting.state not in AGENDA_OPEN for treatment in list_deciding(matter)
+    )
     if has_begun or document.awaiting_record_id:
         raise DomainError("matter.meeting_begun")
     return matter
@@ -221,14 +226,14 @@ def propose_version(
 
 
 def follow_replaced_proposal(session: Session, actor: Actor | None, case_id: int) -> None:
-    """Give a reinstated meeting's item the file and the day that were proposed while the meeting was cancelled."""
+    """When a cancelled meeting is reinstated, update its agenda item if the proposal was replaced in the meantime."""
     document = queries.find_by_case(session, case_id)
     if actor is None or document is None or document.proposed_file is None:
         return
     matter = GoverningMatter(session, document)
     for treatment in list_open_treatments(session, case_id):
         if treatment.ruling and not treatment.paragraph:
-            matter.catch_up(actor, treatment.meeting.id, treatment.ruling)
+            matter.update_agenda_item(actor, treatment.meeting.id, treatment.ruling)
 
 
 def withdraw_proposal(session: Session, *, actor: Actor, document: GoverningDocument) -> None:
@@ -241,12 +246,14 @@ def withdraw_proposal(session: Session, *, actor: Actor, document: GoverningDocu
 def _take_off_agenda(session: Session, actor: Actor, document: GoverningDocument) -> None:
     """Remove the proposal's item. Other items in the case, such as a review, stay."""
     treatments = list_open_treatments(session, document.case_id)
-    other_ids = {each.meeting.id for each in treatments} - {each.meeting.id for each in treatments if each.ruling}
+    proposal_meeting_ids = {treatment.meeting.id for treatment in treatments if treatment.ruling}
+    other_ids = {treatment.meeting.id for treatment in treatments} - proposal_meeting_ids
     agenda_services.take_case_off_agenda(session, actor, document.case_id, keep_meeting_ids=other_ids)
     document.meeting_on = None
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """List the governing documents through which people outside the office can read any of the files in ``rows``."""
     has_file = GoverningDocument.versions.any(GoverningVersion.file_version_id.in_(rows.get(secrecy.FILES, ())))
     readable = queries.list_versions(session, None, queries.list_documents(session, None, has_file))
     return [

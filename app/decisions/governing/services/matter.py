@@ -1,4 +1,8 @@
-"""A proposed version of a styrdokument as a matter before the board."""
+"""Lets the board decide on a proposed version of a governing document (styrdokument).
+
+``GoverningMatter`` implements ``Matter``, the interface through which the agenda and the minutes handle anything that
+the board rules on. When the § is signed, ``on_adopted`` turns the proposal into a version.
+"""
 
 from __future__ import annotations
 
@@ -40,13 +44,13 @@ def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     return tuple(GoverningMatter(session, document).build_proposal() for document in queries.list_waiting(session))
 
 
-def _name_version(file: FileVersion) -> str:
-    """The files of one proposal are versions of one stored document."""
+def _format_version_key(file: FileVersion) -> str:
+    """Return "stored document id:number". Replacing a proposal's file keeps the id and raises the number."""
     return f"{file.document_id}:{file.number}"
 
 
 class GoverningMatter(Matter):
-    """An adopted version is not ruled on again: a new one is proposed in the same case."""
+    """The document's current proposal. An adopted version is never revised; a new one is proposed in the same case."""
 
     has_amendable_wording = True
 
@@ -74,7 +78,7 @@ class GoverningMatter(Matter):
 
     @property
     def version(self) -> str:
-        return _name_version(self.document.proposed_file) if self.document.proposed_file else ""
+        return _format_version_key(self.document.proposed_file) if self.document.proposed_file else ""
 
     @property
     def fields(self) -> tuple[TermField, ...]:
@@ -100,11 +104,9 @@ class GoverningMatter(Matter):
     def list_cautions(self, ruling: MatterRuling) -> list[str]:
         day = ruling.terms.get(_FIRST_DAY)
         is_backdated = day and date.fromisoformat(str(day)) < (self.document.meeting_on or date.min)
-        return (
-            ["Dokumentet börjar gälla före sammanträdet. Ändra datumet om det inte är avsikten."]
-            if is_backdated
-            else []
-        )
+        if is_backdated:
+            return ["Dokumentet börjar gälla före sammanträdet. Ändra datumet om det inte är avsikten."]
+        return []
 
     def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:  # noqa: ARG002
         return self.title, db.require(self.document.proposed_file).id
@@ -121,10 +123,13 @@ class GoverningMatter(Matter):
         )
 
     def list_effects(self) -> list[Effect]:
-        """Only the last § counts, and none beside a new proposal, which a rättelse of it could otherwise adopt."""
+        """Return the adoption made by the last deciding §.
+
+        Return nothing while a new proposal is pending, or a rättelse of that § could adopt the new proposal.
+        """
         record_id = None if self.is_undecided else self.document.settled_record_id
         return [
-            Effect(record_id, self._build_adoption(version.applies_from, _name_version(version.file)))
+            Effect(record_id, self._build_adoption(version.applies_from, _format_version_key(version.file)))
             for version in self.document.versions
             if record_id and version.record_id == record_id and not version.is_correction
         ]
@@ -137,7 +142,7 @@ class GoverningMatter(Matter):
         self.session.refresh(self.document, with_for_update={"of": GoverningDocument})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
-        """Take up a proposal that has waited, unless that would backdate it unawares."""
+        """Put a waiting proposal on an agenda. Refused if it would take effect before the meeting."""
         first_day = self.document.proposed_from
         if first_day and first_day < get_meeting(self.session, meeting_id).held_on:
             raise DomainError("governing.day_passed", day=format_day(first_day))
@@ -146,21 +151,21 @@ class GoverningMatter(Matter):
     def place(self, actor: Actor, meeting_id: int) -> None:
         item = find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id)
         proposal = self.build_proposal()
-        if item:  # it may be a review of the document, with words of its own
+        if item:  # keep the text of an existing item, such as a review of the document
             proposal = replace(
                 proposal, background=item.background, clauses=() if item.ruling else tuple(item.free_texts)
             )
         place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=proposal)
 
-    def catch_up(self, actor: Actor, meeting_id: int, former: MatterRuling) -> None:
-        """Give the item with the ``former`` ruling today's file and first day. The office's own words stay."""
+    def update_agenda_item(self, actor: Actor, meeting_id: int, former: MatterRuling) -> None:
+        """Replace the file and first day of the item's ``former`` ruling with the current ones. Other text stays."""
         ruling = self._build_adoption(self.document.proposed_from, self.version)
         if (former.version, former.terms) == (ruling.version, ruling.terms):
             return
         item = db.require(find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id))
         file_id = db.require(self.document.proposed_file).id
         for annex in list_item_annexes(self.session, item):
-            if _name_version(annex.file_version) == former.version:
+            if _format_version_key(annex.file_version) == former.version:
                 renew_annex(self.session, actor=actor, meeting=item.meeting, annex=annex, file_version_id=file_id)
         replace_ruling(self.session, actor, item, ruling)
 
@@ -181,7 +186,7 @@ class GoverningMatter(Matter):
                 decided_on=signed.meeting_on,
                 record_id=signed.record_id,
                 paragraph_label=signed.paragraph_label,
-                wording_check=wording.add_check_if_in_doubt(self.session, document, signed),
+                wording_check=wording.add_check_if_needed(self.session, document, signed),
             )
             document.versions.append(version)
         self.await_ruling(None)
@@ -199,10 +204,10 @@ class GoverningMatter(Matter):
         record_audit(self.session, actor, self.document, "put_off", sentence)
 
     def list_printed_rulings(self) -> list[MatterRuling]:
-        return []  # no release has stored one as words alone
+        return []  # these rulings have always been stored as data, so none is matched by its text
 
     def may_rest_on_text(self, signed: DecisionRecorded) -> bool:
-        """An earlier § in the case, such as a review, did not have this proposal before it."""
+        """Only the awaited § can have decided this proposal; earlier §§ in the case were about something else."""
         return signed.record_id == self.document.awaiting_record_id
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:

@@ -1,4 +1,8 @@
-"""Whether the proposed file is what the board adopted. If its § leaves a doubt, the office gets a duty to check it."""
+"""Makes sure that the file of an adopted governing document has the wording that the board decided.
+
+The board may amend a proposal at the meeting. If its § suggests that, the office gets a duty to compare the file with
+the §, and either uploads a corrected file or marks the duty as done.
+"""
 
 from __future__ import annotations
 
@@ -27,12 +31,12 @@ _ADVICE = (
 
 
 def refuse_removal(session: Session, annex: Annex) -> None:
-    """An item that lost the proposed file would still adopt it."""
+    """Refuse to remove the proposed file from its agenda item, which would still adopt it."""
     if queries.is_proposal(session, annex):
         raise DomainError("governing.proposed_annex")
 
 
-def add_check_if_in_doubt(session: Session, document: GoverningDocument, signed: DecisionRecorded) -> OwnDuty | None:
+def add_check_if_needed(session: Session, document: GoverningDocument, signed: DecisionRecorded) -> OwnDuty | None:
     if signed.paragraph_id and queries.is_adopted_as_sent(session, document, signed.paragraph_id):
         return None
     note = _ADVICE.format(label=signed.paragraph_label)
@@ -41,11 +45,11 @@ def add_check_if_in_doubt(session: Session, document: GoverningDocument, signed:
 
 
 def follow_correction(session: Session, actor: Actor, document: GoverningDocument, version: GoverningVersion) -> None:
-    """A corrected file does the check, and the check is open again when the last one is removed."""
+    """Complete the check when a corrected file is uploaded, and reopen it when the last such file is removed."""
     is_corrected = document.has_correction(version)
     checks = (other.wording_check for other in document.versions if other.record_id == version.record_id)
     for check in filter(None, checks):
-        if is_corrected and 1 in own_duties.map_open_days(check):
+        if is_corrected and 1 in own_duties.map_open_days(check):  # a check has a single occurrence, number 1
             note = "En rättad fil är uppladdad."
             own_duties.mark_done(session, actor=actor, duty=check, number=1, done_on=clock.today(), note=note)
         elif check.completions and not is_corrected:
