@@ -1,4 +1,7 @@
-"""When a duty falls due, and at which meeting it comes up. Pure."""
+"""Rules for the office's own duties: deadlines that it sets for itself, once or recurring. Pure.
+
+Each time that a duty falls due is an occurrence. A duty for the board is queued for a meeting before its due day.
+"""
 
 from calendar import monthrange
 from collections.abc import Collection, Sequence
@@ -43,10 +46,10 @@ SUGGESTIONS = (
 
 @dataclass(frozen=True, slots=True)
 class Schedule:
-    """Occurrences are numbered from 1, so that one stays the same when its day is moved."""
+    """A duty's due days. Occurrences are numbered from 1, and keep their numbers when the days are changed."""
 
-    anchor_number: int
-    due_on: date  # of that occurrence
+    anchor_number: int  # the occurrence that is due on ``due_on``; the others are computed from it
+    due_on: date
     recurrence: Recurrence
 
     def compute_day(self, number: int) -> date:
@@ -56,7 +59,8 @@ class Schedule:
     def map_open_days(self, done_numbers: Collection[int], through: date) -> dict[int, date]:
         """Map the occurrences that are not done to their days, up to and including the first after ``through``."""
         days = {}
-        for number in range(1, self.anchor_number + 1) if self.recurrence is Recurrence.NEVER else count(1):
+        numbers = range(1, self.anchor_number + 1) if self.recurrence is Recurrence.NEVER else count(1)
+        for number in numbers:
             if number not in done_numbers:
                 days[number] = self.compute_day(number)
                 if days[number] > through:
@@ -65,23 +69,24 @@ class Schedule:
 
 
 def choose_agenda_day(due_on: date, meeting_days: Sequence[date], today: date) -> date | None:
-    """Return the day from which a duty is to be taken up, or None while it is too early to wait for it.
+    """Return the day of the meeting to queue a duty for, or None if it is too early to queue it.
 
-    That is the last of the coming meetings before it is due. The last planned meeting counts only if it is close,
-    since more will be planned.
+    That is the last coming meeting on or before the due day. If there is none, the due day itself is used.
     """
-    last = max((day for day in meeting_days if day <= due_on), default=due_on)
-    if due_on - last > _LONGEST_BREAK and last == max(meeting_days):
-        return None
-    return last if last - today <= _QUEUE_LEAD_TIME or last == min(meeting_days, default=None) else None
+    day = max((meeting_day for meeting_day in meeting_days if meeting_day <= due_on), default=due_on)
+    if due_on - day > _LONGEST_BREAK and day == max(meeting_days):
+        return None  # a meeting closer to the due day has yet to be planned
+    is_next_meeting = day == min(meeting_days, default=None)
+    return day if is_next_meeting or day - today <= _QUEUE_LEAD_TIME else None
 
 
 def is_done_by(clauses: Sequence[str], proposal: Sequence[str]) -> bool:
-    """Only a § that adopts the standing proposal does the duty by itself. Of any other, the office is asked."""
+    """Return whether a § adopted the duty's standing proposal unchanged, which completes the duty automatically."""
     return bool(proposal) and set(clauses) == set(proposal)
 
 
 def choose_open_tag(due_on: date, today: date, *, is_ended: bool) -> tuple[str, str]:
+    """Return the style and the label of the status tag for an occurrence that is not done."""
     if is_ended:
         return "skipped", "Inte gjort"
     if due_on < today:

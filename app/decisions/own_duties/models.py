@@ -1,4 +1,4 @@
-"""The duties, and the occurrences that are done. The open ones are computed."""
+"""Tables for the office's own duties and their completed occurrences. Open occurrences are computed, not stored."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from app.meetings.agenda.models import WaitingMatter
 
 
 class OwnDuty(Base):
-    """Something to do by a day. With a body, it is done by that body's decision."""
+    """A deadline that the office tracks, once or recurring. With a ``body_id``, that body's decision completes it."""
 
     __tablename__ = "own_duty"
     __table_args__ = (enum_check("recurrence", Recurrence),)
@@ -48,12 +48,12 @@ class OwnDuty(Base):
 
     @property
     def next_occurrence(self) -> tuple[int, date]:
-        """The number and day of the first that is open, or else of the last."""
+        """The number and due day of the first open occurrence, or of the last one if all are done."""
         return next(iter(self.map_open_days(date.min).items()), (self.anchor_number, self.due_on))
 
 
 class OwnDutyDone(Base):
-    """An occurrence that a signed § has done, or that the office has marked as done."""
+    """A completed occurrence: decided in a signed §, or marked as done by the office."""
 
     __tablename__ = "own_duty_done"
     __table_args__ = (UniqueConstraint("duty_id", "number"),)

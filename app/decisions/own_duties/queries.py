@@ -1,4 +1,8 @@
-"""The duties, their occurrences, and the matters that they wait as."""
+"""Queries for the office's own duties: deadlines that it sets for itself, once or recurring.
+
+Each time that a duty falls due is a numbered occurrence. An occurrence for the board is queued for an agenda as a
+``WaitingMatter``, whose ``part`` is that number.
+"""
 
 from collections.abc import Iterator, Sequence
 from datetime import date
@@ -25,6 +29,7 @@ from app.meetings.minutes.queries import load_minutes
 
 _RECORD_CHOICES = 100
 _SIGNED = (MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL)
+# Not ended, and either recurring or not yet done.
 _IS_ACTIVE = OwnDuty.ended_on.is_(None) & (
     (OwnDuty.recurrence != domain.Recurrence.NEVER)
     | ~select(OwnDutyDone.id)
@@ -56,12 +61,13 @@ def get_duty(session: Session, duty_id: int) -> OwnDuty:
 
 
 def select_open_by_person(_after: date) -> Select[*tuple[Any, ...]]:
+    """Select the active duties with the person responsible, for the handover when that person leaves."""
     columns = OwnDuty.responsible_id.label("person_id"), OwnDuty.id.label("row_id"), OwnDuty.heading
     return select(*columns).where(_IS_ACTIVE)
 
 
 def get_listed_heading(session: Session, duty: OwnDuty) -> str:
-    """A duty in a secret case is listed by the case's number alone (rule O3)."""
+    """Return the heading to show in lists. For a duty in a confidential case it is only the case number (rule O3)."""
     return f"Bevakning i {duty.case.number}" if duty.case and secrecy.list_grounds(session, duty) else duty.heading
 
 
@@ -72,7 +78,7 @@ def list_year(session: Session, year: int) -> list[DutyOccurrence]:
 
 
 def list_occurrences(session: Session, duties: Sequence[OwnDuty], through: date) -> list[DutyOccurrence]:
-    """List those that are done, and the open ones up to the first after ``through``, by their last day."""
+    """List the completed occurrences, and the open ones up to the first after ``through``, sorted by due day."""
     paragraph_ids = [done.paragraph_id for duty in duties for done in duty.completions if done.paragraph_id]
     paragraphs = dict(_iter_paragraphs(session, paragraph_ids)) if paragraph_ids else {}
     rows = []
@@ -110,28 +116,36 @@ def _iter_paragraphs(session: Session, ids: Sequence[int]) -> Iterator[tuple[int
 
 
 def map_matters(session: Session, duty: OwnDuty) -> dict[int, list[WaitingMatter]]:
-    """Map each queued occurrence to its matter, followed by one for each time that it was postponed."""
+    """Map each queued occurrence's number to its chain of waiting matters.
+
+    The first is the matter that the duty queued. Each postponement at a meeting adds one, so the last is the current.
+    """
     matters = {
         matter.part: [matter] for matter in session.scalars(select(WaitingMatter).filter_by(own_duty_id=duty.id))
     }
     for chain in matters.values():
         while item_id := chain[-1].agenda_item_id:
             later = select(WaitingMatter).filter_by(earlier_item_id=item_id).where(WaitingMatter.id > chain[-1].id)
-            if (returned := session.scalar(later.order_by(WaitingMatter.id))) is None:
+            postponed = session.scalar(later.order_by(WaitingMatter.id))
+            if postponed is None:
                 break
-            chain.append(returned)
+            chain.append(postponed)
     return matters
 
 
 class Treatment(NamedTuple):
+    """The § in which the board dealt with an occurrence."""
+
     paragraph: ParagraphFacts
     decided_on: date
 
 
 def find_treatment(session: Session, meeting_id: int, item_id: int) -> Treatment | None:
     facts = load_minutes(session, meeting_id)
-    matches = (row for row in facts.paragraphs if item_id in {row.agenda_item_id, *dict(row.sub_items)})
-    return next((Treatment(paragraph, facts.day_of(paragraph.place)) for paragraph in matches), None)
+    for paragraph in facts.paragraphs:
+        if item_id == paragraph.agenda_item_id or item_id in dict(paragraph.sub_items):
+            return Treatment(paragraph, facts.day_of(paragraph.place))
+    return None
 
 
 def find_signed_treatment(session: Session, matter: WaitingMatter) -> Treatment | None:

@@ -1,4 +1,4 @@
-"""The pages of a duty, and what it shows on Översikt and in its case."""
+"""Pages for the office's own duties (deadlines that it sets for itself), with their tasks and their panel in a case."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 pages = Blueprint("own_duties", __name__, url_prefix="/uppgifter")
 
 
-def _map_office() -> dict[str, str]:
+def _build_staff_choices() -> dict[str, str]:
     seats = seat_queries.list_office_seats(db.session(), clock.today())
     return {"0": "Kansliet"} | {str(seat.person_id): seat.name for seat in seats}
 
@@ -44,7 +44,7 @@ def new(case_id: int | None = None) -> ViewResponse:
     case = None if case_id is None else register.get_case(db.session(), case_id)
     form = OwnDutyForm()
     form.prevent_double_submit = True
-    form.responsible_id.choices = _map_office()
+    form.responsible_id.choices = _build_staff_choices()
     if form.validate_on_submit():
         facts = form.to_dataclass(DutyFacts)
         if duty := form.run_for_result(services.add_duty, actor=require_actor(), facts=facts, case_id=case_id):
@@ -55,21 +55,21 @@ def new(case_id: int | None = None) -> ViewResponse:
 @pages.route("/forslag", methods=GET_POST)
 @requires(KEEP_DUTIES)
 def suggestions() -> ViewResponse:
-    """Offer common duties. Giving one a last day chooses it."""
+    """Offer a list of common duties. Those that the user gives a due day are added."""
     offered = {f"day_{index}": suggestion for index, suggestion in enumerate(domain.SUGGESTIONS)}
     fields = {
         name: DateField(
             heading,
-            description=domain.RECURRENCE_LABELS[every] + (", till styrelsen." if board else "."),
+            description=domain.RECURRENCE_LABELS[recurrence] + (", till styrelsen." if is_for_board else "."),
             looks_ahead=True,
         )
-        for name, (heading, every, board) in offered.items()
+        for name, (heading, recurrence, is_for_board) in offered.items()
     }
     form = Form.with_fields({**fields, "prevent_double_submit": True})
     if form.validate_on_submit():
         chosen = [
-            DutyFacts(heading, form[name].data, every, board)
-            for name, (heading, every, board) in offered.items()
+            DutyFacts(heading, form[name].data, recurrence, is_for_board)
+            for name, (heading, recurrence, is_for_board) in offered.items()
             if form[name].data
         ]
         if form.run_service(services.add_duties, actor=require_actor(), chosen=chosen):
@@ -108,8 +108,8 @@ def edit(duty_id: int) -> ViewResponse:
         duty.heading, due_on, duty.recurrence, bool(duty.body_id), duty.proposal, duty.note, duty.responsible_id or 0
     )
     form = OwnDutyForm(obj=stored, owner_id=duty.id)
-    holder = {str(duty.responsible.id): duty.responsible.name} if duty.responsible else {}
-    form.responsible_id.choices = _map_office() | holder
+    current_choice = {str(duty.responsible.id): duty.responsible.name} if duty.responsible else {}
+    form.responsible_id.choices = _build_staff_choices() | current_choice
     if form.validate_on_submit() and form.run_service(
         services.edit_duty, actor=require_actor(), duty=duty, facts=form.to_dataclass(DutyFacts)
     ):
@@ -180,9 +180,11 @@ def build_case_panel(session: Session, case: Case, _actor: Actor) -> CasePanel:
 
 
 def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the open occurrences that are near. One that waits for a meeting is due with that meeting's summons."""
+    """List the occurrences that are due soon. One that is queued for a meeting is due when the summons must be sent."""
+    if not actor.may(KEEP_DUTIES):
+        return []
     tasks = []
-    for duty in queries.list_active(session) if actor.may(KEEP_DUTIES) else ():
+    for duty in queries.list_active(session):
         agenda_days = {matter.part: matter.not_before for matter in duty.matters if matter.waits}
         unanswered = services.map_unanswered(session, duty)
         for number, last_day in services.map_open_days(duty).items():

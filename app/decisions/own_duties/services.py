@@ -1,8 +1,16 @@
-"""Entering duties, queueing them for the board, and recording that they are done."""
+"""Adds, changes and completes the office's own duties: deadlines that it sets for itself, once or recurring.
+
+An occurrence of a duty for the board is queued for an agenda as a waiting matter, and ``_sync_queue`` updates that
+queue after every change. A signed § that adopts the duty's standing proposal completes the occurrence. After any other
+decision, the office is asked whether it did.
+"""
+
+from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -25,6 +33,9 @@ from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE, RETURNS, UNDECIDED
 from app.meetings.minutes.domain.freezing import AttestedMinutes
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import WaitingMatter
 
 _record_audit = audit_log.Recorder("own_duty")
 _HORIZON = timedelta(days=180)
@@ -79,15 +90,16 @@ def _lock(session: Session, duty: OwnDuty) -> None:
 
 
 def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts) -> None:
-    """Change what is open. What is done keeps its day, and an item on an agenda keeps its words."""
+    """Edit a duty. Completed occurrences keep their due days, and items already on an agenda keep their text."""
     _lock(session, duty)
     number, due_on = duty.next_occurrence
     if (facts.due_on, facts.recurrence) != (due_on, duty.recurrence):
         check_due_day(facts.due_on)
-        missed = duty.map_open_days(clock.today())
-        if due_on < clock.today() and facts.due_on >= missed.get(number + 1, date.max):
+        open_days = duty.map_open_days(clock.today())
+        # An overdue occurrence must not be moved past the next one.
+        if due_on < clock.today() and facts.due_on >= open_days.get(number + 1, date.max):
             raise DomainError("own_duty.missed", field="due_on", day=due_on)
-        is_renewed = not missed and facts.due_on > due_on  # all was done, so a later day is a new occurrence
+        is_renewed = not open_days and facts.due_on > due_on  # all was done, so a later day is a new occurrence
         duty.anchor_number = max(done.number for done in duty.completions) + 1 if is_renewed else number
         duty.due_on = facts.due_on
         duty.recurrence = facts.recurrence
@@ -145,9 +157,8 @@ def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> 
     """Open an occurrence again, and return the last day that it had. It now follows the present schedule."""
     _lock(session, duty)
     done = db.or_404(next((done for done in duty.completions if done.number == number), None))
-    if done.paragraph_id:  # its words did not do the duty, which has to come up again
-        for matter in queries.map_matters(session, duty).get(number, [])[:1]:
-            matter.own_duty_id = None
+    if done.paragraph_id and (chain := queries.map_matters(session, duty).get(number)):
+        _allow_requeueing(chain)  # the § did not complete the duty after all
     duty.completions.remove(done)
     _record_audit(session, actor, duty, "undone", f"ångrade att uppgiften med sista dag {done.due_on} är gjord")
     _sync_queue(session, duty)
@@ -155,18 +166,23 @@ def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> 
 
 
 def requeue(session: Session, *, actor: Actor, duty: OwnDuty, number: int | None = None) -> None:
-    """Let the struck occurrences wait again, and the one with this number if its signed § has not done it."""
+    """Queue again the occurrences that were dropped, and occurrence ``number`` if its signed § did not complete it."""
     _lock(session, duty)
     unanswered = map_unanswered(session, duty).keys() & {number}
     for part, chain in queries.map_matters(session, duty).items():
         if chain[-1].dropped_at or part in unanswered:
             _record_audit(session, actor, duty, "requeued", "angav att uppgiften ska till styrelsen igen")
-            chain[0].own_duty_id = None
+            _allow_requeueing(chain)
     _sync_queue(session, duty)
 
 
+def _allow_requeueing(chain: Sequence[WaitingMatter]) -> None:
+    """Detach an occurrence's matters from the duty, so that ``_sync_queue`` can queue the occurrence again."""
+    chain[0].own_duty_id = None
+
+
 def queue_due_duties(session: Session) -> None:
-    """Follow the clock, and meetings that are planned, moved or cancelled."""
+    """Update the queue periodically, since time passes and meetings are planned, moved or cancelled."""
     for duty in queries.list_active(session):
         if duty.body_id:
             _lock(session, duty)
@@ -174,7 +190,7 @@ def queue_due_duties(session: Session) -> None:
 
 
 def _sync_queue(session: Session, duty: OwnDuty) -> None:
-    """Let exactly those occurrences wait that are open and near, each for its meeting."""
+    """Queue the open occurrences whose meeting is near, and drop those that are done, ended or moved far ahead."""
     session.flush()
     today = clock.today()
     due_days = map_open_days(duty) if duty.body_id else {}
@@ -185,7 +201,7 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
         if chain[-1].waits and (number not in due_days or is_too_early):
             reason = "Uppgiften är gjord, avslutad eller flyttad."
             agenda_services.drop_matter(session, actor=None, waiting_id=chain[-1].id, reason=reason)
-            chain[0].own_duty_id = None  # so that it can be queued anew
+            _allow_requeueing(chain)
     for number, day in agenda_days.items():
         if day is None:
             continue
@@ -213,20 +229,21 @@ def mark_decided(session: Session, _actor: Actor | None, attested: AttestedMinut
             if number not in due_days or chain[-1].agenda_item_id is None:
                 continue
             treatment = queries.find_treatment(session, attested.meeting_id, chain[-1].agenda_item_id)
+            # ``attested.paragraph_id`` is set when a single § was attested, and None for the whole minutes.
             if treatment is None or attested.paragraph_id not in {None, treatment.paragraph.id}:
                 continue
             paragraph = treatment.paragraph
             clauses = [clause for clause in paragraph.clauses if clause != IMMEDIATE_CLAUSE]
             if paragraph.outcome in RETURNS | UNDECIDED:
                 if attested.paragraph_id is None:
-                    chain[0].own_duty_id = None  # nothing else brings it back
+                    _allow_requeueing(chain)  # postponed or not decided, and nothing else would bring it back
             elif domain.is_done_by(clauses, split_att_clauses(duty.proposal.splitlines())):
                 _record_treatment(session, None, duty, number, treatment)
         _sync_queue(session, duty)
 
 
 def accept_paragraph(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> None:
-    """Record the office's answer that a signed § with other words than the proposal has done the duty."""
+    """Complete an occurrence whose signed § differs from the proposal, when the office confirms that it suffices."""
     _lock(session, duty)
     treatment = map_unanswered(session, duty).get(number)
     if treatment is None:
@@ -236,7 +253,7 @@ def accept_paragraph(session: Session, *, actor: Actor, duty: OwnDuty, number: i
 
 
 def map_unanswered(session: Session, duty: OwnDuty) -> dict[int, Treatment]:
-    """Map the occurrences that are still open after a signed § to that §."""
+    """Map each open occurrence that has a signed § to that §. The office must say whether it completed the duty."""
     numbers = {matter.part for matter in duty.matters if matter.agenda_item_id} & map_open_days(duty).keys()
     chains = queries.map_matters(session, duty) if numbers else {}
     treatments = {
@@ -253,6 +270,7 @@ def _record_treatment(session: Session, actor: Actor | None, duty: OwnDuty, numb
 
 
 def list_handovers() -> list[Duty]:
+    """Declare own duties as something to hand over when the person responsible leaves."""
     return [
         Duty(
             "own_duties",
