@@ -1,4 +1,8 @@
-"""The common last day of all notices: notifying registrars, and finding notices that missed it (rule K20)."""
+"""Keeps all notices (anslag) of the same minutes posted until a common last day (rule K20).
+
+The notices go up on several members' boards, often on different days, and all must stay up to the end of the appeal
+period. This module e-mails that day to the members' registrars, and reports notices that were taken down too early.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +41,7 @@ def notify_registrars(session: Session, version_id: int) -> None:
 
 
 def notify_all_registrars(session: Session) -> None:
-    """Catch what no registration does: a member that never posts, and notices from before an upgrade."""
+    """Notify registrars periodically, for cases with no triggering event: a member that never posts, or an upgrade."""
     if not clock_jumps.is_steady():
         return
     for version_id, period in queries.map_appeal_periods(session, only_active=True).items():
@@ -47,6 +51,7 @@ def notify_all_registrars(session: Session) -> None:
 
 
 def _list_boards_to_notify(session: Session, version_id: int, period: domain.AppealPeriod) -> list[NoticeBoard]:
+    """List the notice boards whose registrar must be sent the period's current last day."""
     if not period.by_members:
         return []
     notified_days: dict[int, date | None] = queries.map_notified_days(session, version_id)
@@ -58,7 +63,9 @@ def _list_boards_to_notify(session: Session, version_id: int, period: domain.App
         else:  # a registrar who was given no day counts three weeks from her own notice
             notified_days.setdefault(posting.notice_board_id, posting.last_day)
     today = clock.today()
-    board_ids = {key for key, day in notified_days.items() if domain.must_notify_registrar(day, period.last_day, today)}
+    board_ids = {
+        board_id for board_id, day in notified_days.items() if domain.must_notify_registrar(day, period.last_day, today)
+    }
     boards = organisation.list_notice_boards(session, today) if board_ids else []
     return [board for board in boards if board.id in board_ids and board.registrar_email]
 
