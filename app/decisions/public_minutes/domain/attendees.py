@@ -1,4 +1,7 @@
-"""Finds those on the first page who attended only confidential §§. Who was heard can reveal the matter. Pure."""
+"""Finds the people on the minutes' first page who attended only confidential §§. Pure.
+
+Their names could reveal what those §§ were about, so each is proposed for masking before the minutes are published.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -12,20 +15,22 @@ _GROUND = "Personen deltog bara i paragrafer som kan omfattas av sekretess. Tite
 
 
 def find_secret_attendees(frozen: Mapping[str, Any], grounds: Sequence[ParagraphGround]) -> Iterator[SecrecyFinding]:
+    """Yield a finding for each such person. ``frozen`` is the minutes' stored JSON, whose keys are Swedish."""
     secret_numbers = {ground.number for ground in grounds}
     if not secret_numbers or "deltagande" not in frozen:
         return
+    # "deltagande" lists the people once, and for each § the indexes of those who were present.
     people = frozen["deltagande"]["personer"]
-    attended: dict[str, set[int]] = {}
+    numbers_by_name: dict[str, set[int]] = {}
     for paragraph, present in zip(frozen["paragrafer"], frozen["deltagande"]["paragrafer"], strict=True):
         for group in ROSTER_KEYS:
             for index in present[group]:
-                attended.setdefault(people[index]["namn"], set()).add(paragraph["tal"])
+                numbers_by_name.setdefault(people[index]["namn"], set()).add(paragraph["tal"])
     for group in ROSTER_KEYS:
         for index, person in enumerate(frozen[group]):
             name = person["namn"]
-            # Somebody who attended the whole meeting has no §§ beside the name.
-            if person.get("paragrafer") and name in attended and attended[name] <= secret_numbers:
+            # "paragrafer" is set only for a person who attended part of the meeting.
+            if person.get("paragrafer") and name in numbers_by_name and numbers_by_name[name] <= secret_numbers:
                 path = f"{group}.{index}.namn"
                 yield SecrecyFinding(
                     KEY_PREFIX + path,

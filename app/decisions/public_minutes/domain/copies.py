@@ -1,4 +1,4 @@
-"""Findings for confidential words that have been copied into minutes (rule O3). Pure."""
+"""Turns confidential text that was copied into minutes into findings to review before publishing (rule O3). Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -12,7 +12,7 @@ class Copy(NamedTuple):
 
     passage: Passage
     whole_text: str  # at the passage's path
-    source: str  # ends a sentence about the words
+    source: str  # where the text is confidential, in Swedish; completes the sentence "Texten …"
     kind: Kind
     provision: str
 
@@ -23,18 +23,22 @@ def list_findings(
     others: Sequence[SecrecyFinding],
     decisions: Mapping[str, Decision],
 ) -> list[SecrecyFinding]:
-    """Ask about each copy once: not if it is masked already, or lies within the words of another finding."""
+    """Return a finding for each copy, except those inside another finding or inside a passage that is already masked.
+
+    ``others`` are the findings of the other checks, and ``decisions`` the reviewer's answers by finding key.
+    """
     masks = [decision for decision in decisions.values() if decision.verdict is Verdict.MASK]
     masked = [mask.passage for mask in (*masks, *masking.iter_correction_masks(snapshot, masks))]
-    asked = [finding.passage for finding in others if not finding.passage.whole]
+    reported = [finding.passage for finding in others if not finding.passage.whole]
     findings = []
     for copy in copies:
         passage = copy.passage
         span = (passage.start, passage.end)
         finding = masking.build_finding(snapshot, passage.path, copy.whole_text, copy.kind, span)
-        covering = asked if finding.key in decisions else [*asked, *masked]
+        # A copy that has its own decision stays in the list although it is masked.
+        covering = reported if finding.key in decisions else [*reported, *masked]
         if not any(_contains(outer, passage) for outer in covering):
-            asked.append(passage)
+            reported.append(passage)
             findings.append(replace(finding, grounds=(f"Texten {copy.source}.",), provision=copy.provision))
     return findings
 
