@@ -171,11 +171,9 @@ def _is_first_day_known(stored: _Row) -> bool:
 
 @prepared
 def _select_clauses(*, since: date) -> Statement:
-    """Select everything in one statement, since Översikt runs it on every visit. "rdförande" matches both O and o."""
-    has_open_proposal = exists().where(
-        CorrectionProposal.paragraph_id == Paragraph.id, CorrectionProposal.closed_at.is_(None)
-    )
-    has_open_proposal = has_open_proposal.where(CorrectionProposal.first_page.is_(None))
+    """Select everything in one statement, since Översikt runs it on every visit."""
+    is_open = CorrectionProposal.closed_at.is_(None) & CorrectionProposal.first_page.is_(None)
+    has_open_proposal = exists().where(CorrectionProposal.paragraph_id == Paragraph.id, is_open)
     return (
         select(
             Paragraph.id.label("paragraph_id"),
@@ -208,6 +206,7 @@ def _select_clauses(*, since: date) -> Statement:
         .outerjoin(ElectionAnswer, ElectionAnswer.paragraph_id == Paragraph.id)
         .where(Body.kind == BodyKind.BOARD, Meeting.held_on >= since, Paragraph.standing == StandingPart.NONE)
         .where(or_(Meeting.state.in_(sorted(ATTESTED)), is_attested_immediately()))
+        # Without its first letter, the word matches in either case.
         .where(or_(DecisionClause.text.contains("rdförande"), Correction.should_be.contains("rdförande")))
         .order_by(Meeting.held_on, Meeting.id, Paragraph.position, DecisionClause.position)
     )
