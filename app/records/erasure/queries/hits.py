@@ -26,9 +26,9 @@ from app.records.erasure.domain.passages import Excerpt, Passage
 from app.records.erasure.queries import scanning
 from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices
 from app.records.erasure.queries.links import DOCUMENT, FILE, Ref, get_table, map_owners, select_rows
-from app.records.erasure.queries.post import UnsearchedPost, count_unsearched, select_dropped_ids
 from app.records.erasure.queries.protection import map_lasting_protections
 from app.records.erasure.queries.scanning import CONTENT, Match
+from app.records.erasure.queries.unindexed_mail import UnsearchedMail, count_unsearched, select_dropped_ids
 
 _LOCKED = "Protokollet är låst för justering. Texten kan gallras om protokollet låses upp."
 _IN_FILE = "Texten kan inte tas bort ur filen. Hela filen kan gallras."
@@ -128,7 +128,7 @@ class Findings:
     passage: Passage
     groups: Sequence[Group]
     complete: bool
-    unsearched_post: UnsearchedPost
+    unsearched_post: UnsearchedMail
 
     @property
     def count(self) -> int:

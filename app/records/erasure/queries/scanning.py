@@ -25,7 +25,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import MASKED
 from app.kernel.text.stored_text import BLOCKS_SUFFIX
 from app.records.erasure.domain.passages import Excerpt, Passage
-from app.records.erasure.queries import post
+from app.records.erasure.queries import unindexed_mail
 from app.records.erasure.queries.links import FILE, Ref, get_table, to_ref
 from app.site.search.models import SearchPassage
 
@@ -55,7 +55,8 @@ def scan(session: Session, passage: Passage) -> Scan:
     found = Scan()
     sources = [_scan_table(session, name, passage) for name in map_typed_columns()]
     sources += [_scan_messages(session, passage), _scan_index(session, passage), _scan_findings(session, passage)]
-    sources += [_to_matches(search(session, passage)) for search in (post.search_messages, post.search_scans)]
+    mail_searches = (unindexed_mail.search_messages, unindexed_mail.search_scans)
+    sources += [_to_matches(search(session, passage)) for search in mail_searches]
     by_cell: dict[tuple[Ref, str], Match] = {}
     for source in sources:
         whole_refs: set[Ref] = set()
@@ -190,7 +191,7 @@ def count_unsearched_uploads(session: Session) -> int:
     """Count the uploaded files that have no text in the index: unsent ones, pictures and those that wait."""
     statement = select(func.count(FileVersion.id)).where(
         FileVersion.sha256 != ERASED_SHA256,
-        FileVersion.id.not_in(post.select_dropped_ids().correlate(None)),
+        FileVersion.id.not_in(unindexed_mail.select_dropped_ids().correlate(None)),
         FileVersion.document_id.in_(select(Document.id).where(Document.kind != MESSAGE_KIND)),
         or_(FileVersion.data.is_(None), cast(FileVersion.data, Text) == "null"),
         ~select(SearchPassage.id).where(SearchPassage.file_id == FileVersion.id).exists(),

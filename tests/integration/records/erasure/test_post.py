@@ -15,7 +15,7 @@ from app.records.erasure.domain import Fate
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries import scanning
 from app.records.erasure.queries.hits import find_passage
-from app.records.erasure.queries.post import count_unsearched
+from app.records.erasure.queries.unindexed_mail import count_unsearched
 from app.records.erasure.services.passages import blank_passage
 from app.site.search import wiring as search
 from tests.factories import saved_mail

@@ -1,4 +1,8 @@
-"""Look for a passage in the e-mail that the index does not cover, and count what cannot be searched yet."""
+"""Searches for a passage to erase in the e-mail that the search index does not cover.
+
+That is messages that were uploaded but not registered, those that the worker has yet to index, and personnummer, which
+the index masks. What still cannot be searched is counted, so that the page can say that its result is incomplete.
+"""
 
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
@@ -24,10 +28,10 @@ _MAX_WAITING_READ = 20  # messages
 _MAX_WAITING_SIZE = 2_000_000  # bytes, of each
 
 
-class UnsearchedPost(NamedTuple):
+class UnsearchedMail(NamedTuple):
     waiting_count: int  # messages and attachments that the worker has yet to read
     inbox_count: int = 0  # messages in Inkommet, whose attachments are searched only for personnummer
-    dropped_count: int = 0  # likewise
+    dropped_count: int = 0  # uploaded but unregistered messages, with the same limit
 
 
 def _select_files(*kinds: str) -> Select[int]:
@@ -35,12 +39,12 @@ def _select_files(*kinds: str) -> Select[int]:
 
 
 def select_dropped_ids() -> Select[int]:
-    """Select the messages that have been dropped on the register, and are neither registered nor erased."""
+    """Select the messages that were uploaded by drag and drop, and are neither registered nor erased."""
     return _select_files(EMAIL_KIND).where(FileVersion.id.not_in(select(RecordFile.file_version_id)))
 
 
 def _is_waiting(passage: Passage) -> ColumnElement[bool]:
-    """Whether the worker has yet to make a file searchable for this passage."""
+    """Build the condition that the worker has yet to index a file or, for a personnummer, to screen it."""
     if passage.bare_numbers:
         return awaits_scan(FileVersion.sha256)
     indexed = select(SearchFile.id).where(SearchFile.state != FileState.WAITING)
@@ -48,7 +52,7 @@ def _is_waiting(passage: Passage) -> ColumnElement[bool]:
 
 
 def search_messages(session: Session, passage: Passage) -> Iterator[tuple[Ref, Excerpt]]:
-    """Read the text of the dropped messages, which are kept for a day, and of the newest that wait for the worker."""
+    """Search the text of the unregistered uploads, which are kept for a day, and of the newest unindexed messages."""
     waiting = _select_files(EMAIL_KIND).where(_is_waiting(passage), FileVersion.size <= _MAX_WAITING_SIZE)
     newest = waiting.order_by(FileVersion.id.desc()).limit(_MAX_WAITING_READ)
     file_ids = [*session.scalars(select_dropped_ids()), *session.scalars(newest)]
@@ -79,12 +83,12 @@ def _build_excerpt(passage: Passage, places: Collection[str]) -> Excerpt:
     return Excerpt(before="", found=passage.text, after=f" ({where})", sentence="")
 
 
-def count_unsearched(session: Session, passage: Passage) -> UnsearchedPost:
+def count_unsearched(session: Session, passage: Passage) -> UnsearchedMail:
     waiting_count = _count(session, _select_files(EMAIL_KIND, EMAIL_ATTACHMENT_KIND).where(_is_waiting(passage)))
     if passage.bare_numbers:
         fetched = select(InboxMessage.id).where(awaits_scan(InboxMessage.sha256))
-        return UnsearchedPost(waiting_count + _count(session, fetched))
-    return UnsearchedPost(
+        return UnsearchedMail(waiting_count + _count(session, fetched))
+    return UnsearchedMail(
         waiting_count=waiting_count,
         inbox_count=inbox.count_with_unread_content(session),
         dropped_count=_count(session, select_dropped_ids()),
