@@ -1,1 +1,1 @@
-"""What is secret and has left without a person's reason, and the office's task about it."""
+"""Finds confidential items that were published or e-mailed without approval, and asks the office to assess them."""

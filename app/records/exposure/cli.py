@@ -1,4 +1,7 @@
-"""The command ``klubba audit secrecy``; docs/operations/decision-audit.md describes its output."""
+"""The command ``klubba audit secrecy``, which lists confidential items that have been published or e-mailed.
+
+docs/operations/old-data.md describes its output.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -27,7 +30,7 @@ def audit_secrecy() -> None:
 
 
 def _iter_lines(exposure: Exposure, sendings: Sequence[queries.Sending]) -> Iterator[tuple[str, str, str, str]]:
-    """Yield how it left, when, and the recipient's name and address."""
+    """Yield one line for each disclosure: the channel, the date or period, and the recipient's name and address."""
     if exposure.on_web_from:
         yield "Publicerat protokoll", f"{exposure.on_web_from}/{exposure.on_web_until}", "", ""
     if exposure.listed_from:

@@ -1,4 +1,4 @@
-"""What has left of something secret, and the words for it. Pure."""
+"""Describes a disclosure of a confidential item, and words the office's task about it. Pure."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -19,10 +19,10 @@ class Period(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """How one secret thing has left."""
+    """The disclosures of one confidential item: on the web, in the public lists of grants, or by e-mail."""
 
-    key: str
-    reference: str  # its number and day, never its heading
+    key: str  # identifies the item from one check to the next
+    reference: str  # its number and date; never its heading, which may be confidential
     last_version_id: int = 0  # the last published version that showed it
     meeting_id: int | None = None
     case_id: int | None = None
@@ -32,12 +32,13 @@ class Finding:
 
 
 def span(periods: Iterable[Period]) -> Period | None:
-    """Return the first and the last day of some periods."""
+    """Return the shortest period that covers all the periods, or None if there are none."""
     days = [day for period in periods for day in period]
     return Period(min(days), max(days)) if days else None
 
 
-def word_task(reference: str, *, was_public: bool, recipients: Sequence[str]) -> str:
+def format_task(reference: str, *, was_public: bool, recipients: Sequence[str]) -> str:
+    """Return the text of the task. A long list of recipients is cut short with "och N andra"."""
     names = list(recipients)
     if len(names) > _NAMES_IN_A_TASK + 1:
         names[_NAMES_IN_A_TASK:] = [f"{len(names) - _NAMES_IN_A_TASK} andra"]

@@ -1,4 +1,4 @@
-"""What the check has found to have left. It keeps numbers and days, and nothing of the secret text."""
+"""Stored disclosures of confidential items. They hold only numbers and dates, never the confidential text."""
 
 from datetime import date, datetime
 
@@ -10,7 +10,7 @@ from app.kernel.database.db import Base
 
 
 class Exposure(Base):
-    """Something secret that has been on the web or e-mailed. It stays although the mark goes."""
+    """A confidential item that has been on the web or e-mailed. The row stays if the item's mark is removed."""
 
     __tablename__ = "exposure"
     __table_args__ = (
@@ -27,7 +27,7 @@ class Exposure(Base):
     case_id: Mapped[int | None]
     on_web_from: Mapped[date | None]
     on_web_until: Mapped[date | None]
-    # among the decisions on applications, which are public without any publication
+    # When it was in the public lists of decisions on applications, which do not wait for published minutes.
     listed_from: Mapped[date | None]
     listed_until: Mapped[date | None]
     found_at: Mapped[datetime]
@@ -38,7 +38,7 @@ class Exposure(Base):
 
 
 class ExposureEmail(Base):
-    """An e-mail that carried it."""
+    """An e-mail that contained the item."""
 
     __tablename__ = "exposure_email"
 
@@ -47,7 +47,7 @@ class ExposureEmail(Base):
 
 
 class ListedApplication(Base):
-    """An application that 1.0.0 or earlier decided. Its decision was public unless its case was marked."""
+    """An application decided in 1.0.0 or earlier, which listed the decision publicly unless its case was marked."""
 
     __tablename__ = "listed_application"
 

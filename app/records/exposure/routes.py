@@ -1,4 +1,4 @@
-"""The office's page and tasks about what is secret and has left."""
+"""The office's page and tasks for confidential items that have been published or e-mailed."""
 
 from datetime import date
 
@@ -20,7 +20,7 @@ pages = Blueprint("exposure", __name__, url_prefix="/diarium/sekretesskontroll")
 @pages.get("")
 @requires(domain.HANDLE_EXPOSURES)
 def index() -> ViewResponse:
-    """Show how each thing has left, and to whom."""
+    """Show how each item was disclosed, and to whom."""
     session = db.session()
     exposures = queries.list_exposures(session)
     meeting_ids = {exposure.meeting_id for exposure in exposures if exposure.meeting_id}
@@ -35,7 +35,7 @@ def index() -> ViewResponse:
 @pages.post("/<int:exposure_id>/hanterad")
 @requires(domain.HANDLE_EXPOSURES)
 def handle(exposure_id: int) -> ViewResponse:
-    """Note that the office has assessed it."""
+    """Record that the office has assessed a disclosure."""
     with db.transaction() as session:
         checking.mark_handled(session, actor=require_actor(), exposure_id=exposure_id)
     return flash_and_redirect("Fallet är markerat som hanterat.", "exposure.index")
@@ -45,7 +45,7 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     summaries = queries.list_summaries(session) if actor.may(domain.HANDLE_EXPOSURES) else ()
     return [
         Task(
-            domain.word_task(summary.reference, was_public=summary.was_public, recipients=summary.recipients),
+            domain.format_task(summary.reference, was_public=summary.was_public, recipients=summary.recipients),
             url_for("exposure.index", _anchor=f"fall-{summary.id}"),
             due=summary.found_on,
             mine=True,

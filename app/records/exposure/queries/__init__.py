@@ -1,4 +1,4 @@
-"""The stored exposures, for the task, the page and the command."""
+"""Queries for the stored disclosures of confidential items, as the task, the page and the command show them."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -22,6 +22,8 @@ _IS_UNHANDLED = Exposure.handled_at.is_(None)
 
 @dataclass(frozen=True, slots=True)
 class Summary:
+    """An unhandled disclosure, with the details that its task shows."""
+
     id: int
     reference: str
     found_on: date
@@ -58,11 +60,11 @@ def _select_summaries() -> Statement:
 
 
 def list_summaries(session: Session) -> list[Summary]:
-    """List what is unhandled, in one statement. Recipients outside the association come first."""
+    """List the unhandled disclosures, in one statement. Recipients outside the association come first."""
     summaries: dict[int, Summary] = {}
     for row in db.fetch_rows(session, _select_summaries()):
-        new = Summary(row.id, row.reference, clock.local_date(row.found_at), bool(row.was_public))
-        summary = summaries.setdefault(row.id, new)
+        empty = Summary(row.id, row.reference, clock.local_date(row.found_at), bool(row.was_public))
+        summary = summaries.setdefault(row.id, empty)
         if row.recipient not in {None, ERASED_TEXT, *summary.recipients}:
             summary.recipients.append(row.recipient)
     return list(summaries.values())
@@ -97,7 +99,7 @@ def lock_exposure(session: Session, exposure_id: int) -> Exposure:
 
 
 def map_sendings(session: Session, exposures: Sequence[Exposure]) -> dict[int, list[Sending]]:
-    """Return who has received each, by its id."""
+    """Map each exposure's id to the e-mails that disclosed it, grouped by kind and day."""
     message_ids = {email.message_id for exposure in exposures for email in exposure.emails}
     receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []
     return {exposure.id: _group_receipts(exposure, receipts) for exposure in exposures}

@@ -1,4 +1,7 @@
-"""Who received an e-mail that has since been blanked. Summonses, extracts and circulations keep that longer."""
+"""Recovers the recipients of sent e-mail whose address has since been erased from the outbox.
+
+Summonses, extracts and circulated minutes keep their own record of recipients, so a disclosure can still be traced.
+"""
 
 from collections.abc import Iterator
 from typing import Any
@@ -27,6 +30,7 @@ _AUDIENCES = {Audience.BODY: "ledamot eller ersättare", Audience.AUDITORS: "rev
 
 
 def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
+    """List the erased e-mails that carried any of the rows, with their recipients as far as those are known."""
     if session.scalar(select(OutboxMessage.id).where(_IS_BLANKED).limit(1)) is None:
         return []
     is_wanted = or_(
@@ -35,9 +39,9 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
         _is_about("extract", list(rows.get("extract", ()))),
         _is_about("circulation", list(_iter_attached_circulation_ids(session, rows))),
     )
-    found = session.execute(_select_recipients().where(_IS_BLANKED, is_wanted))
+    messages = session.execute(_select_recipients().where(_IS_BLANKED, is_wanted))
     # A recipient is carried over to a revised summons with the same e-mail.
-    receipts = {row.id: _build_receipt(row) for row in found if row.clearance is not Clearance.WITHHELD}
+    receipts = {row.id: _build_receipt(row) for row in messages if row.clearance is not Clearance.WITHHELD}
     return list(receipts.values())
 
 
@@ -73,14 +77,14 @@ def _select_recipients() -> Select[*tuple[Any, ...]]:
 
 
 def _iter_attached_summons_ids(session: Session, rows: Rows) -> Iterator[int]:
-    """Leave out the summonses that were read after login."""
+    """Yield the summonses that were attached to their e-mail. One with unapproved findings was only linked to."""
     for summons in session.scalars(select(Summons).where(Summons.id.in_(rows.get("summons", ())))):
         if not screening.list_unapproved_findings(session, scan_summons(summons.data)):
             yield summons.id
 
 
 def _iter_attached_circulation_ids(session: Session, rows: Rows) -> Iterator[int]:
-    """Leave out the circulations of a link. Only the others were registered with the file."""
+    """Yield the circulations that attached the minutes: those whose file was registered as outgoing on the same day."""
     statement = (
         select(Circulation.id, Circulation.sent_at, Record.dated)
         .join(MinutesVersion, MinutesVersion.id == Circulation.minutes_version_id)

@@ -1,4 +1,7 @@
-"""Where copies of confidential text have been published or e-mailed. No link leads to a copy, so words are compared."""
+"""Finds confidential passages that were copied into published minutes or into e-mail.
+
+The database has no reference from a text to its copies, so they are found by comparing words.
+"""
 
 from collections.abc import Collection, Iterator, Sequence
 from functools import cache
@@ -23,6 +26,8 @@ from app.meetings.minutes.models import Paragraph
 
 
 class PublishedCopy(NamedTuple):
+    """Text at ``path`` in the JSON of published minutes that matches the confidential passage ``source``."""
+
     path: str
     text: str
     source: Passage
@@ -37,7 +42,7 @@ class SentCopy(NamedTuple):
 def map_published_copies(
     session: Session, passages: Collection[Passage]
 ) -> dict[PublishedVersion, list[PublishedCopy]]:
-    """Find the passages in all minutes that have been published, except those that a link makes secret."""
+    """Find the passages in all minutes that have been published, except minutes already known to be confidential."""
     check = secret_text.Check(session, [passage for passage in passages if passage.is_unmistakable])
     if not check.index.passages:
         return {}
@@ -56,7 +61,7 @@ def map_published_copies(
 
 
 def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> Iterator[PublishedCopy]:
-    """The minutes print the titles of their own annexes, so there a title counts however short it is."""
+    """Yield the annex titles that the minutes list. These are matched exactly, so even a short title counts."""
     for annex in annexes:
         if is_citation(annex.title):
             continue
@@ -67,7 +72,7 @@ def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> I
 
 
 def has_unreviewed_ground(session: Session, version: PublishedVersion, source: Passage) -> bool:
-    """Say whether a passage has a mark that nobody has weighed against showing these minutes."""
+    """Return whether the passage has a confidentiality mark that was not reviewed when these minutes were published."""
     if source.kind is PassageKind.MASK:  # a mask in the same minutes takes effect when they are published again
         return session.get_one(Masking, source.row_id).minutes_version_id != version.minutes_version_id
     statement = select(ShownParagraph.mark_table, ShownParagraph.mark_id).join(Paragraph)
@@ -76,7 +81,7 @@ def has_unreviewed_ground(session: Session, version: PublishedVersion, source: P
 
 
 def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[SentCopy]:
-    """Find the passages in the outbox. An upload is compared once the search has read it."""
+    """Find the passages in the outbox's messages and attachments. An uploaded file is searched once it is indexed."""
     if not passages:
         return []
     check = secret_text.Check(session, passages)
@@ -91,6 +96,7 @@ def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[Se
 
     copies = []
     for message in messages:
+        # By the attachment's SHA-256, with "" for the message itself.
         parts: dict[str, object] = {"": [message.heading, *message.body.split("\n\n")]}
         parts |= {sha256: files[sha256].data for sha256 in list_checksums(message.attachments) if sha256 in files}
         for sha256, data in parts.items():

@@ -1,7 +1,11 @@
-"""What is secret and has left without a person's reason (rule O3).
+"""Finds confidential items that were disclosed without anybody's approval (rule O3).
 
-It is found if it has been on the web, or if 1.0.0 or earlier e-mailed it. Later e-mail has passed the outbox's own
-question, and the page that sets a mark names who has received it.
+An item is reported if it has been on the web, or was e-mailed by release 1.0.0 or earlier. Later releases check e-mail
+as it is queued. A ground is the mark that makes something confidential, and a receipt is one e-mail to one recipient.
+
+The check has three steps. It first reports each confidential agenda item or § (a ``Topic``), with the published minutes
+and e-mails that contained it. It then reports the published minutes, and last the e-mailed files, that are confidential
+on a ground which no topic has covered.
 """
 
 from collections.abc import Iterator, Sequence
@@ -33,44 +37,54 @@ def list_findings(session: Session, today: date) -> list[Finding]:
 
 @dataclass(slots=True)
 class _Check:
-    """One pass. Each ground of a file or a published version is reported once, under its § if it has one."""
+    """The state of one run of the check."""
 
     session: Session
     today: date
     file_grounds: dict[str, set[Ground]] = field(default_factory=dict)  # by SHA-256
-    claimed: set[tuple[str | int, Ground]] = field(default_factory=set)  # with a SHA-256, or a published version's id
+    # The grounds that a topic has covered, each with a file's SHA-256 or a published version's id.
+    covered: set[tuple[str | int, Ground]] = field(default_factory=set)
 
     def iter_findings(self) -> Iterator[Finding]:
         session = self.session
-        of_files = secrecy.map_grounds(session, FileVersion)
-        files = select(FileVersion.id, FileVersion.sha256).where(FileVersion.id.in_(of_files))
+        grounds_by_file_id = secrecy.map_grounds(session, FileVersion)
+        files = select(FileVersion.id, FileVersion.sha256).where(FileVersion.id.in_(grounds_by_file_id))
         for file_id, sha256 in session.execute(files):
-            self.file_grounds.setdefault(sha256, set()).update(of_files[file_id])
-        of_versions = secrecy.map_grounds(session, PublishedVersion)
-        listed = web.list_secret_listed_grounds(session)
+            self.file_grounds.setdefault(sha256, set()).update(grounds_by_file_id[file_id])
+        version_grounds = secrecy.map_grounds(session, PublishedVersion)
+        listed_grounds = web.list_secret_listed_grounds(session)
         rows = {kind: secrecy.map_grounds(session, kind) for kind in ("summons", "minutes_version", "extract")}
-        receipts = list_receipts(session, rows | {FileVersion.__tablename__: of_files})
-        earlier = [receipt for receipt in receipts if receipt.clearance is None and _is_in_question(receipt)]
-        # Tracing is slow, so it is done only for marks of which something has left. Blanked e-mail may have had any.
-        sent = {sha256 for receipt in earlier for sha256 in receipt.checksums or self.file_grounds}
-        of_sent = (self.file_grounds.get(sha256, ()) for sha256 in sent)
-        wanted = {ground for grounds in (*of_sent, *of_versions.values(), *listed.values()) for ground in grounds}
-        for topic in (*topics.iter_topics(session, wanted), *topics.iter_removed_topics(session)):
-            if finding := self._check_topic(topic, listed):
-                yield finding
-        yield from self._iter_other_versions(of_versions)
-        yield from self._iter_other_files(earlier)
+        receipts = list_receipts(session, rows | {FileVersion.__tablename__: grounds_by_file_id})
+        # E-mail from 1.0.0 or earlier has no clearance.
+        old_receipts = [receipt for receipt in receipts if receipt.clearance is None and _needs_checking(receipt)]
 
-    def _check_topic(self, topic: Topic, listed: dict[int, set[Ground]]) -> Finding | None:
+        # Building a topic is slow, so it is done only for the grounds of something that was sent or shown.
+        suspect_grounds: set[Ground] = set()
+        for receipt in old_receipts:
+            for sha256 in receipt.checksums or self.file_grounds:  # an erased e-mail may have had any file
+                suspect_grounds.update(self.file_grounds.get(sha256, ()))
+        suspect_grounds.update(*version_grounds.values(), *listed_grounds.values())
+
+        for topic in (*topics.iter_topics(session, suspect_grounds), *topics.iter_removed_topics(session)):
+            if finding := self._check_topic(topic, listed_grounds):
+                yield finding
+        yield from self._iter_other_versions(version_grounds)
+        yield from self._iter_other_files(old_receipts)
+
+    def _check_topic(self, topic: Topic, listed_grounds: dict[int, set[Ground]]) -> Finding | None:
         showings = web.list_showings(self.session, topic.paragraph)
-        exposed = [row.version for row in showings if not row.is_wholly_masked and row.grounds & topic.grounds]
-        self.claimed.update((version.id, ground) for version in exposed for ground in topic.grounds)
-        # A ground that does not keep an unmasked § off the web has been set aside by a person.
-        set_aside = {ground for row in showings if not row.has_masks for ground in topic.grounds - row.grounds}
-        receipts = self._list_unexplained(topic, topic.grounds - set_aside)
+        exposed = [
+            showing.version for showing in showings if not showing.is_wholly_masked and showing.grounds & topic.grounds
+        ]
+        self.covered.update((version.id, ground) for version in exposed for ground in topic.grounds)
+        # If minutes show the § unmasked and do not inherit one of its grounds, a person has waived that ground.
+        waived_grounds = {
+            ground for showing in showings if not showing.has_masks for ground in topic.grounds - showing.grounds
+        }
+        receipts = self._list_unapproved_receipts(topic, topic.grounds - waived_grounds)
         record_id = topic.paragraph.record_id if topic.paragraph else None
         listing = None
-        if record_id and listed.get(record_id, set()) & topic.grounds:
+        if record_id and listed_grounds.get(record_id, set()) & topic.grounds:
             listing = web.get_listing_period(self.session, record_id, showings, self.today)
         if not (exposed or listing or any(receipt.clearance is None for receipt in receipts)):
             return None
@@ -84,36 +98,40 @@ class _Check:
             message_ids=frozenset(receipt.message_id for receipt in receipts),
         )
 
-    def _list_unexplained(self, topic: Topic, grounds: frozenset[Ground]) -> list[Receipt]:
+    def _list_unapproved_receipts(self, topic: Topic, grounds: frozenset[Ground]) -> list[Receipt]:
+        """List the e-mails that disclosed the topic without approval, and mark the topic's files as covered."""
         session = self.session
         files = select(FileVersion.sha256).where(FileVersion.id.in_(topic.rows["file_version"]))
         checksums = set(session.scalars(files))
         for sha256 in checksums:
-            self.claimed.update((sha256, ground) for ground in topic.grounds or self.file_grounds.get(sha256, set()))
-        receipts = [receipt for receipt in list_receipts(session, topic.rows) if _is_in_question(receipt)]
+            self.covered.update((sha256, ground) for ground in topic.grounds or self.file_grounds.get(sha256, set()))
+        receipts = [receipt for receipt in list_receipts(session, topic.rows) if _needs_checking(receipt)]
         summonses = {receipt: reasons.find_summons(session, receipt) for receipt in receipts}
-        # A summons that had the mark was attached only if the sender gave a reason.
+        # A summons with a marked item could be attached only with the sender's approval.
         place = f"agenda_item:{topic.item_id}"
         if any(place in topics.list_marked_places(summons) for summons in set(summonses.values()) if summons):
             receipts = [receipt for receipt in receipts if summonses[receipt] is None]
         paragraph_id = topic.paragraph.id if topic.paragraph else None
-        return [
-            receipt
-            for receipt in receipts
-            if not topic.grounds or self._has_told(receipt, grounds, checksums)
-            if not reasons.has_approval(session, receipt, topic.grounds, checksums, paragraph_id)
-        ]
+        unapproved = []
+        for receipt in receipts:
+            if topic.grounds and not self._disclosed_any(receipt, grounds, checksums):
+                continue
+            if not reasons.has_approval(session, receipt, topic.grounds, checksums, paragraph_id):
+                unapproved.append(receipt)
+        return unapproved
 
-    def _has_told(self, receipt: Receipt, grounds: frozenset[Ground], checksums: set[str]) -> bool:
-        """Say whether the e-mail had what one of the grounds covers."""
-        if carried := receipt.checksums & checksums:
-            grounds = grounds.intersection(ground for sha256 in carried for ground in self.file_grounds.get(sha256, ()))
+    def _disclosed_any(self, receipt: Receipt, grounds: frozenset[Ground], checksums: set[str]) -> bool:
+        """Return whether the e-mail contained something that was already confidential on one of the grounds."""
+        if attached := receipt.checksums & checksums:
+            grounds = grounds.intersection(
+                ground for sha256 in attached for ground in self.file_grounds.get(sha256, ())
+            )
         return any(not reasons.is_before_ground(self.session, receipt, ground) for ground in grounds)
 
-    def _iter_other_versions(self, of_versions: dict[int, list[Ground]]) -> Iterator[Finding]:
-        """Yield the published minutes that are secret for something else than a §, such as their own case."""
-        for version_id, grounds in sorted(of_versions.items()):
-            if any((version_id, ground) not in self.claimed for ground in grounds):
+    def _iter_other_versions(self, version_grounds: dict[int, list[Ground]]) -> Iterator[Finding]:
+        """Yield the published minutes with a ground that no topic covered, such as a mark on their own case."""
+        for version_id, grounds in sorted(version_grounds.items()):
+            if any((version_id, ground) not in self.covered for ground in grounds):
                 version = self.session.get_one(PublishedVersion, version_id)
                 yield Finding(
                     key=f"published_version:{version_id}",
@@ -123,37 +141,37 @@ class _Check:
                 )
 
     def _iter_other_files(self, receipts: Sequence[Receipt]) -> Iterator[Finding]:
-        """Yield the records and annexes that 1.0.0 attached."""
+        """Yield the confidential records and annexes that were attached to the e-mails, and that no topic covered."""
         message_ids: dict[Finding, set[int]] = {}
         for receipt in receipts:
-            for sha256, ground in self._iter_unexplained_files(receipt):
-                message_ids.setdefault(_name_file(self.session, sha256, ground), set()).add(receipt.message_id)
+            for sha256, ground in self._iter_unapproved_files(receipt):
+                message_ids.setdefault(_build_file_finding(self.session, sha256, ground), set()).add(receipt.message_id)
         for finding, ids in message_ids.items():
             yield replace(finding, message_ids=frozenset(ids))
 
-    def _iter_unexplained_files(self, receipt: Receipt) -> Iterator[tuple[str, Ground]]:
+    def _iter_unapproved_files(self, receipt: Receipt) -> Iterator[tuple[str, Ground]]:
         session = self.session
         summons = reasons.find_summons(session, receipt)
         for sha256 in sorted(receipt.checksums):
             for ground in sorted(self.file_grounds.get(sha256, ())):
-                is_explained = (
-                    (sha256, ground) in self.claimed
+                is_accounted_for = (
+                    (sha256, ground) in self.covered
                     or (summons and any(place.startswith("file:") for place in topics.list_marked_places(summons)))
                     or reasons.is_before_ground(session, receipt, ground)
                     or reasons.has_approval(session, receipt, [ground], [sha256], None)
                 )
-                if not is_explained:
+                if not is_accounted_for:
                     yield sha256, ground
 
 
-def _is_in_question(receipt: Receipt) -> bool:
-    """A queued e-mail is not, since the outbox stops it."""
-    is_explained = receipt.clearance is Clearance.APPROVED or receipt.subject[0] in _TO_THE_APPLICANT
-    return receipt.sent_at is not None and not is_explained
+def _needs_checking(receipt: Receipt) -> bool:
+    """Skip approved e-mail, e-mail to the applicant, and queued e-mail, which the outbox stops by itself."""
+    is_permitted = receipt.clearance is Clearance.APPROVED or receipt.subject[0] in _TO_THE_APPLICANT
+    return receipt.sent_at is not None and not is_permitted
 
 
-def _name_file(session: Session, sha256: str, ground: Ground) -> Finding:
-    """Name a file by what has the mark, or else by its record."""
+def _build_file_finding(session: Session, sha256: str, ground: Ground) -> Finding:
+    """Build a finding that names a file by its marked annex or case, or else by a record that contains it."""
     key = f"{ground.table}:{ground.row_id}"
     if ground.table == Annex.__tablename__:
         annex = session.get_one(Annex, ground.row_id)
@@ -162,9 +180,9 @@ def _name_file(session: Session, sha256: str, ground: Ground) -> Finding:
     if ground.table == Case.__tablename__:
         case = session.get_one(Case, ground.row_id)
         return Finding(key, f"En handling i ärende {case.number}", case_id=case.id)
-    holders = select(Record).join(RecordFile).join(FileVersion).where(FileVersion.sha256 == sha256).order_by(Record.id)
+    records = select(Record).join(RecordFile).join(FileVersion).where(FileVersion.sha256 == sha256).order_by(Record.id)
     is_marked_record = ground.table == Record.__tablename__
-    record = session.get_one(Record, ground.row_id) if is_marked_record else session.scalar(holders.limit(1))
+    record = session.get_one(Record, ground.row_id) if is_marked_record else session.scalar(records.limit(1))
     if record is None:
         return Finding(key, "En fil som inte är diarieförd")
     return Finding(f"record:{record.id}", f"Handling {record.number}", case_id=record.case_id)

@@ -1,4 +1,7 @@
-"""Whether an e-mail is explained: a person gave a reason for it, or it left before the matter became secret."""
+"""Decides whether e-mailing a confidential item was permitted, so that it is not reported as a disclosure.
+
+It was if a person approved it beforehand, or if it was sent before the meeting that made the item confidential.
+"""
 
 from collections.abc import Collection, Iterable, Iterator
 from datetime import date
@@ -19,12 +22,12 @@ from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.records.record_requests.models import RecordRequest, RequestedRecord
 
-# What 1.0.0 asked a reason for where it had no provision. The approvals' keys were made from these words.
+# Release 1.0.0 used these texts in place of a missing legal provision. They are part of its approvals' keys.
 _EARLIER_GROUNDS = ("Ärendet behandlades inom stängda dörrar.", "maskat vid publiceringen")
 
 
 def find_summons(session: Session, receipt: Receipt) -> Summons | None:
-    """Return the summons that an e-mail is the sending of."""
+    """Return the summons that an e-mail delivered, or None for other e-mail."""
     subject_type, subject_id = receipt.subject
     if subject_type == SummonsRecipient.__tablename__:
         subject_id = session.get_one(SummonsRecipient, subject_id).summons_id
@@ -34,7 +37,10 @@ def find_summons(session: Session, receipt: Receipt) -> Summons | None:
 
 
 def is_before_ground(session: Session, receipt: Receipt, ground: Ground) -> bool:
-    """Say whether it left before the meeting at which the doors were closed, or whose minutes were masked."""
+    """Return whether the e-mail predates the ground: a closed session, or a mask in a meeting's minutes.
+
+    The summons to that meeting counts as earlier.
+    """
     held_on = _find_meeting_day(session, ground)
     if held_on is None:
         return False
@@ -55,21 +61,25 @@ def _find_meeting_day(session: Session, ground: Ground) -> date | None:
 def has_approval(
     session: Session, receipt: Receipt, grounds: Iterable[Ground], checksums: Collection[str], paragraph_id: int | None
 ) -> bool:
-    """Say whether somebody had approved e-mailing the §, or the requested record with one of these files."""
-    words = {*(ground.provision for ground in grounds), *_EARLIER_GROUNDS}
+    """Return whether a person had approved e-mailing the §, or a requested record with one of these files.
+
+    An approval is stored under a key made from a place and a provision, so every possible key is looked up.
+    """
+    provisions = {*(ground.provision for ground in grounds), *_EARLIER_GROUNDS}
     keys = [
         screening.finding_key(SensitiveFinding(SensitiveKind.SECRECY, place, "", text))
         for place in _iter_places(session, receipt, checksums, paragraph_id)
-        for text in words
+        for text in provisions
     ]
     approvals = select(FindingApproval.id).where(FindingApproval.key.in_(keys))
-    before = approvals.where(FindingApproval.decided_at <= (receipt.sent_at or clock.now()))
-    return session.scalar(before.limit(1)) is not None
+    earlier_approvals = approvals.where(FindingApproval.decided_at <= (receipt.sent_at or clock.now()))
+    return session.scalar(earlier_approvals.limit(1)) is not None
 
 
 def _iter_places(
     session: Session, receipt: Receipt, checksums: Collection[str], paragraph_id: int | None
 ) -> Iterator[str]:
+    """Yield the places that an approval of this e-mail may name: the §, or the parts of a request for records."""
     subject_type, subject_id = receipt.subject
     if subject_type != RecordRequest.__tablename__:
         yield f"paragraph:{paragraph_id}"

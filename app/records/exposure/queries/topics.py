@@ -1,4 +1,7 @@
-"""The secret items and §§, each with the summonses, minutes and extracts of its own meeting that have it."""
+"""Lists the confidential agenda items and §§, with the documents of their meeting that contain them.
+
+The check for disclosures then looks up where those summonses, minutes, extracts and files were sent or published.
+"""
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
@@ -26,18 +29,18 @@ from app.meetings.signing.models import AttestedDocument
 
 @dataclass(frozen=True, slots=True)
 class Topic:
-    """An item with its §. Either may be missing, and an item that has been removed has no grounds."""
+    """A confidential agenda item with its §. Either may be missing."""
 
     meeting: Meeting
-    reference: str
+    reference: str  # its number and date, in Swedish
     item_id: int | None
     paragraph: Paragraph | None
-    grounds: frozenset[Ground]
-    rows: Mapping[str, Collection[int]]
+    grounds: frozenset[Ground]  # the marks that make it confidential; empty if the item has been removed
+    rows: Mapping[str, Collection[int]]  # the ids of the documents that contain it, by table
 
     @property
     def key(self) -> str:
-        """Stays the same when the item gets its §."""
+        """An identifier that stays the same when the item gets its §."""
         if self.item_id is None and self.paragraph:
             return f"meeting:{self.meeting.id}:paragraph:{self.paragraph.id}"
         return f"meeting:{self.meeting.id}:item:{self.item_id}"
@@ -49,26 +52,32 @@ def list_marked_places(summons: Summons) -> set[str]:
 
 
 def iter_topics(session: Session, wanted: Collection[Ground]) -> Iterator[Topic]:
-    """Yield those that are secret on any of these grounds."""
-    of_items = secrecy.map_grounds(session, AgendaItem)
-    of_paragraphs = secrecy.map_grounds(session, Paragraph)
-    is_secret = Paragraph.id.in_(of_paragraphs) | Paragraph.agenda_item_id.in_(of_items)
+    """Yield the topics that are confidential on any of the ``wanted`` grounds."""
+    item_grounds = secrecy.map_grounds(session, AgendaItem)
+    paragraph_grounds = secrecy.map_grounds(session, Paragraph)
+    is_secret = Paragraph.id.in_(paragraph_grounds) | Paragraph.agenda_item_id.in_(item_grounds)
     paragraphs = session.scalars(select(Paragraph).where(is_secret).order_by(Paragraph.id)).all()
-    without_paragraph = of_items.keys() - {paragraph.agenda_item_id for paragraph in paragraphs}
-    pairs = [(paragraph.agenda_item_id, paragraph) for paragraph in paragraphs]
-    for item_id, paragraph in (*pairs, *((item_id, None) for item_id in sorted(without_paragraph))):
+    without_paragraph = item_grounds.keys() - {paragraph.agenda_item_id for paragraph in paragraphs}
+    pairs: list[tuple[int | None, Paragraph | None]] = [(row.agenda_item_id, row) for row in paragraphs]
+    pairs += [(item_id, None) for item_id in sorted(without_paragraph)]
+    for item_id, paragraph in pairs:
         item = session.get_one(AgendaItem, item_id) if item_id else None
-        grounds = frozenset([*of_items.get(item_id or 0, ()), *of_paragraphs.get(paragraph.id if paragraph else 0, ())])
+        grounds = frozenset(item_grounds.get(item_id or 0, ()))
+        if paragraph:
+            grounds = grounds.union(paragraph_grounds.get(paragraph.id, ()))
         row = paragraph or item
         if row is not None and not grounds.isdisjoint(wanted):
             meeting = session.get_one(Meeting, row.meeting_id)
-            reference = _name(session, meeting, item.sent_as if item else "", paragraph)
-            rows = _select_own_rows(session, meeting, secrecy.trace(session, row))
+            reference = _format_reference(session, meeting, item.sent_as if item else "", paragraph)
+            rows = _keep_rows_of_meeting(session, meeting, secrecy.trace(session, row))
             yield Topic(meeting, reference, item_id, paragraph, grounds, rows)
 
 
 def iter_removed_topics(session: Session) -> Iterator[Topic]:
-    """Yield the items that had a mark in a summons and are gone. The next summons named them by their headings."""
+    """Yield the items that were marked in a summons and later removed from the agenda.
+
+    The next version of the summons announced the removal by the item's heading, so that version counts too.
+    """
     present = {(row.meeting_id, row.id) for row in session.execute(select(AgendaItem.meeting_id, AgendaItem.id))}
     statement = (
         select(Summons)
@@ -79,24 +88,25 @@ def iter_removed_topics(session: Session) -> Iterator[Topic]:
     every_summons = session.scalars(statement.order_by(Summons.meeting_id, Summons.version))
     for meeting_id, group in groupby(every_summons, key=lambda summons: summons.meeting_id):
         versions = list(group)
-        numbers = {
-            entry["id"]: entry["nr"]
-            for summons in versions
-            for entry in summons.data.get("arenden", ())
-            if (meeting_id, entry["id"]) not in present and f"agenda_item:{entry['id']}" in list_marked_places(summons)
-        }
-        for item_id, number in numbers.items():
-            has_it = [any(entry["id"] == item_id for entry in row.data.get("arenden", ())) for row in versions]
-            telling = [row for n, row in enumerate(versions) if has_it[n] or (n > 0 and has_it[n - 1])]
+        number_by_removed_id = {}
+        for summons in versions:
+            for entry in summons.data.get("arenden", ()):  # its agenda items
+                is_removed = (meeting_id, entry["id"]) not in present
+                if is_removed and f"agenda_item:{entry['id']}" in list_marked_places(summons):
+                    number_by_removed_id[entry["id"]] = entry["nr"]
+        for item_id, number in number_by_removed_id.items():
+            has_item = [any(entry["id"] == item_id for entry in row.data.get("arenden", ())) for row in versions]
+            naming = [row for n, row in enumerate(versions) if has_item[n] or (n > 0 and has_item[n - 1])]
             meeting = session.get_one(Meeting, meeting_id)
             rows = {
-                "summons": {summons.id for summons in telling},
-                "file_version": _add_pdfs(session, {summons.file_version_id or 0 for summons in telling}),
+                "summons": {summons.id for summons in naming},
+                "file_version": _add_pdfs(session, {summons.file_version_id or 0 for summons in naming}),
             }
-            yield Topic(meeting, f"{_name(session, meeting, number, None)} (utgått)", item_id, None, frozenset(), rows)
+            reference = f"{_format_reference(session, meeting, number, None)} (utgått)"
+            yield Topic(meeting, reference, item_id, None, frozenset(), rows)
 
 
-def _name(session: Session, meeting: Meeting, item_number: str, paragraph: Paragraph | None) -> str:
+def _format_reference(session: Session, meeting: Meeting, item_number: str, paragraph: Paragraph | None) -> str:
     day = format_day(meeting.held_on)
     if paragraph is not None and paragraph.number:
         year = meeting.held_on.year
@@ -105,8 +115,8 @@ def _name(session: Session, meeting: Meeting, item_number: str, paragraph: Parag
     return f"Ärende {item_number} i kallelsen till den {day}" if item_number else f"Ett ärende den {day}"
 
 
-def _select_own_rows(session: Session, meeting: Meeting, covered: dict[str, set[int]]) -> dict[str, set[int]]:
-    """Leave out what belongs to a later meeting, whose own item is a topic."""
+def _keep_rows_of_meeting(session: Session, meeting: Meeting, traced: dict[str, set[int]]) -> dict[str, set[int]]:
+    """Narrow the traced rows to this meeting's documents. A later meeting on the matter has a topic of its own."""
     summonses = select(Summons.id).filter_by(meeting_id=meeting.id)
     versions = select(MinutesVersion.id).filter_by(meeting_id=meeting.id)
     extracts = select(Extract.id).where(Extract.minutes_version_id.in_(versions))
@@ -121,13 +131,13 @@ def _select_own_rows(session: Session, meeting: Meeting, covered: dict[str, set[
         ),
         select(RecordFile.file_version_id).join(Record).where(Record.case_id == meeting.case_id),
     )
-    own = {
+    meeting_rows = {
         "summons": set(session.scalars(summonses)),
         "minutes_version": set(session.scalars(versions)),
         "extract": set(session.scalars(extracts)),
         "file_version": _add_pdfs(session, set(filter(None, session.scalars(files)))),
     }
-    return {kind: ids & covered.get(kind, set()) for kind, ids in own.items()}
+    return {kind: ids & traced.get(kind, set()) for kind, ids in meeting_rows.items()}
 
 
 def _add_pdfs(session: Session, file_ids: set[int]) -> set[int]:

@@ -1,4 +1,4 @@
-"""When a secret § could be read on the web: in published minutes, or as a decision on an application."""
+"""Finds when a confidential § could be read on the web: in published minutes, or in the public lists of grants."""
 
 import json
 from collections.abc import Sequence
@@ -23,7 +23,7 @@ from app.records.exposure.models import ListedApplication
 
 @dataclass(frozen=True, slots=True)
 class Showing:
-    """A § in one published version."""
+    """A §'s appearance in one published version of the minutes."""
 
     version: PublishedVersion
     grounds: frozenset[Ground]  # on which that version is secret
@@ -36,12 +36,14 @@ def list_showings(session: Session, paragraph: Paragraph | None) -> list[Showing
         return []
     grounds = secrecy.map_grounds(session, PublishedVersion)
     versions = select(PublishedVersion).join(MinutesVersion).where(MinutesVersion.meeting_id == paragraph.meeting_id)
-    return [
-        Showing(version, frozenset(grounds.get(version.id, ())), bool(MASK.fullmatch(text["rubrik"])), _has_masks(text))
-        for version in session.scalars(versions.order_by(PublishedVersion.id))
-        for text in version.data["paragrafer"]
-        if text["tal"] == paragraph.number
-    ]
+    showings = []
+    for version in session.scalars(versions.order_by(PublishedVersion.id)):
+        version_grounds = frozenset(grounds.get(version.id, ()))
+        for text in version.data["paragrafer"]:
+            if text["tal"] == paragraph.number:
+                is_wholly_masked = bool(MASK.fullmatch(text["rubrik"]))  # its heading is nothing but a mask
+                showings.append(Showing(version, version_grounds, is_wholly_masked, _has_masks(text)))
+    return showings
 
 
 def _has_masks(text: dict[str, Any]) -> bool:
@@ -49,15 +51,15 @@ def _has_masks(text: dict[str, Any]) -> bool:
 
 
 def get_period(version: PublishedVersion, today: date) -> Period:
-    """Return when a secret version was shown. It is off the web today at the latest."""
+    """Return when a confidential version was on the web. It is hidden from today at the latest."""
     unpublished_on = clock.local_date(version.unpublished_at) if version.unpublished_at else today
     return Period(clock.local_date(version.published_at), min(unpublished_on, version.unpublish_on or today))
 
 
 def list_secret_listed_grounds(session: Session) -> dict[int, set[Ground]]:
-    """Return the grounds of the applications that 1.0.0 showed, by the record of their decision.
+    """Map decision record ids to grounds, for the confidential applications that release 1.0.0 listed publicly.
 
-    It left out those whose case had a mark.
+    That release left an application out of the lists only if the mark was on its case.
     """
     grounds = secrecy.map_grounds(session, Application)
     statement = (

@@ -1,4 +1,4 @@
-"""Storing what the check finds, and noting that the office has handled it (rule O3)."""
+"""Runs the check for disclosed confidential items, stores its findings, and marks them as handled (rule O3)."""
 
 from collections.abc import Iterable
 
@@ -22,10 +22,10 @@ _record_audit = audit_log.Recorder("exposure")
 
 
 def store_findings(session: Session, findings: Iterable[Finding]) -> None:
-    """Add what is new or has been published anew. Nothing is removed, since what has left cannot be called back."""
-    known = {exposure.key: exposure.last_version_id for exposure in queries.list_exposures(session)}
+    """Store the findings that are new, or whose item has been published again. A stored finding is never removed."""
+    stored_version_ids = {exposure.key: exposure.last_version_id for exposure in queries.list_exposures(session)}
     for finding in findings:
-        if finding.last_version_id <= known.get(finding.key, -1):
+        if finding.last_version_id <= stored_version_ids.get(finding.key, -1):
             continue
         exposure = Exposure(
             key=finding.key,
@@ -58,10 +58,10 @@ def run_check() -> None:
 def run_check_if_due() -> None:
     """Check when the worker starts, each night, after a new mark or mask, and when minutes have left the web."""
     now = clock.local_now()
-    night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
+    night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)  # increases at that hour each night
     with db.new_session(read_only=True) as session:
-        mark = (night, queries.summarize_marks(session))
-    worker.run_if_changed(run_check, mark)
+        fingerprint = (night, queries.summarize_marks(session))
+    worker.run_if_changed(run_check, fingerprint)
 
 
 def check_after_upgrade() -> str | None:

@@ -1,4 +1,8 @@
-"""Rechecking published minutes and sent e-mail against text that has become confidential (rule O3)."""
+"""Finds confidential text that was copied into published minutes or sent e-mail (rule O3).
+
+Text can be marked as confidential after it has been copied. Minutes with such a copy are unpublished, and both minutes
+and e-mail are reported to the office, unless a person has approved the disclosure.
+"""
 
 from __future__ import annotations
 
@@ -26,18 +30,18 @@ from app.records.exposure.queries.copies import PublishedCopy, SentCopy
 if TYPE_CHECKING:
     from app.decisions.public_minutes.models import PublishedVersion
 
-_IN_MINUTES = "copy:minutes_version:"
+_MINUTES_KEY_PREFIX = "copy:minutes_version:"
 
 
 def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
-    """Return the minutes and e-mails that have the words of some rows, for the page where those get a mark."""
+    """Return the ids of the published minutes and e-mails that repeat the rows' text, for the page that sets a mark."""
     passages = [passage for passage in iter_passages_of(session, rows) if passage.kind is PassageKind.SENTENCE]
     published = copies.map_published_copies(session, passages)
-    titles = [copy.source for of_version in published.values() for copy in of_version]
+    sources = [copy.source for version_copies in published.values() for copy in version_copies]
     linked_ids = rows.get("published_version", ())
     return {
         COPIED_TO_WEB: {version.id for version in published if version.id not in linked_ids},
-        OutboxMessage.__tablename__: {copy.message_id for copy in copies.list_sent_copies(session, passages + titles)},
+        OutboxMessage.__tablename__: {copy.message_id for copy in copies.list_sent_copies(session, passages + sources)},
     }
 
 
@@ -45,17 +49,17 @@ def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[Publi
     """Return the confidential text in published minutes that no person has decided to show."""
     passages = secret_text.load_check(session).index.passages
     unreviewed = {}
-    for version, found in copies.map_published_copies(session, passages).items():
-        marked = [copy for copy in found if copies.has_unreviewed_ground(session, version, copy.source)]
+    for version, version_copies in copies.map_published_copies(session, passages).items():
+        marked = [copy for copy in version_copies if copies.has_unreviewed_ground(session, version, copy.source)]
         if marked:
             review = publishing.load_masking_review(session, version.minutes_version.meeting_id)
-            if left := [copy for copy in marked if not review.lets_stand(copy.path, copy.text)]:
-                unreviewed[version] = left
+            if unapproved := [copy for copy in marked if not review.lets_stand(copy.path, copy.text)]:
+                unreviewed[version] = unapproved
     return unreviewed
 
 
 def unpublish_copies(session: Session) -> None:
-    """Take those minutes off the web in the transaction that sets a mark. The worker then reports them."""
+    """Unpublish minutes with unreviewed copies, in the transaction that sets a mark. The worker reports them later."""
     with memo.memoizing(session):
         versions = list(map_unreviewed_copies(session))
     publishing.unpublish_as_secret(session, versions)
@@ -64,25 +68,28 @@ def unpublish_copies(session: Session) -> None:
 def list_findings(
     session: Session, published: Mapping[PublishedVersion, Sequence[PublishedCopy]], today: date
 ) -> list[Finding]:
-    findings = [_describe_version(session, version, found, today) for version, found in published.items()]
+    """Return a finding for each of the ``published`` minutes, and for e-mailed copies that those do not cover."""
+    findings = [
+        _build_minutes_finding(session, version, version_copies, today) for version, version_copies in published.items()
+    ]
     reported_ids = {message_id for finding in findings for message_id in finding.message_ids}
-    for exposure in list_exposures(session):  # it stays after the office has let the words stand
-        if exposure.key.startswith(_IN_MINUTES):
+    for exposure in list_exposures(session):  # earlier findings cover their e-mails too
+        if exposure.key.startswith(_MINUTES_KEY_PREFIX):
             reported_ids.update(email.message_id for email in exposure.emails)
     return [*findings, *_iter_email_findings(session, reported_ids)]
 
 
-def _describe_version(
-    session: Session, version: PublishedVersion, found: Sequence[PublishedCopy], today: date
+def _build_minutes_finding(
+    session: Session, version: PublishedVersion, version_copies: Sequence[PublishedCopy], today: date
 ) -> Finding:
-    sent = copies.list_sent_copies(session, [copy.source for copy in found])
+    sent = copies.list_sent_copies(session, [copy.source for copy in version_copies])
     rows = {
         OutboxMessage.__tablename__: {copy.message_id for copy in sent},
         "minutes_version": {version.minutes_version_id},  # for e-mail that has been blanked
     }
-    places = dict.fromkeys(minutes.describe_path(version.data, copy.path).partition(",")[0] for copy in found)
+    places = dict.fromkeys(minutes.describe_path(version.data, copy.path).partition(",")[0] for copy in version_copies)
     return Finding(
-        key=f"{_IN_MINUTES}{version.minutes_version_id}",
+        key=f"{_MINUTES_KEY_PREFIX}{version.minutes_version_id}",
         reference=f"Text med sekretess i {join_words(places).lower()} den {format_day(version.meeting_on)}",
         last_version_id=version.id,
         meeting_id=version.minutes_version.meeting_id,
@@ -92,30 +99,31 @@ def _describe_version(
 
 
 def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Iterator[Finding]:
-    """Yield one finding for each mark whose text has been e-mailed in a copy, without a person's reason."""
+    """Yield one finding for each mark whose text was copied into e-mail without approval."""
     passages = secret_text.load_check(session).index.passages
     sentences = [passage for passage in passages if passage.kind is PassageKind.SENTENCE and passage.is_unmistakable]
     sent = copies.list_sent_copies(session, sentences)
     message_ids = {copy.message_id for copy in sent}.difference(reported_ids)
     receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []
     receipt_by_id = {receipt.message_id: receipt for receipt in receipts}
-    linked = secrecy.map_file_grounds(session, {copy.sha256 for copy in sent})
-    by_ground: dict[secrecy.Ground, set[int]] = {}
+    confidential_files = secrecy.map_file_grounds(session, {copy.sha256 for copy in sent})
+    message_ids_by_ground: dict[secrecy.Ground, set[int]] = {}
     for copy in sent:
         receipt = receipt_by_id.get(copy.message_id)
-        if receipt is None or copy.sha256 in linked or _is_explained(session, receipt, copy):
+        # A file that is confidential itself is reported by ``queries.findings``.
+        if receipt is None or copy.sha256 in confidential_files or _is_permitted(session, receipt, copy):
             continue
         for ground in secret_text.list_marks(session, copy.source)[:1]:
             if not reasons.is_before_ground(session, receipt, ground):
-                by_ground.setdefault(ground, set()).add(copy.message_id)
-    for ground, ids in by_ground.items():
+                message_ids_by_ground.setdefault(ground, set()).add(copy.message_id)
+    for ground, ids in message_ids_by_ground.items():
         number = find_case_number(session, ground.table, ground.row_id)
         reference = f"Text med sekretess ur ärende {number}" if number else "Text med sekretess"
         yield Finding(f"copy:{ground.table}:{ground.row_id}", reference, message_ids=frozenset(ids))
 
 
-def _is_explained(session: Session, receipt: Receipt, copy: SentCopy) -> bool:
-    """E-mail about the marked matter itself is no copy, and neither are Klubba's own notices of it."""
+def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy) -> bool:
+    """Return whether the e-mail was approved, is about the confidential matter itself, or is an automatic notice."""
     if receipt.clearance is Clearance.APPROVED or secrecy.list_grounds_of(session, *receipt.subject):
         return True
     if copy.sha256:
