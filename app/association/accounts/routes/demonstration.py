@@ -1,4 +1,4 @@
-"""The demonstration's choice of role, and the password and code that it supplies for signing."""
+"""The demonstration's role switcher, and the helpers that fill in its published password and code when signing."""
 
 import flask
 from flask import Blueprint, Response, abort, request
@@ -24,9 +24,9 @@ def require_open_demonstration() -> None:
 
 
 def is_open() -> bool:
-    """For the frame of a page, which may be the page that says that the database is gone."""
+    """Return whether the page layout offers the demonstration's roles. Safe on the error page for a lost database."""
     if not settings().is_trial or not any(head and head.is_demonstration for head in ui.association_of_page()):
-        return False  # without another statement
+        return False  # known from the page's header, without a query
     try:
         return demonstration.is_open(db.session())
     except SQLAlchemyError:

@@ -15,10 +15,10 @@ from app.kernel.database import db, memo
 
 
 def is_open(session: Session) -> bool:
-    """Say whether the roles, the guide and the signing code are offered.
+    """Return whether the role switcher, the guide and the signing code are offered.
 
-    They are while the README lets anybody in as the director, since they then disclose nothing more. That ends if an
-    office takes the demonstration's database over, and changes her password or her app.
+    They are offered while the director's login still has the published password and authenticator secret. Anybody can
+    then log in as the director anyway, so they reveal nothing more.
     """
     if not settings().is_trial:
         return False
@@ -31,7 +31,7 @@ def is_open(session: Session) -> bool:
 
 
 def find_published_login(session: Session, email: str) -> User | None:
-    """Return a login if it is open, and both its password and its authenticator app are the published ones."""
+    """Return the user if the account is open and still has the published password and authenticator secret."""
     if email not in queries.list_logins_with_published_app(session):
         return None
     user = db.require(queries.find_user_by_email(session, email))
