@@ -1,4 +1,7 @@
-"""A waiting message's attachments as a page shows them. Nothing is stored, so nothing more has to be erased."""
+"""Builds previews of the attachments of a message in the inbox (Inkommet).
+
+Previews are made for each request and never stored, so erasing a message leaves no copies behind.
+"""
 
 import time
 from base64 import b64encode
@@ -15,7 +18,7 @@ from app.kernel.text.emails import Attachment
 
 MAX_PAGES = 20
 PICTURES = (files.JPEG, files.PNG)
-_SECONDS_OF_READING = 2  # for one page; the other attachments are opened by a press
+_SECONDS_OF_READING = 2  # for each request; any remaining attachments get a button that opens them
 _SECONDS_OF_CONVERTING = 20
 
 
@@ -41,11 +44,12 @@ class Preview:
 
     @property
     def can_be_opened(self) -> bool:
+        """Whether the page offers a button that reads the file, or converts it to page images."""
         return self.media_type in {"", *files.COPIED_TYPES} and not (self.page_sizes or self.problem)
 
 
 def list_previews(attachments: Sequence[Attachment], opened: int | None) -> list[Preview]:
-    """Only the attachment whose number is ``opened`` is converted, since that takes seconds."""
+    """Preview the attachments. Only number ``opened`` is converted to page images, since that takes seconds."""
     deadline = time.thread_time() + _SECONDS_OF_READING
     previews = []
     for number, file in enumerate(attachments, start=1):
@@ -90,7 +94,7 @@ def _convert(preview: Preview) -> Preview:
 
 
 def list_picture_sources(pictures: Sequence[Attachment]) -> list[str]:
-    """Return small pictures as addresses that hold them. One of them may be a pasted table, and no logotype."""
+    """Return the small inline pictures as data URLs. Most are logotypes, but one may be a pasted table."""
     typed = ((files.detect_incoming_type(file.filename, file.content), file.content) for file in pictures)
     return [_embed(content, media_type) for media_type, content in typed if media_type in PICTURES]
 

@@ -1,4 +1,8 @@
-"""Transactions of the workers that read the mailbox. The cursor's lock lets one write at a time."""
+"""Helpers for updating the mailbox cursor, the row that says how far the IMAP folder has been read.
+
+A worker reads the cursor, talks to the server with no transaction open, and then writes. ``seen`` is the cursor as it
+was read. If another worker has moved it since, the write is abandoned.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,7 +21,7 @@ class OvertakenError(Exception):
 
 @contextmanager
 def changing(seen: MailboxCursor) -> Iterator[tuple[Session, MailboxCursor]]:
-    """Lock the cursor in a new transaction, provided that it still stands where it was seen."""
+    """Open a transaction and lock the cursor. Raise ``OvertakenError`` if it has moved since ``seen`` was read."""
     with db.new_transaction() as session:
         cursor = db.require(queries.find_cursor(session, lock=True))
         if (cursor.pass_number, cursor.last_uid) != (seen.pass_number, seen.last_uid):
@@ -26,6 +30,7 @@ def changing(seen: MailboxCursor) -> Iterator[tuple[Session, MailboxCursor]]:
 
 
 def count_failures(seen: MailboxCursor, uid: int) -> int:
+    """Return how many times in a row fetching the message with this UID has failed."""
     return seen.failures if seen.failed_uid == uid else 0
 
 

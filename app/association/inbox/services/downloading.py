@@ -1,4 +1,8 @@
-"""Gets one message from the server, and turns its bytes into a row."""
+"""Downloads one message from the IMAP server, and builds its ``InboxMessage`` row.
+
+A message is withheld when the server fails to deliver it. Its headers, or an empty placeholder, are then stored until a
+later attempt succeeds.
+"""
 
 import hashlib
 from dataclasses import dataclass, replace
@@ -43,12 +47,12 @@ def download_headers(folder: imap.Folder, uid: int, arrival: imap.Arrival) -> Fe
 
 
 def build_blank(source: str, uid: int) -> Fetched:
-    """Stand in for a message of which the server tells nothing."""
+    """Build the placeholder for a message of which not even the headers can be fetched."""
     return Fetched(clock.now(), b"", domain.hash_parts(source, uid), domain.WITHHELD, is_withheld=True)
 
 
 def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
-    """Derive all that is stored about a message, at the first attempt and at a later one."""
+    """Build the unsaved ``InboxMessage``, with the ``TakenMessage`` that keeps it from being fetched twice."""
     message, problem = _read(fetched)
     arrival_hash = domain.hash_arrival(message, fetched.arrived_at)
     return InboxMessage(
@@ -73,10 +77,10 @@ def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
 
 
 def _read(fetched: Fetched) -> tuple[emails.Message, str]:
-    """Return the message, or else its headers and why it is unreadable."""
+    """Return the parsed message and "", or only its headers and the reason why the rest is unreadable."""
+    if fetched.shortfall:
+        return emails.read_headers(fetched.content), fetched.shortfall
     try:
-        if not fetched.shortfall:
-            return emails.read_message(fetched.content), ""
-    except emails.UnreadableMessage as refusal:
-        return emails.read_headers(fetched.content), str(refusal)
-    return emails.read_headers(fetched.content), fetched.shortfall
+        return emails.read_message(fetched.content), ""
+    except emails.UnreadableMessage as error:
+        return emails.read_headers(fetched.content), str(error)

@@ -1,4 +1,9 @@
-"""Puts a downloaded message in the list: as a new row, or in place of the one that stood for it."""
+"""Adds a downloaded message to the inbox (Inkommet), exactly once.
+
+Every fetched message has a permanent ``TakenMessage``, by which duplicates are recognised. A message that the server
+withholds, by failing to deliver it, gets a placeholder in the inbox and is retried. The placeholder is replaced when
+the whole message arrives.
+"""
 
 from datetime import timedelta
 
@@ -22,13 +27,13 @@ _record_audit = audit_log.Recorder("inbox")
 
 
 def list_message(session: Session, row: InboxMessage, content: bytes, uid: int) -> None:
-    """List a message unless it has been taken before."""
-    if misplaced := _find_misplaced(session, row.taken):
+    """Add a message to the inbox, or complete its placeholder. A duplicate is ignored."""
+    if withheld := _find_withheld_without_uid(session, row.taken):
         if row.taken.is_withheld:
-            misplaced.pass_number = row.taken.pass_number
-            schedule_retry(misplaced, uid)
+            withheld.pass_number = row.taken.pass_number
+            schedule_retry(withheld, uid)
         else:
-            complete_message(session, misplaced.id, row, content)
+            complete_message(session, withheld.id, row, content)
     elif not queries.is_taken(session, row.taken):
         if row.taken.is_withheld:
             schedule_retry(row.taken, uid)
@@ -41,28 +46,29 @@ def schedule_retry(taken: TakenMessage, uid: int) -> None:
 
 
 def complete_message(session: Session, message_id: int, row: InboxMessage, content: bytes) -> None:
-    """Give a withheld message the values of ``row``. It keeps its id, and what has been erased stays erased."""
-    stand_in = next(iter(queries.lock_messages(session, [message_id])), None)
+    """Replace a withheld message's placeholder with ``row``. The id is kept, and an erased message stays erased."""
+    placeholder = next(iter(queries.lock_messages(session, [message_id])), None)
     taken = session.get_one(TakenMessage, message_id, populate_existing=True)
     if not taken.is_withheld or taken.outcome is Outcome.ERASED:
         return
     taken.is_withheld = False
     taken.uid = taken.retry_at = None
     taken.pass_number = row.taken.pass_number
-    if stand_in:
-        # Nobody can have judged a message that had neither sender nor subject.
-        row.dismissed_at = stand_in.dismissed_at if stand_in.size else None
-        erasure.release_file(session, stand_in.sha256)
-        delete_scan_unless_filed(session, stand_in.sha256)
-        session.delete(stand_in)
+    if placeholder:
+        # A dismissal carries over, unless the placeholder was empty and so showed neither sender nor subject.
+        row.dismissed_at = placeholder.dismissed_at if placeholder.size else None
+        erasure.release_file(session, placeholder.sha256)
+        delete_scan_unless_filed(session, placeholder.sha256)
+        session.delete(placeholder)
     session.flush()
     if taken.content_hash != row.taken.content_hash and queries.is_taken(session, row.taken):
+        # The whole message turns out to be a duplicate of another.
         taken.outcome = taken.outcome or Outcome.ERASED
         _record_audit(session, None, taken, "merged", f"fann att meddelande {taken.id} redan var hämtat")
         return
     taken.content_hash = row.taken.content_hash
     taken.arrival_hash = row.taken.arrival_hash
-    if stand_in or row.is_whole:
+    if placeholder or row.is_whole:
         row.was_registered = taken.outcome is Outcome.REGISTERED
         taken.outcome = None
         row.taken = taken
@@ -70,8 +76,8 @@ def complete_message(session: Session, message_id: int, row: InboxMessage, conte
         _record_audit(session, None, taken, "refetched", f"hämtade meddelande {taken.id} på nytt till Inkommet")
 
 
-def _find_misplaced(session: Session, new: TakenMessage) -> TakenMessage | None:
-    """Find the same message among the withheld ones that have been renumbered or have been out of the folder."""
+def _find_withheld_without_uid(session: Session, new: TakenMessage) -> TakenMessage | None:
+    """Find this message among the withheld ones that lost their UID, by a renumbering or a move out of the folder."""
     is_same = TakenMessage.content_hash == new.content_hash
     if new.arrival_hash is not None:
         is_same |= TakenMessage.arrival_hash == new.arrival_hash
@@ -91,7 +97,10 @@ def _store(session: Session, row: InboxMessage, content: bytes) -> None:
 
 
 def _point_earlier_versions_at(session: Session, row: InboxMessage) -> None:
-    """A virus scanner may deliver a message twice. Anybody can copy headers, so the first is never replaced."""
+    """Link earlier messages with the same Message-ID, sender and subject to this one.
+
+    A virus scanner may deliver a message twice. The earlier one is kept, since anybody can forge headers.
+    """
     earlier = update(InboxMessage).where(
         InboxMessage.message_id_hash == row.message_id_hash,
         InboxMessage.sender == row.sender,

@@ -1,4 +1,8 @@
-"""New attempts at the messages that the server has withheld. They come after new mail, and never hold it up."""
+"""Retries the messages that the IMAP server has withheld, that is, failed to deliver.
+
+Retries run after new mail has been fetched, so they never delay it. ``seen`` is the mailbox cursor as the worker read
+it, and a ``deadline`` is a value of ``time.monotonic()``.
+"""
 
 import time
 from collections.abc import Sequence
@@ -25,7 +29,7 @@ _record_audit = audit_log.Recorder("inbox")
 
 
 def request_refetch(session: Session, *, actor: Actor | None, message_id: int) -> None:
-    """Have the worker try at its next look."""
+    """Make the worker retry a withheld message the next time that it polls the mailbox."""
     rows = queries.lock_messages(session, [message_id])
     if not rows:
         raise DomainError("inbox.handled")
@@ -38,22 +42,22 @@ def request_refetch(session: Session, *, actor: Actor | None, message_id: int) -
 
 
 def forget_uids(session: Session) -> None:
-    """In a new pass they would name other messages."""
+    """Clear the UIDs of withheld messages when the folder is read from the start again, as they may have changed."""
     session.execute(update(TakenMessage).where(TakenMessage.retry_at.is_not(None)).values(uid=None, retry_at=None))
 
 
 def retry_due(folder: imap.Folder, seen: MailboxCursor, deadline: float) -> bool:
-    """Try the messages whose time has come, and return whether to go on at once."""
+    """Retry the messages that are due. Return True if the deadline was reached, so that more may be waiting."""
     due = select(TakenMessage).where(TakenMessage.retry_at <= clock.now(), listing.IS_NOT_ERASED)
     with db.new_session(read_only=True) as session:
         messages = session.scalars(due.order_by(TakenMessage.retry_at, TakenMessage.id)).all()
-        room = domain.MAX_WAITING_SIZE - queries.sum_waiting_sizes(session) if messages else 0
+        bytes_left = domain.MAX_WAITING_SIZE - queries.sum_waiting_sizes(session) if messages else 0
     for taken in messages:
-        if room <= 0:
+        if bytes_left <= 0:
             raise MailboxError(domain.FULL)
         uid = db.require(taken.uid)
         try:
-            room -= _retry(folder, seen, taken.id, uid)
+            bytes_left -= _retry(folder, seen, taken.id, uid)
         except ThrottledError:
             raise
         except MailboxError:
@@ -65,7 +69,7 @@ def retry_due(folder: imap.Folder, seen: MailboxCursor, deadline: float) -> bool
 
 
 def _retry(folder: imap.Folder, seen: MailboxCursor, message_id: int, uid: int) -> int:
-    """Return the number of bytes that were fetched."""
+    """Fetch one message again, and return its size in bytes. Stop retrying it if it is no longer in the folder."""
     arrival = folder.find_arrival(uid)
     if arrival is None:
         with changing(seen) as (session, _):
@@ -88,16 +92,20 @@ def _postpone(seen: MailboxCursor, message_id: int, uid: int) -> None:
 
 
 def search_for_abandoned(folder: imap.Folder, seen: MailboxCursor, uids: Sequence[int], deadline: float) -> None:
-    """Find the UIDs of what 1.0.0 gave up on, newest first, by the hashes that it kept of their stand-ins."""
+    """Find the messages that release 1.0.0 gave up on, and schedule them for a retry.
+
+    That release stored a placeholder's hash but no UID. For each UID, newest first, compute the hashes that an empty
+    and a headers-only placeholder would have had, and look them up. The cursor keeps the progress.
+    """
     for uid in reversed(uids):
         blank = downloading.build_blank(seen.source, uid)
         is_same = TakenMessage.content_hash == blank.content_hash
-        if not _claim(seen, uid, is_same) and (headers := _read_headers(folder, seen, uid)):
+        if not _schedule_matching(seen, uid, is_same) and (headers := _read_headers(folder, seen, uid)):
             known = downloading.build_row(headers, seen.pass_number).taken
             is_same = TakenMessage.content_hash == known.content_hash
             if known.arrival_hash is not None:  # an estimated size may have changed
                 is_same |= TakenMessage.is_withheld & (TakenMessage.arrival_hash == known.arrival_hash)
-            _claim(seen, uid, is_same)
+            _schedule_matching(seen, uid, is_same)
         with changing(seen) as (_, cursor):
             cursor.last_unsearched_uid = uid - 1
         if time.monotonic() > deadline:
@@ -114,8 +122,8 @@ def _read_headers(folder: imap.Folder, seen: MailboxCursor, uid: int) -> downloa
         return downloading.download_headers(folder, uid, arrival) if arrival else None
 
 
-def _claim(seen: MailboxCursor, uid: int, is_same: ColumnElement[bool]) -> bool:
-    """Give a UID to the stand-in that matches, and return whether there is one."""
+def _schedule_matching(seen: MailboxCursor, uid: int, is_same: ColumnElement[bool]) -> bool:
+    """Give the UID to the matching placeholder and make it due for a retry. Return whether one matched."""
     statement = select(TakenMessage).where(is_same).order_by(TakenMessage.uid.is_not(None), TakenMessage.id.desc())
     with changing(seen) as (session, _):
         taken = session.scalar(statement.limit(1))

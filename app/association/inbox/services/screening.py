@@ -1,4 +1,4 @@
-"""The worker's job: screen each fetched message with its attachments, and keep the result."""
+"""The worker's job that scans each fetched e-mail and its attachments for sensitive data, such as personnummer."""
 
 from contextlib import suppress
 
@@ -39,6 +39,7 @@ def _scan(message_id: int, sha256: str) -> Scan:
 
 
 def _begin_attempt(message_id: int) -> bool:
+    """Count an attempt, and return whether it is within the limit. It is committed first, in case the scan crashes."""
     with db.new_transaction() as session:
         for row in queries.lock_messages(session, [message_id]):
             row.scan_attempts += 1
