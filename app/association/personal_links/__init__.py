@@ -1,1 +1,1 @@
-"""Personal links that have come back in received post: they are stopped, and their owners get new ones (ADR 72)."""
+"""Revokes personal links that are quoted in incoming mail, and offers their owners new ones (ADR 72)."""

@@ -1,4 +1,9 @@
-"""Recognises personal links in text, however a mail program or a gateway has wrapped and escaped them."""
+"""Recognises personal links (URLs with a secret key) in text, however mail software has wrapped or escaped them.
+
+The text is decoded in every plausible way: as HTML, RTF, iCalendar and UTF-7, and as links rewritten by a security
+gateway. From each reading, all characters that cannot occur in a link's path are removed, which rejoins a link that was
+broken across lines. The result is searched for each kind of link's path, followed by a key of the right length.
+"""
 
 import binascii
 import html
@@ -23,7 +28,7 @@ _BASE64_URL = re.compile(r"aHR0c[\w+/-]+", re.ASCII)  # "http"
 _MAX_ESCAPES = 4  # a link that is forwarded through several gateways is escaped by each
 _ALPHABET = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-/"
 _OUTSIDE_ALPHABET = bytes(set(range(256)) - set(_ALPHABET))
-_GAPS = bytes([*range(33), *b">|"])  # with the marks of a quotation
+_GAPS = bytes([*range(33), *b">|"])  # whitespace, control characters, and the marks that quote a line in a reply
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +50,7 @@ class LinkShape:
 
     @property
     def pattern(self) -> str:
-        """A regular expression for the link without its host. The key is looked ahead at, since it may be cut off."""
+        """A regular expression for the path. A lookahead captures the key, so a cut-off one cannot hide a next link."""
         return rf"{self.path_pattern}(?=([A-Za-z0-9_-]{{{self.key_length}}}))"
 
 
@@ -61,7 +66,7 @@ def _compile_paths(shapes: tuple[LinkShape, ...]) -> re.Pattern[str]:
 
 
 def get_key(token: str) -> str:
-    """Return the part of a token that gives access. A summons' token also has a seal, after a full stop."""
+    """Return the secret key in a token. A summons' token also has a signature, after a full stop."""
     return token.partition(".")[0]
 
 
@@ -75,8 +80,8 @@ def find_keys(text: bytes, shapes: Collection[LinkShape]) -> set[str]:
     return keys
 
 
-def _remove(text: str, signs: bytes) -> str:
-    return text.encode("ascii", "ignore").translate(None, signs).decode()
+def _remove(text: str, characters: bytes) -> str:
+    return text.encode("ascii", "ignore").translate(None, characters).decode()
 
 
 def _iter_readings(text: str) -> Iterator[str]:
@@ -97,7 +102,7 @@ def _iter_readings(text: str) -> Iterator[str]:
 
 
 def _unescape(text: str) -> str:
-    """Join the lines, and undo entities and percent signs."""
+    """Join the lines, and decode HTML entities and percent escapes, repeatedly."""
     text = _remove(text, _GAPS)
     for _ in range(_MAX_ESCAPES):
         plainer = _remove(unquote(_decode_entities(text)), _GAPS)

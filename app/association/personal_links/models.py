@@ -1,4 +1,4 @@
-"""The links that have come back, and the files that have not been looked through yet."""
+"""Personal links that were revoked because incoming mail quoted them, and files still to be searched for links."""
 
 from datetime import datetime
 
@@ -9,7 +9,7 @@ from app.kernel.database.db import Base
 
 
 class ReturnedLink(Base):
-    """A key that has stood in received post. It never opens anything again, and the row is never deleted."""
+    """The hash of a link's key that appeared in incoming mail. The link never works again; the row is never deleted."""
 
     __tablename__ = "returned_link"
 
@@ -19,12 +19,12 @@ class ReturnedLink(Base):
 
 
 class UncheckedPost(Base):
-    """Stored bytes that the worker has yet to look through for links."""
+    """A stored message or file that the worker has yet to search for personal links."""
 
     __tablename__ = "unchecked_post"
 
     sha256: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)  # does not keep the file from erasure
-    # Stored by a release that did not look. No personal link opens while there is such a row.
+    # True for a file from before this check existed. All personal links are blocked while such a row remains.
     stops_links: Mapped[bool]
     attempts: Mapped[int]
     leased_until: Mapped[datetime | None]

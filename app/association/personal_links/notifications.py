@@ -1,4 +1,4 @@
-"""The e-mail with a new link."""
+"""Queues the e-mail that gives a person a new personal link, in place of one that was revoked."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 def queue_new_link(
     session: Session, *, name: str, address: str, purpose: str, link: str, filed_under: HasIdentity
 ) -> None:
+    """``purpose`` says in Swedish what the link is for. The outbox ties the e-mail to the row ``filed_under``."""
     queue_rendered(
         session,
         render_email("association/personal_links/email/new_link.txt", purpose=purpose, link=link),

@@ -1,4 +1,4 @@
-"""Which links have come back, and what is left to look through."""
+"""Queries for returned links: personal links that were revoked because incoming mail quoted them."""
 
 from collections.abc import Collection
 from typing import NamedTuple
@@ -13,7 +13,7 @@ from app.kernel.core import clock
 
 class LinkStatus(NamedTuple):
     is_returned: bool
-    awaits_check: bool  # post from before the upgrade is still being looked through
+    awaits_check: bool  # files from before an upgrade are still being searched, so no link can be trusted yet
 
 
 def get_link_status(session: Session, key: str) -> LinkStatus:
@@ -28,7 +28,7 @@ def select_returned_hashes() -> Select[str]:
 
 
 def filter_returned(session: Session, keys: Collection[str]) -> set[str]:
-    """Return those of the keys that have come back."""
+    """Return the keys that have been revoked."""
     keys_by_hash = {hash_token(key): key for key in keys}
     hashes = session.scalars(select_returned_hashes().where(ReturnedLink.key_hash.in_(keys_by_hash)))
     return {keys_by_hash[key_hash] for key_hash in hashes}
@@ -39,7 +39,7 @@ def is_hash_returned(session: Session, key_hash: str) -> bool:
 
 
 def find_due_post(session: Session, *, lock: bool = False) -> UncheckedPost | None:
-    """Return the next file to look through, first those that all links wait for."""
+    """Return the next file to search for links. Files that block all links come first."""
     is_due = or_(UncheckedPost.leased_until.is_(None), UncheckedPost.leased_until <= clock.now())
     statement = select(UncheckedPost).where(is_due).order_by(UncheckedPost.stops_links.desc()).limit(1)
     return session.scalar(statement.with_for_update(skip_locked=True) if lock else statement)

@@ -1,7 +1,10 @@
-"""Looks for personal links in everything that a message or a file contains.
+"""Searches a message or a file for personal links, unpacking everything that it contains.
 
-It does not use the reader of e-mail, which refuses a broken message and keeps only what is shown. The original can be
-downloaded, so every byte counts.
+The search is recursive. A zip archive, an old Office file or a PDF is split into its parts. Anything else is searched
+as text, and its encoded sections are decoded and searched in turn. Depth, size and time are limited.
+
+The ordinary e-mail parser is not enough: it rejects broken messages and keeps only the visible text, while a user can
+download the original and read every byte.
 """
 
 import binascii
@@ -93,7 +96,7 @@ class _Searcher:
             self._read_text(content)
 
     def _read_message(self, content: bytes, depth: int) -> None:
-        """Read the beginning first, then what is encoded. The rest is mostly attachments, and can wait."""
+        """Search the first chunk, then the encoded parts, then the rest, so the likeliest places come first."""
         self._read_text(content[: _CHUNK_SIZE + _OVERLAP])
         self._read_parts(_iter_encoded(content), depth)
         self._read_text(content[_CHUNK_SIZE:])
@@ -147,7 +150,7 @@ def _iter_pdf_annotations(content: bytes) -> Iterator[bytes]:
 
 
 def _iter_pdf(content: bytes) -> Iterator[bytes]:
-    """Yield the text of a PDF's pages, and its attached files. It is closed meanwhile, as they may be PDFs too."""
+    """Yield a PDF's page texts and attached files. It is closed before each yield, as a part may be another PDF."""
     pages_read = 0
     while texts := _read_page_batch(content, start=pages_read):
         pages_read += len(texts)

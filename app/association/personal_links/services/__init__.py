@@ -1,4 +1,4 @@
-"""The gate for received post, and the hook by which packages tell of their personal links."""
+"""The check of incoming mail, and the hook by which packages declare their personal links."""
 
 from app.association.personal_links.services.checking import replace_returned_links
 from app.association.personal_links.services.kinds import Holder, LinkKind, link_kinds, replace_token

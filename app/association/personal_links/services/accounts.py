@@ -1,4 +1,7 @@
-"""The links of the accounts package, which stands below this one."""
+"""Declares the two personal links for accounts: the invitation to choose a password, and the link to sign up.
+
+They are declared here because this package imports ``accounts``, which therefore cannot import it.
+"""
 
 from functools import partial
 
@@ -19,14 +22,16 @@ def list_link_kinds() -> list[LinkKind]:
         LinkKind(
             LinkShape(f"{_INVITATION_PATH}/<token>"),
             "för att välja lösenord",
-            _find_invited,
+            _find_invitation_holder,
             advice="Annars kan du be om ett nytt lösenord vid inloggningen.",
         ),
-        LinkKind(LinkShape(f"{entry_links.PATH}/<token>"), "för att skapa ett konto", _find_entrant, _find_target),
+        LinkKind(
+            LinkShape(f"{entry_links.PATH}/<token>"), "för att skapa ett konto", _find_entry_link_holder, _find_target
+        ),
     ]
 
 
-def _find_invited(session: Session, token: str) -> Holder | None:
+def _find_invitation_holder(session: Session, token: str) -> Holder | None:
     try:
         invitation = accounts.get_usable_invitation(session, token)
     except DomainError:
@@ -35,7 +40,7 @@ def _find_invited(session: Session, token: str) -> Holder | None:
     return Holder(user.person.name, user.email, invitation, partial(replace_token, _INVITATION_PATH, invitation))
 
 
-def _find_entrant(session: Session, token: str) -> Holder | None:
+def _find_entry_link_holder(session: Session, token: str) -> Holder | None:
     try:
         link = entry_links.get_usable_link(session, token)
     except DomainError:
@@ -44,6 +49,6 @@ def _find_entrant(session: Session, token: str) -> Holder | None:
 
 
 def _find_target(session: Session, token: str, _actor: Actor | None) -> str:
-    """Once there is a login, the link only leads to a page that asks for it."""
+    """Return the link's target page if the person has an account, since that page asks for a login; otherwise ""."""
     link = entry_links.find_link(session, token)
     return link.target if link and link.person.user and link.person.user.is_activated else ""

@@ -1,4 +1,8 @@
-"""Looks through received post, and stops the personal links that stand in it."""
+"""Searches incoming mail and uploaded files for personal links, and revokes those that it finds.
+
+A reply often quotes the secret link in Klubba's e-mail, and others can read the reply once it is registered. A file is
+searched briefly as it is stored. If it is too large or time runs out, the worker searches it later.
+"""
 
 from __future__ import annotations
 
@@ -44,17 +48,17 @@ _record_audit = audit_log.Recorder("personal_link")
 
 
 def replace_returned_links(session: Session, content: bytes, *, actor: Actor | None) -> None:
-    """Stop the personal links in a received message. Their pages then offer the owners new ones.
+    """Revoke the personal links in a received message. Each link's page then offers its owner a new one.
 
-    Nothing is e-mailed, so a bounce or an automatic reply starts no loop. What there is no time for is left to the
-    worker, which finds the message among the stored files.
+    Nothing is e-mailed, so a bounce or an automatic reply cannot start a loop. If the search times out, the worker
+    finishes it.
     """
     _check(session, content, actor, seconds=_SECONDS_FOR_A_MESSAGE)
 
 
 def _check(session: Session, content: bytes, actor: Actor | None, *, seconds: float) -> None:
     search = _search(content, seconds)
-    _stop_links(session, search.keys, actor)
+    _revoke_links(session, search.keys, actor)
     if not search.is_complete:
         _leave_to_worker(session, hashlib.sha256(content).hexdigest())
 
@@ -71,7 +75,7 @@ def _build_insert(session: Session, model: type[db.Base]) -> postgresql.Insert |
     return sqlite.insert(model).on_conflict_do_nothing()
 
 
-def _stop_links(session: Session, keys: Collection[str], actor: Actor | None) -> None:
+def _revoke_links(session: Session, keys: Collection[str], actor: Actor | None) -> None:
     if not keys:
         return
     rows = [{"key_hash": key_hash, "returned_at": clock.now()} for key_hash in sorted(map(hash_token, keys))]
@@ -101,7 +105,7 @@ def read_message_ahead(content: bytes) -> None:
 
 
 def on_file_uploaded(session: Session, version: FileVersion) -> None:
-    """Look through a small file at once, and leave a large one to the worker. Any file may be a copy of an e-mail."""
+    """Search a small file at once, and leave a large one to the worker. Any file may be a copy of an e-mail."""
     if version.media_type.startswith("image/"):
         return
     content = None
@@ -120,45 +124,48 @@ def _read(sha256: str) -> bytes:
 
 
 def check_next_file() -> bool:
-    """Look through one file that waits; False if there is none. No transaction is open meanwhile."""
-    post = _claim_next()
-    if post is None:
+    """Search the next waiting file; return False if there is none. No transaction is open during the search."""
+    file = _claim_next()
+    if file is None:
         return False
-    is_post = UncheckedPost.sha256 == post.sha256
-    release = update(UncheckedPost).where(is_post).values(attempts=0)
+    is_this_file = UncheckedPost.sha256 == file.sha256
+    reset_attempts = update(UncheckedPost).where(is_this_file).values(attempts=0)
     search = unpacking.Search(set(), is_complete=False)
     try:
-        if post.attempts <= _MAX_ATTEMPTS:
-            search = _search(_read(post.sha256), _SECONDS_IN_THE_WORKER)
+        if file.attempts <= _MAX_ATTEMPTS:
+            search = _search(_read(file.sha256), _SECONDS_IN_THE_WORKER)
     except StorageUnavailableError:
         with db.new_transaction() as session:  # an outage must not make us give up on the file
-            session.execute(release.values(leased_until=None))
+            session.execute(reset_attempts.values(leased_until=None))
         raise
-    except OSError:  # nobody can read it now, but it may be put back
+    except OSError:  # the file is missing: let links work again, but retry for as long as it may be restored
         with db.new_transaction() as session:
-            is_kept = bool(files.lock_versions_with(session, post.sha256))
-            session.execute(release.values(stops_links=False) if is_kept else delete(UncheckedPost).where(is_post))
+            is_kept = bool(files.lock_versions_with(session, file.sha256))
+            session.execute(
+                reset_attempts.values(stops_links=False) if is_kept else delete(UncheckedPost).where(is_this_file)
+            )
         return True
     with db.new_transaction() as session:
-        _stop_links(session, search.keys, None)
-        session.execute(delete(UncheckedPost).where(is_post))
+        _revoke_links(session, search.keys, None)
+        session.execute(delete(UncheckedPost).where(is_this_file))
     if not search.is_complete:
-        log.warning("Filen %s gick inte att söka igenom helt efter personliga länkar.", post.sha256)
+        log.warning("Filen %s gick inte att söka igenom helt efter personliga länkar.", file.sha256)
     return True
 
 
 def _claim_next() -> UncheckedPost | None:
+    """Lease the next waiting file, so that no other worker takes it, and count the attempt."""
     with db.new_session(read_only=True) as session:
         if queries.find_due_post(session) is None:
             return None
     with db.new_transaction() as session:
-        if post := queries.find_due_post(session, lock=True):
-            post.attempts += 1
-            post.leased_until = clock.now() + _LEASE
-        return post
+        if file := queries.find_due_post(session, lock=True):
+            file.attempts += 1
+            file.leased_until = clock.now() + _LEASE
+        return file
 
 
 def check_waiting_files() -> None:
-    """Look through all that waits, so that the links work as soon as an upgrade or a restore is done."""
+    """Search all waiting files, so that links work as soon as an upgrade or a restore is done."""
     while check_next_file():
         pass

@@ -1,4 +1,7 @@
-"""What a package tells about the personal links that it issues."""
+"""The interface by which a package declares the personal links (URLs with a secret token) that it issues.
+
+A link that is quoted in incoming mail is revoked. Its ``LinkKind`` says how to recognise it, and how to replace it.
+"""
 
 import secrets
 from collections.abc import Callable
@@ -17,24 +20,24 @@ from app.kernel.database.audit_log import HasIdentity
 
 @dataclass(frozen=True, slots=True)
 class Holder:
-    """The owner of a link that would work, had it not come back."""
+    """The owner of a link that would still work if it had not been revoked."""
 
-    name: str  # empty if anybody could have typed it
+    name: str  # empty if the name is unverified, as when it came from a public form
     address: str
-    filed_under: HasIdentity  # the e-mail with the new link
-    renew: Callable[[], str]  # returns the URL of a link that opens the same, until the same day
+    filed_under: HasIdentity  # the row that the outbox ties the e-mail with the new link to
+    renew: Callable[[], str]  # creates a link with the same access and expiry, and returns its URL
 
 
 @dataclass(frozen=True, slots=True)
 class LinkKind:
-    """One kind of personal link. Its functions are given the token of a link that has come back."""
+    """One kind of personal link. Its functions receive the token of a revoked link."""
 
     shape: LinkShape
     purpose: str  # completes "Här är din nya länk …"
     find_holder: Callable[[Session, str], Holder | None] | None  # None: such a link is never e-mailed
-    # A page to go on to instead, which asks for a login by itself; "" if there is none.
+    # Returns the path of an equivalent page behind the login, to redirect to; "" if there is none.
     find_onward: Callable[[Session, str, Actor | None], str] | None = None
-    advice: str = "Behöver du en ny hjälper kansliet dig."  # when none can be sent
+    advice: str = "Behöver du en ny hjälper kansliet dig."  # shown when no new link can be sent
 
 
 link_kinds: Hook[[], list[LinkKind]] = Hook()

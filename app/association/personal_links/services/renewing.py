@@ -1,4 +1,4 @@
-"""A new link for the owner of one that has come back."""
+"""Issues new personal links in place of those that were revoked because incoming mail quoted them."""
 
 import re
 
@@ -11,7 +11,7 @@ from app.kernel.core.errors import DomainError
 
 
 def find_holder(session: Session, kind: LinkKind, token: str) -> Holder | None:
-    """Return who can be sent a new link in place of this one."""
+    """Return the link's owner, if there is one with an e-mail address."""
     holder = kind.find_holder(session, token) if kind.find_holder else None
     return holder if holder and holder.address else None
 
@@ -20,7 +20,7 @@ def send_new_link(session: Session, *, kind: LinkKind, token: str) -> None:
     """E-mail a new link to the address on file. Anybody who has read the old one may ask for it.
 
     Raises:
-        DomainError: the link has not come back, or would not work anyway.
+        DomainError: the link has not been revoked, or would not work anyway.
         LimitReached: several have been sent for it today.
     """
     key = domain.get_key(token)
@@ -39,13 +39,16 @@ def send_new_link(session: Session, *, kind: LinkKind, token: str) -> None:
 
 
 def renew_links(session: Session, text: str, address: str) -> str | None:
-    """Return an e-mail's text with new links for the stopped ones. None if one cannot go to the address."""
+    """Return an e-mail's text with its revoked links replaced, or None if one cannot be renewed for this address."""
     for link in dict.fromkeys(re.findall(r"https?://\S*[\w-]", text)):
         for kind in list_kinds():
             match = re.search(rf"{kind.shape.pattern}([\w.-]+)", link)
-            if match is None or not queries.filter_returned(session, [match[1]]):
+            if match is None:
                 continue
-            holder = find_holder(session, kind, match[2])
+            key, token = match.groups()
+            if not queries.filter_returned(session, [key]):
+                continue
+            holder = find_holder(session, kind, token)
             if holder is None or holder.address.lower() != address.lower():
                 return None
             text = text.replace(link, holder.renew())
