@@ -1,4 +1,7 @@
-"""The cases of applications and grants, and how a § is seen to be about one (rule DEC). Pure."""
+"""Text heuristics for whether a § concerns an application or a grant, and may decide on it (rule DEC). Pure.
+
+They are used only to ask a person to review a §, never to put a decision into effect.
+"""
 
 import re
 from collections.abc import Iterable
@@ -20,7 +23,7 @@ _TAKING_NOTE = re.compile(
     r"(med godkännande )?lägga .+ till handlingarna|(anteckna|notera|ta del av|tacka för) (?!.*\batt\b).+",
     re.IGNORECASE,
 )
-_JOINT = re.compile(r"[,;.]\s|\s(?:och|samt|men)\s")
+_PART_SEPARATOR = re.compile(r"[,;.]\s|\s(?:och|samt|men)\s")
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,16 +44,16 @@ class FundingCase:
         return f"{'insatsen' if self.is_granted else 'ansökan'} {self.name}"
 
     def was_open_on(self, day: date) -> bool:
-        """Tell whether it had come in by a day, and no decision on it is later."""
+        """Return whether a § of that day could affect it: it had been submitted, and was not decided later."""
         if self.is_imported:
             return self.decided_on is None or self.decided_on < day
         return all(known_day <= day for known_day in (self.submitted_on, self.decided_on) if known_day)
 
 
 def list_named_cases(cases: Iterable[FundingCase], texts: Iterable[str]) -> list[FundingCase]:
-    """List the waiting applications and the grants that the texts name, as the name is spelt, or by number.
+    """List the waiting applications and the grants that the texts mention, by exact name or by case number.
 
-    A grant and its changes share a name. The last of them is returned.
+    A grant and the applications to change it share a name. Only the last of them is returned.
     """
     words = " ".join(" ".join(texts).split())
     named = {
@@ -76,6 +79,9 @@ def states_verdict(clause: str) -> bool:
 
 
 def only_takes_note(clauses: Iterable[str], name: str) -> bool:
-    """Tell whether every part of the att-satser notes or files something. ``name`` is never split into parts."""
-    parts = (part for clause in clauses for part in _JOINT.split(clause.replace(name, "insatsen")))
+    """Return whether the att-satser only take note of or file something.
+
+    They are split at punctuation and conjunctions. The grant's ``name`` may contain those, so it is replaced first.
+    """
+    parts = (part for clause in clauses for part in _PART_SEPARATOR.split(clause.replace(name, "insatsen")))
     return all(_TAKING_NOTE.fullmatch(part.strip(" .")) for part in parts)

@@ -1,4 +1,7 @@
-"""Hooks for what follows a record from elsewhere, by a column that is declared with ``FOLLOWS_RECORD``."""
+"""Hooks that keep other packages in step with a record in the register, such as one reported to the board.
+
+A package that refers to records declares its column with ``FOLLOWS_RECORD``, and subscribes here.
+"""
 
 from collections.abc import Collection, Mapping
 from typing import NamedTuple

@@ -1,4 +1,4 @@
-"""The open cases of somebody who leaves."""
+"""Declares open cases as a duty to hand over when the person responsible for them leaves the association."""
 
 from datetime import date
 from typing import Any

@@ -1,4 +1,8 @@
-"""Who outside the office can still read something that is marked, moved or removed, and its withdrawal."""
+"""Lists where people outside the office can read a case, a record or a file, and withdraws that access.
+
+The office sees this list when it marks something as confidential, moves it or removes it. Each package that shows or
+sends such material contributes through the ``exposures`` hook.
+"""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -16,7 +20,7 @@ Rows = Mapping[str, Collection[int]]
 
 @dataclass(frozen=True, slots=True)
 class Withdrawal:
-    """A way to stop the readers. A page ticks one that ``is_advised``."""
+    """An action that ends outside access, shown as a checkbox. It is ticked by default if ``is_advised``."""
 
     key: str
     label: str
@@ -26,9 +30,9 @@ class Withdrawal:
 
 @dataclass(frozen=True, slots=True)
 class Exposure:
-    """One place where something is read, and by whom. ``endpoint`` is the office's page for it.
+    """One place where the material can be read, and by whom. ``endpoint`` is the office's page for that place.
 
-    ``options`` withdraw parts that are meant to be read there. They are never advised.
+    ``options`` are further withdrawals, of parts that are meant to be read there. They are never ticked by default.
     """
 
     what: str
@@ -46,7 +50,7 @@ class Exposure:
 
 @dataclass(frozen=True, slots=True)
 class WithdrawalChoice:
-    """The keys that a page offered, and those that were ticked. What it did not offer follows the advice."""
+    """The withdrawals that a form offered and those that were ticked. One that was not offered runs if advised."""
 
     offered: Collection[str]
     ticked: Collection[str]
@@ -59,10 +63,10 @@ exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 """Answers with where any of the rows can be read outside the office, or has been e-mailed."""
 
 files_naming: Hook[[Session, Collection[int]], Collection[int]] = Hook()
-"""Answers with the ids of the files that no link leads to, but which name what a mark on these cases would hide."""
+"""Returns the ids of files that mention these cases' contents, although ``secrecy.trace`` does not reach them."""
 
 copies: Hook[[Session, Rows], Rows] = Hook()
-"""Answers with the e-mails that have the rows' words, and under ``COPIED_TO_WEB`` the published minutes that do."""
+"""Returns the e-mails that repeat the rows' text, and under ``COPIED_TO_WEB`` the published minutes that do."""
 COPIED_TO_WEB = "published copy"
 
 mark_set: Hook[[Session], None] = Hook()
@@ -70,7 +74,7 @@ mark_set: Hook[[Session], None] = Hook()
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List who can read the rows, with what can be withdrawn first."""
+    """List the places where the rows can be read, starting with those where access can be withdrawn."""
     unsorted = [exposure for answer in exposures(session, rows) for exposure in answer]
     return sorted(
         unsorted, key=lambda exposure: (exposure.withdrawal is None, not exposure.options, not exposure.endpoint)
