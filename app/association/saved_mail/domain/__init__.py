@@ -1,4 +1,4 @@
-"""The heading of a message's new case, and the places that an attachment can go to. Pure."""
+"""Error messages and small rules for registering a saved e-mail and its attachments. Pure."""
 
 from dataclasses import dataclass
 
@@ -17,7 +17,7 @@ SENTENCES = {
 
 
 def propose_heading(facts: RecordFacts) -> str:
-    """Return the heading of a new case. A subject with a personnummer is about a person, whom no heading may name."""
+    """Propose a new case's heading: the subject, unless it has a personnummer and so may name a private person."""
     return f"E-post {facts.dated.isoformat()}" if list_numbers_and_masks(facts.content) else facts.content
 
 
@@ -27,5 +27,5 @@ class Destination:
 
     key: str  # begins with the name of its table
     label: str
-    is_of_case: bool
+    is_of_case: bool  # it belongs to the same case as the message
     file_ids: frozenset[int] = frozenset()

@@ -1,6 +1,8 @@
-"""The case that is proposed for a message, always with its reason. Pure.
+"""Proposes the case that an e-mail belongs to, with a reason to show the user. Pure.
 
-Authorities number their cases alike, so a number in a subject chooses a case only if something else agrees with it.
+The evidence, strongest first, is a ``Lead`` from outside the subject (such as the thread), a case number in the
+subject, and a case's name in the subject. Other authorities number their cases in the same way, so a number counts only
+if the subject calls it ours or also matches the case's heading. If the evidence conflicts, the user chooses.
 """
 
 import re
@@ -26,7 +28,7 @@ class Candidate(NamedTuple):
 
 
 class Lead(NamedTuple):
-    """A case that something other than the subject points at. ``why`` completes "… eftersom"."""
+    """A case suggested by something other than the subject. ``why`` completes the sentence "… eftersom"."""
 
     case: Candidate
     why: str
@@ -41,7 +43,7 @@ class NameMatch(NamedTuple):
 
 
 class CaseProposal(NamedTuple):
-    """With ``among`` it is a question. Without that or a case, a new case is proposed."""
+    """A proposed case, or a choice ``among`` several. With neither, a new case is proposed."""
 
     case_id: int | None
     reason: str
@@ -54,8 +56,8 @@ def match_names(subject: str, cases: Sequence[Candidate], initiatives: Iterable[
     A name must stand there whole, word for word. An initiative's name does not count in lower case, since many are
     everyday phrases ("Nästa steg"). A match that is part of a longer one is dropped.
     """
-    typed = _pad_words(subject)
-    folded = typed.casefold()
+    original = _pad_words(subject)
+    folded = original.casefold()
     case_by_id = {case.id: case for case in cases}
     matches = {}
     for case in cases:
@@ -65,7 +67,8 @@ def match_names(subject: str, cases: Sequence[Candidate], initiatives: Iterable[
     for case_id, name in initiatives:
         words = _pad_words(name).casefold()
         genitive = f"{words.rstrip()}s "
-        is_named = words.strip() and any(folded.count(form) > typed.count(form) for form in (words, genitive))
+        # An occurrence has a capital letter if it is found in the case-folded subject but not in the original.
+        is_named = words.strip() and any(folded.count(form) > original.count(form) for form in (words, genitive))
         if case_id in case_by_id and is_named:
             matches.setdefault(case_id, NameMatch(case_by_id[case_id], name))
     phrases = {match: _pad_words(match.name).casefold() for match in matches.values()}
@@ -88,10 +91,10 @@ def extract_our_numbers(text: str) -> str:
 
 
 def propose_case(
-    subject: str, named: Sequence[Candidate], lead: Lead | None, matches: Sequence[NameMatch] = ()
+    subject: str, by_number: Sequence[Candidate], lead: Lead | None, matches: Sequence[NameMatch] = ()
 ) -> CaseProposal:
-    """``named`` are the cases whose numbers stand in the subject. A lead, or a number that is ours, beats a name."""
-    others = [case for case in named if lead is None or case.id != lead.case.id]
+    """Weigh the evidence. The subject mentions the cases ``by_number`` by their numbers, and ``matches`` by name."""
+    others = [case for case in by_number if lead is None or case.id != lead.case.id]
     numbers = join_words(case.number for case in others)
     if lead and others:
         why = f"{lead.why} ({lead.case.number}), medan ämnesraden nämner {numbers}"
@@ -99,11 +102,11 @@ def propose_case(
     if lead:
         return CaseProposal(lead.case.id, f"Ärendet föreslås eftersom {lead.why}.")
     by_name = [match.case for match in matches]
-    ours = [case for case in named if _is_ours(subject, case)] or [case for case in named if case in by_name]
+    ours = [case for case in by_number if _is_ours(subject, case)] or [case for case in by_number if case in by_name]
     if len(ours) == 1:
         return CaseProposal(ours[0].id, f"Ärendet föreslås eftersom ämnesraden nämner {ours[0].number}.")
-    if named:
-        return _ask(f"{numbers} i ämnesraden kan vara någon annans diarienummer", [*named, *by_name])
+    if by_number:
+        return _ask(f"{numbers} i ämnesraden kan vara någon annans diarienummer", [*by_number, *by_name])
     return _propose_by_name(matches)
 
 
@@ -120,11 +123,12 @@ def _ask(why: str, cases: Sequence[Candidate]) -> CaseProposal:
 
 
 def _is_ours(subject: str, case: Candidate) -> bool:
+    """Return whether the number follows "ert dnr" or the like, or the subject's other words are all in the heading."""
     before = subject.partition(case.number)[0]
     if _CALLED_OURS.search(before):
         return True
-    rest = _list_words(subject.replace(case.number, " "))
-    return bool(rest) and rest <= _list_words(case.heading)
+    other_words = _list_words(subject.replace(case.number, " "))
+    return bool(other_words) and other_words <= _list_words(case.heading)
 
 
 def _list_words(text: str) -> set[str]:

@@ -1,4 +1,4 @@
-"""Which pictures in a message's text are only its signature. Pure."""
+"""Recognises the small inline pictures, such as logotypes, in an e-mail's signature. Pure."""
 
 from io import BytesIO
 
@@ -8,7 +8,7 @@ _LARGEST = ((800, 250), (400, 400))  # pixels, of a banner and of a logotype
 
 
 def is_signature(attachment: Attachment) -> bool:
-    """Such a picture stays in the original, and gets no file of its own. A pasted screenshot or photo is larger."""
+    """Judge by size, since screenshots and photos are larger. A signature picture is not saved as a separate file."""
     if not attachment.is_inline:
         return False
     from PIL import Image  # noqa: PLC0415 -- slow to import

@@ -1,4 +1,8 @@
-"""The record that a message proposes. What its headers cannot tell is asked. Pure."""
+"""Proposes how to register an e-mail: its direction, date, counterpart and description. Pure.
+
+The values come from the headers. If a colleague has forwarded the message within the office, those of the original
+message are used. Values that the headers leave uncertain are left for the user to fill in.
+"""
 
 from collections.abc import Collection
 from dataclasses import dataclass, replace
@@ -22,7 +26,7 @@ class Office:
     names: Collection[str] = ()
 
     def has(self, address: Address) -> bool:
-        """A name counts only where there is no address, as within Exchange."""
+        """Return whether an address is the office's. A name counts only if there is no address, as within Exchange."""
         if address.email:
             return address.email.lower() in self.addresses
         return bool(address.name) and _split_name(address.name) in map(_split_name, self.names)
@@ -40,20 +44,20 @@ def _split_name(name: str) -> set[str]:
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """``letter`` is the message itself, or the one that the office has forwarded. ``unknown`` facts are left empty."""
+    """The proposed values for a record, with a ``reason`` to show the user if they need explaining."""
 
     facts: RecordFacts
-    letter: Message
+    letter: Message  # the message itself, or the original that the office has forwarded
     reason: str = ""
-    unknown: tuple[str, ...] = ()
+    unknown: tuple[str, ...] = ()  # the names of the facts that the form leaves empty
 
 
 def propose_record(message: Message, office: Office, today: date, arrived_at: datetime | None = None) -> Proposal:
-    """``arrived_at`` is when the mailbox got it, which counts before any header."""
+    """Propose a record. ``arrived_at``, when the mailbox received the message, overrides the time in its headers."""
     message = replace(message, received_at=arrived_at or message.received_at)
     letter = _find_letter(message, office)
     facts = _read_facts(letter, office, today)
-    if _may_hold_outside_post(letter, office):
+    if _may_wrap_outside_mail(letter, office):
         reason = "Meddelandet kan vara vidarebefordrad post. Ange själv typ, datum och avsändare eller mottagare."
         return Proposal(facts, letter, reason, _ALL_FACTS)
     is_to_office = any(map(office.has, (*letter.to, *letter.cc)))
@@ -69,8 +73,8 @@ def propose_record(message: Message, office: Office, today: date, arrived_at: da
     return Proposal(facts, letter, f"{reason} Datumet gick inte att läsa.", ("dated",))
 
 
-def _may_hold_outside_post(message: Message, office: Office) -> bool:
-    """Whether the office's message to itself, or to a likely alias, carries another's: a forward or a web form."""
+def _may_wrap_outside_mail(message: Message, office: Office) -> bool:
+    """Return whether a seemingly internal message may carry an outsider's, as a forward or a web form's e-mail does."""
     if not office.has(message.sender):
         return False
     if _is_forward_by(office, message):
@@ -85,7 +89,7 @@ def _is_forward_by(office: Office, message: Message) -> bool:
 
 
 def _find_letter(message: Message, office: Office) -> Message:
-    """Follow the forwards within the office. Post that an outsider forwards has come in from that outsider."""
+    """Unwrap forwards within the office to reach the original. A message forwarded by an outsider is not unwrapped."""
     for _ in range(_MAX_FORWARDS):
         if not _is_forward_by(office, message) or office.list_outsiders(message):
             break

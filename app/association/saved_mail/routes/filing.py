@@ -1,4 +1,8 @@
-"""The form that registers a message, whether it was dropped or waits in Inkommet."""
+"""The form that registers an e-mail as a record, shared by uploaded messages and the inbox (Inkommet).
+
+It proposes the record's values and its case. It also offers deeds: follow-up actions for a message that answers
+something, such as recording a reply to a summons.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,7 @@ from app.kernel.text import emails
 if TYPE_CHECKING:
     from app.association.register.models import Case, Record
 
-_WHY = {
+_REASON_BY_TIE = {
     Tie.SAME_FILE: "samma meddelande redan är diariefört",
     Tie.SAME_ID: "ett meddelande med samma id redan är diariefört",
     Tie.THREAD: "meddelandet besvarar eller vidarebefordrar e-post i ett ärende",
@@ -37,7 +41,10 @@ _WHY = {
 
 
 class Filing:
-    """A message's proposed record, case and deeds, and the form that holds them."""
+    """The proposals for one message, and the form that is filled in with them.
+
+    ``dropped_on`` is the id of the case on whose page the message was uploaded, if any.
+    """
 
     def __init__(
         self, message: emails.Message, sha256: str, *, arrived_at: datetime | None = None, dropped_on: int | None = None
@@ -50,12 +57,13 @@ class Filing:
         named = list(map(_to_candidate, register.list_cases_in_text(session, subject)))
         matches = list_name_matches(session, subject)
         cited = _find_cited_case(session, self.proposal)
+        # The deeds depend on the case, and a deed can in turn suggest a case. So the case is proposed twice.
         likely_id = dropped_on or self.kinship.case_id or propose_case(subject, named, cited, matches).case_id
         self.deeds = list_deeds(session, require_actor(), self.proposal, sha256, likely_id)
         lead = _find_lead(session, self.kinship, self.deeds) or cited
         self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead, matches)
         values = asdict(self.proposal.facts) | dict.fromkeys(self.proposal.unknown) | {"case_id": self.case.case_id}
-        if request.method != "POST":  # a post without the field has chosen nothing
+        if request.method != "POST":  # a submitted form without the field must not get a default deed
             values["deed"] = next((deed.key for deed in self.deeds if deed.is_stated), "")
         self.form = build_filing_form(values, self.case.among, {deed.key: deed.label for deed in self.deeds})
 
@@ -64,10 +72,10 @@ class Filing:
         return {deed.key: deed.help for deed in self.deeds if deed.help}
 
     def register(self, service: Callable[..., Record], **arguments: Any) -> Record | None:
-        """Register the message and do the chosen deed, both or neither, if the form was posted and is right."""
-        outcome = (
-            self.form.run_for_result(self._register, service, arguments) if self.form.validate_on_submit() else None
-        )
+        """If the form is submitted and valid, register the message and run the chosen deed in one transaction."""
+        if not self.form.validate_on_submit():
+            return None
+        outcome = self.form.run_for_result(self._register, service, arguments)
         if outcome is None:
             return None
         record, sentence = outcome
@@ -114,7 +122,7 @@ def _to_candidate(case: Case) -> Candidate:
 
 
 def _find_cited_case(session: Session, proposal: Proposal) -> Lead | None:
-    """In the office's own e-mail, "ert dnr" is the recipient's number."""
+    """Find the case that an incoming message cites as "ert dnr". In outgoing mail that is the recipient's number."""
     numbers = extract_our_numbers(proposal.letter.text)
     if not numbers or proposal.facts.direction is not RecordDirection.IN:
         return None
@@ -123,8 +131,9 @@ def _find_cited_case(session: Session, proposal: Proposal) -> Lead | None:
 
 
 def _find_lead(session: Session, kinship: Kinship, deeds: Sequence[Deed]) -> Lead | None:
+    """Suggest the case of a related, registered message, or else that of the summons that the message answers."""
     if kinship.closest:
-        return Lead(_to_candidate(kinship.closest.case), _WHY[kinship.closest.tie])
+        return Lead(_to_candidate(kinship.closest.case), _REASON_BY_TIE[kinship.closest.tie])
     for deed in deeds:
         if deed.is_stated and deed.case_id:
             return Lead(_to_candidate(register.get_case(session, deed.case_id)), "meddelandet är ett svar på kallelsen")

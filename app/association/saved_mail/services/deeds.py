@@ -1,4 +1,8 @@
-"""What a message can be recorded as, besides a record. A person chooses it, since anybody can forge a sender."""
+"""Lists deeds: follow-up actions that can be run when an incoming e-mail is registered.
+
+Examples are recording it as a reply to a summons, or as a bounce. A deed runs only when a user chooses it, since the
+sender of an e-mail can be forged.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Post:
-    """A letter that has come in. ``addresses`` are its sender's, and that of Klubba's e-mail which it answers."""
+    """An incoming e-mail. ``addresses`` are its sender and the recipients of Klubba's e-mail that it replies to."""
 
     letter: Message
     sha256: str  # of the message that is, or forwards, the letter
@@ -34,26 +38,26 @@ class Post:
 
 @dataclass(frozen=True, slots=True)
 class Deed:
-    """``run`` is given the message's record, checks again, and returns a sentence on what was done."""
+    """One offered action. ``run`` gets the new record, checks that it still applies, and returns a confirmation."""
 
-    key: str  # covers what the label and the help say
+    key: str  # the form's value; it changes with the label and the help, so that a stale choice is refused
     label: str
     help: str
     case_id: int | None
     run: Callable[[Session, Actor, Record], str]
-    is_stated: bool = False  # by the sender's calendar, so nothing is read from words
+    is_stated: bool = False  # it comes from a calendar reply, not from free text, and is therefore preselected
 
 
 offered: Hook[[Session, Actor, Post], list[Deed]] = Hook()
-"""Answers with what the post may be the answer to. It writes nothing."""
+"""Subscribers return the deeds that their package offers for the e-mail. They must not write."""
 
 
 def list_deeds(session: Session, actor: Actor, proposal: Proposal, sha256: str, case_id: int | None) -> list[Deed]:
     letter = proposal.letter
     if letter.kind is Kind.BOUNCE:
         return [_offer_bounce(session, letter, bounced) for bounced in list_half_matches(session, letter)]
-    is_own = proposal.facts.direction is not RecordDirection.IN and not proposal.unknown
-    if is_own or letter.kind is Kind.AUTOMATIC:
+    is_from_office = proposal.facts.direction is not RecordDirection.IN and not proposal.unknown
+    if is_from_office or letter.kind is Kind.AUTOMATIC:
         return []
     sender = letter.sender.email.lower() if proposal.facts.direction is RecordDirection.IN else ""
     addresses = {sender, *list_recipients_of_sent(session, letter.in_reply_to)} - {""}
