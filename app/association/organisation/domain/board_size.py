@@ -1,4 +1,9 @@
-"""How many ordinary seats the board has on a day, and which of them are vacant (rule F13). Pure."""
+"""Computes how many ordinary seats the board has on a day, and which are vacant (rule F13). Pure.
+
+A quorum is counted against all seats, vacant ones included, so counting the current ledamöter is not enough. The office
+can confirm the number. Otherwise it is estimated: each member organisation gets the most seats that it has held at once
+in this term or the previous one, and at least one.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -7,9 +12,9 @@ from datetime import date, timedelta
 from app.association.organisation.domain import MAX_TERM_YEARS, Charter
 
 ONE_DAY = timedelta(days=1)
-# Somebody who leaves this soon after another has begun is handing over one seat.
+# If one person leaves within this time after another begins, the overlap is a handover and not an extra seat.
 _HANDOVER = timedelta(days=31)
-_ELECTION_YEAR = 2018
+_ELECTION_YEAR = 2018  # of any general election; terms are counted from it
 _ELECTION_MONTH = 9
 
 
@@ -34,7 +39,7 @@ class Tenure:
 
 @dataclass(frozen=True, slots=True)
 class Confirmation:
-    """The office's word on the number of seats from a day on; 0 takes an earlier one back."""
+    """The number of seats from a day on, as confirmed by the office. 0 cancels an earlier confirmation."""
 
     valid_from: date
     seats: int
@@ -50,18 +55,18 @@ class BoardSize:
 
 
 NO_FIXED_SIZE = BoardSize(0, is_confirmed=True)
-"""Another body than the board has as many seats as are filled."""
+"""For bodies other than the board, which have as many seats as are filled."""
 
 
 @dataclass(frozen=True, slots=True)
 class BoardRegister:
-    """Everything that the board's size follows from, for all days."""
+    """The history of members, seats and confirmations from which the board's size on any day is computed."""
 
     charter: Charter
     memberships: tuple[Membership, ...] = ()
     tenures: tuple[Tenure, ...] = ()
     confirmations: tuple[Confirmation, ...] = ()  # the earliest first
-    settings_saved_on: date | None = None  # the day of the number in the settings
+    settings_saved_on: date | None = None  # when ``charter.board_seats`` was last saved
 
     def count_seats(self, day: date) -> BoardSize:
         """Return the number that every quorum of the board is counted against."""
@@ -69,20 +74,23 @@ class BoardRegister:
         held = [tenure.member_id for tenure in self.tenures if tenure.first_day <= day <= tenure.last_day]
         confirmation = self.find_confirmation(day)
         seats = max(len(held), confirmation.seats if confirmation else sum(proposed.values()))
-        vacant = [member_id for member_id, count in proposed.items() for _ in range(count - held.count(member_id))]
+        vacant: list[int] = []
+        for member_id, count in proposed.items():
+            vacant += [member_id] * (count - held.count(member_id))
         vacant.sort(key=held.count)  # a member without any ledamot surely has a vacant seat
         return BoardSize(seats, confirmation is not None, tuple(vacant[: seats - len(held)]))
 
     def list_confirmations(self) -> tuple[Confirmation, ...]:
-        """Return what is confirmed. Up to 1.0.0 there was only a number in the settings, without a first day."""
+        """Return the confirmations. If there are none, a number saved in the settings by 1.0.0 counts as one."""
         if self.confirmations or not (self.charter.board_seats and self.settings_saved_on):
             return self.confirmations
         return (Confirmation(self._find_period_start(self.settings_saved_on), self.charter.board_seats),)
 
     def find_confirmation(self, day: date) -> Confirmation | None:
-        """Return the confirmation of a day. It lapses when the members change, or when more people sit.
+        """Return the confirmation that is valid on a day.
 
-        Fewer seats than members never hold (rule F9).
+        It lapses when the member organisations change, or when more people hold seats than it allows. One with fewer
+        seats than members is never valid (rule F9).
         """
         latest = self._find_latest(day)
         member_ids = self.list_member_ids(day)
@@ -91,7 +99,7 @@ class BoardRegister:
         return latest if _count_most_at_once(self.tenures, latest.valid_from, day) <= latest.seats else None
 
     def suggest_first_day(self, day: date) -> date:
-        """Return the day since which the register shows the same board as on ``day``, within its term."""
+        """Return the earliest day in the term with the same estimated seats as ``day``, as a confirmation's default."""
         start = self._find_period_start(day)
         changes = {start, *(tenure.first_day for tenure in self.tenures if start < tenure.first_day <= day)}
         proposed = self._propose_by_member(day)
@@ -100,9 +108,10 @@ class BoardRegister:
     def find_term_start(self, day: date) -> date:
         """Return the first day of the term that includes a day. Terms follow the general elections (rule F11)."""
         month, day_of_month = (int(part) for part in self.charter.term_starts.split("-"))
-        first_year = _ELECTION_YEAR + (month <= _ELECTION_MONTH)
-        year = day.year - (date(day.year, month, day_of_month) > day)
-        return date(year - (year - first_year) % min(self.charter.term_years, MAX_TERM_YEARS), month, day_of_month)
+        first_year = _ELECTION_YEAR if month > _ELECTION_MONTH else _ELECTION_YEAR + 1
+        year = day.year if date(day.year, month, day_of_month) <= day else day.year - 1
+        years_into_term = (year - first_year) % min(self.charter.term_years, MAX_TERM_YEARS)
+        return date(year - years_into_term, month, day_of_month)
 
     def _find_period_start(self, day: date) -> date:
         """Return the term's first day, or the later day on which the members last changed."""
@@ -118,7 +127,10 @@ class BoardRegister:
         return sorted(each.member_id for each in self.memberships if each.first_day <= day <= each.last_day)
 
     def _propose_by_member(self, day: date) -> dict[int, int]:
-        """Count from the start of the last term, since appointments are often late, or from a smaller confirmation."""
+        """Estimate each member's seats, looking back to the previous term, since new appointments are often late.
+
+        If the office has confirmed a smaller board since then, look back only to that confirmation.
+        """
         start = self.find_term_start(self.find_term_start(day) - ONE_DAY)
         latest = self._find_latest(day)
         if latest and latest.valid_from > start:
@@ -141,6 +153,7 @@ def _count_most_at_once(tenures: Sequence[Tenure], first_day: date, last_day: da
 
 
 def _count_without_handovers(tenures: Sequence[Tenure], day: date) -> int:
+    """Count the seats held on a day, leaving out people who are about to leave, unless they begin on that day."""
     staying = {tenure.person_id for tenure in tenures if tenure.first_day <= day + _HANDOVER <= tenure.last_day}
     sitting = [tenure for tenure in tenures if tenure.first_day <= day <= tenure.last_day]
     return sum(tenure.first_day == day or tenure.person_id in staying for tenure in sitting)

@@ -1,4 +1,4 @@
-"""Who is proposed to take over when somebody leaves. Pure."""
+"""Messages and choices for when a person leaves the association, and the rule that proposes a successor. Pure."""
 
 from collections.abc import Sequence
 from datetime import date, timedelta
@@ -23,22 +23,23 @@ SENTENCES = {
         "{name} har redan {last_day} som sista dag. Ångra det först, under Någon slutar på personens sida."
     ),
 }
-_ONE_HOLDER = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})  # whichever member has appointed her
+# For these roles, the successor need not come from the same member organisation.
+_ASSOCIATION_WIDE_ROLES = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})
 
-OFFICES = frozenset({*_ONE_HOLDER, Role.VICE_CHAIR})
+OFFICES = frozenset({*_ASSOCIATION_WIDE_ROLES, Role.VICE_CHAIR})
 
 
 class Outcome(StrEnum):
-    """What the office has answered about one kind of duty."""
+    """What happens to one kind of duty, such as open cases, when the person responsible leaves."""
 
     HAND_OVER = "hand_over"
-    WAIT = "wait"  # there is no successor yet, which is a task
-    DROP = "drop"
-    KEEP = "keep"
+    WAIT = "wait"  # there is no successor yet; the office gets a task to find one
+    DROP = "drop"  # nobody takes over
+    KEEP = "keep"  # the person continues with it
 
 
 class LaterSeats(StrEnum):
-    """What the office has answered, on a seat's form, about its holder's later seats in the same body."""
+    """Whether to keep a person's later seats in the same body when one of her seats is edited."""
 
     REMOVE = "remove"
     KEEP = "keep"
@@ -58,7 +59,10 @@ class HeldSeat(Protocol):
 
 
 def find_successor_id(seat: HeldSeat, others: Sequence[HeldSeat], last_day: date) -> int | None:
-    """Return who holds the same office among ``others``: the one who begins then, or else the only one."""
+    """Return the id of the person in ``others`` who takes over the seat's role, or None if that is ambiguous.
+
+    People who begin after ``last_day`` are preferred to those who already have the role.
+    """
     if seat.role is Role.APPLICANT:
         return None
     holders = [
@@ -66,7 +70,7 @@ def find_successor_id(seat: HeldSeat, others: Sequence[HeldSeat], last_day: date
         for other in others
         if (other.role, other.body_id) == (seat.role, seat.body_id)
         and other.person_id != seat.person_id
-        and (seat.role in _ONE_HOLDER or other.member_organisation_id == seat.member_organisation_id)
+        and (seat.role in _ASSOCIATION_WIDE_ROLES or other.member_organisation_id == seat.member_organisation_id)
     ]
     newcomers = [holder for holder in holders if holder.valid_from >= last_day + timedelta(days=1)]
     candidates = newcomers or holders

@@ -1,4 +1,7 @@
-"""The offices that the board fills from among its ledamöter (FinsamL 17 §). Pure."""
+"""Rules for the offices of chair and vice chair, which the board fills from its ledamöter (FinsamL 17 §). Pure.
+
+An office is the role of a seat, so holding it for part of a term splits the seat into consecutive seats.
+"""
 
 import re
 from collections.abc import Sequence
@@ -33,6 +36,7 @@ class Period(NamedTuple):
     last_day: date  # date.max when it has no end
 
 
+# Does not match the chair of something else, as in "ordförande i arbetsutskottet".
 _OFFICE = re.compile(r"(?i)\b(?P<vice>vice )?ordförande\b(?! (?:i|för|vid) (?!styrelsen|förbundet|mandat|\d))")
 
 
@@ -51,16 +55,16 @@ def list_holders(seats: Sequence[S], office: Office, day: date) -> list[S]:
 
 def list_unbroken_seats(seats: Sequence[S], person_id: int, day: date, term_end: date) -> list[S]:
     """Return a ledamot's seat on a day, and those that follow it without a gap in the same term of office."""
-    own = [seat for seat in seats if seat.person_id == person_id and seat.role in REGULAR_SEATS]
-    unbroken = [seat for seat in own if covers(seat, day)]
-    for seat in sorted(own, key=lambda seat: seat.valid_from):
+    person_seats = [seat for seat in seats if seat.person_id == person_id and seat.role in REGULAR_SEATS]
+    unbroken = [seat for seat in person_seats if covers(seat, day)]
+    for seat in sorted(person_seats, key=lambda seat: seat.valid_from):
         if unbroken and unbroken[-1].valid_to == seat.valid_from - ONE_DAY and seat.valid_from <= term_end:
             unbroken.append(seat)
     return unbroken
 
 
 def split_seat(seat: SeatFacts, role: Role, period: Period) -> list[tuple[Role, Period]]:
-    """Return the parts of a seat that has another role during a period. Together they cover the same days."""
+    """Split a seat so that it has ``role`` during the period. It keeps its role before, and is a ledamot's after."""
     end = seat.valid_to or date.max
     inner = Period(max(seat.valid_from, period.first_day), min(end, period.last_day))
     if seat.role is role or inner.last_day < inner.first_day:

@@ -1,4 +1,4 @@
-"""When the office or the auditors run out of people. Pure."""
+"""Detects when the association is about to have no office staff, or no auditors. Pure."""
 
 from collections.abc import Iterable
 from datetime import date, timedelta
@@ -7,10 +7,10 @@ from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 
 NOTICE = timedelta(days=90)
-"""So long ahead, an office that will stand empty is a task, and cannot be brought about."""
+"""If the office will be unstaffed within this time, it gets a task, and a change that causes that is refused."""
 
 BREAK = timedelta(days=7)
-"""So long the office may stand empty between two people, as over a weekend or Christmas."""
+"""The longest gap between two people that does not count as unstaffed, such as a weekend or Christmas."""
 
 
 def find_last_day(seats: Iterable[SeatFacts]) -> date:
@@ -19,7 +19,7 @@ def find_last_day(seats: Iterable[SeatFacts]) -> date:
 
 
 def find_last_unbroken_day(seats: Iterable[SeatFacts], today: date) -> date:
-    """Return the last day before the first long break between some seats; yesterday if that is now."""
+    """Return the last day before the first gap longer than ``BREAK``; yesterday if such a gap has begun."""
     last_day = today - timedelta(days=1)
     for seat in sorted(seats, key=lambda seat: seat.valid_from):
         if (seat.valid_from - last_day).days - 1 <= BREAK.days:
@@ -28,7 +28,7 @@ def find_last_unbroken_day(seats: Iterable[SeatFacts], today: date) -> date:
 
 
 def empties_office(*, before: date, after: date, today: date) -> bool:
-    """Say whether a change of the last staffed day leaves the office empty earlier, and soon."""
+    """Return whether a change moves the last staffed day earlier, to less than ``NOTICE`` from today."""
     return after < min(before, today + NOTICE)
 
 

@@ -14,7 +14,10 @@ S = TypeVar("S", bound=SeatFacts)
 
 
 def list_entitled_substitutes(seat: SeatFacts, last_day: date, seats: Sequence[S], register: BoardRegister) -> list[S]:
-    """List who may step in if a seat ends on ``last_day``. ``seats`` are all the board's, in order of call."""
+    """List the substitutes who may take over a seat that ends on ``last_day``.
+
+    ``seats`` are all of the board's seats, in the order in which substitutes are called.
+    """
     if seat.role not in REGULAR_SEATS or not _leaves_vacancy(seat, last_day, register):
         return []
     # A substitute whose seat begins the day after belongs to the next board.
@@ -28,22 +31,23 @@ def list_entitled_substitutes(seat: SeatFacts, last_day: date, seats: Sequence[S
 
 
 def _leaves_vacancy(seat: SeatFacts, last_day: date, register: BoardRegister) -> bool:
-    """Say whether the seat stands empty for the rest of the term: no new role, no new term, no successor."""
+    """Return whether ending the seat on ``last_day`` would leave it vacant for the rest of the term."""
     if last_day == date.max:
         return False
     next_day = last_day + ONE_DAY
     term_start = register.find_term_start(last_day)
-    tenures = tuple(
-        replace(each, last_day=last_day)
-        if (each.person_id, each.first_day) == (seat.person_id, seat.valid_from)
-        else each
-        for each in register.tenures
-    )
-    later = [
-        each for each in tenures if each.first_day > last_day and register.find_term_start(each.first_day) == term_start
-    ]
-    if register.find_term_start(next_day) != term_start or any(each.person_id == seat.person_id for each in later):
-        return False
-    after = replace(register, tenures=tenures)
-    days = {next_day, *(each.first_day for each in later if each.member_id == seat.member_organisation_id)}
-    return all(seat.member_organisation_id in after.count_seats(day).vacant_member_ids for day in days)
+    if register.find_term_start(next_day) != term_start:
+        return False  # the term ends anyway
+    tenures = []
+    for tenure in register.tenures:
+        is_this_seat = (tenure.person_id, tenure.first_day) == (seat.person_id, seat.valid_from)
+        tenures.append(replace(tenure, last_day=last_day) if is_this_seat else tenure)
+    later = [tenure for tenure in tenures if tenure.first_day > last_day]
+    later_in_term = [tenure for tenure in later if register.find_term_start(tenure.first_day) == term_start]
+    if any(tenure.person_id == seat.person_id for tenure in later_in_term):
+        return False  # the person only changes role, or returns
+    # The member must have a vacancy on the next day, and still have one after each of its later appointments.
+    member_id = seat.member_organisation_id
+    days = {next_day, *(tenure.first_day for tenure in later_in_term if tenure.member_id == member_id)}
+    changed = replace(register, tenures=tuple(tenures))
+    return all(member_id in changed.count_seats(day).vacant_member_ids for day in days)

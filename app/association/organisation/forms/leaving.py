@@ -1,4 +1,4 @@
-"""Forms for *Någon slutar*."""
+"""Forms for *Någon slutar*, where the office enters a person's last day and hands over her seats and duties."""
 
 from collections.abc import Sequence
 from typing import Any, Self
@@ -46,13 +46,17 @@ def create_later_seats_field(seats: Sequence[SeatRow]) -> SelectField:
 
 
 def read_later_seats(form: Form) -> LaterSeats:
-    """A post without the field keeps them."""
+    """Return the choice about later seats. They are kept if the field is missing."""
     answer = form["later_seats"].data if "later_seats" in form else None
     return LaterSeats(answer) if answer in set(LaterSeats) else LaterSeats.KEEP
 
 
 class HandoverForm(ConfirmForm):
-    """Has the fields "seat-<id>", "substitute-<id>", one for each duty by its key, and ``closes_account``."""
+    """A form whose fields are built from a ``Plan``.
+
+    It has the checkboxes "seat-<id>" and "substitute-<id>", a choice of successor named by each duty's key, and
+    ``closes_account``.
+    """
 
     plan: Plan
 
@@ -67,9 +71,10 @@ class HandoverForm(ConfirmForm):
         closes: str | None,
         ends_all: bool,
     ) -> Self:
-        """Build the form. With ``ends_all`` every seat is ticked, and so is the substitute.
+        """Build the form. ``answered`` and ``closes`` are the answers already saved for this last day.
 
-        Otherwise somebody who has another seat is proposed to keep her duties.
+        With ``ends_all``, every checkbox is ticked by default. Otherwise a person who has another seat is proposed to
+        keep her duties.
         """
         stays = not ends_all and bool(plan.later_seats or any(row.runs_on for row in plan.seats))
         fields: dict[str, Any] = {"plan": plan}
@@ -94,6 +99,7 @@ class HandoverForm(ConfirmForm):
                 choices={"yes": "Ja, stäng kontot", "no": "Nej, låt det vara öppet"},
                 default=closes,
             )
+        # The version makes a submission fail if the seats or duties have changed since the page was shown.
         shown = (plan.seats, plan.later_seats, [(duty.key, links) for duty, links in plan.open_duties])
         return cls.with_fields(fields, version=editing.content_version(shown))
 

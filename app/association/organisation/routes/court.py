@@ -1,4 +1,7 @@
-"""The page that asks for the förvaltningsrätt alone."""
+"""A page for one setting: the administrative court (förvaltningsrätt) that receives appeals.
+
+Pages that need the court link here while it is missing. Once it is set, it is changed under Inställningar.
+"""
 
 from dataclasses import replace
 

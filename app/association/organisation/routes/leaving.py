@@ -1,4 +1,4 @@
-"""*Någon slutar*: a last day, the handover, and the task about what is left."""
+"""Pages for *Någon slutar*: enter a person's last day, hand over her seats and duties, or undo that."""
 
 from datetime import date
 
@@ -46,7 +46,7 @@ def _parse_day() -> date | None:
 @pages.route(f"{_PATH}/lamna-over", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def hand_over(person_id: int) -> ViewResponse:
-    """Show everything that points at a person after her last day, and hand it over in one press."""
+    """Show the seats and duties that a person has after her last day, and hand them over in one submission."""
     session = db.session()
     person = accounts.get_person(session, person_id)
     day = _parse_day() or leaving.find_last_day(session, person_id) or clock.today()
@@ -61,8 +61,10 @@ def hand_over(person_id: int) -> ViewResponse:
     )
     handovers = departure.handovers if departure else []
     answered = {row.duty: leaving.Answer(row.outcome, row.successor_id) for row in handovers}
-    closes = None if departure is None else "yes" if departure.closes_account else "no"
-    # Somebody whose one seat was changed may stay in the others, and what was kept at an earlier press stays.
+    closes = None
+    if departure:
+        closes = "yes" if departure.closes_account else "no"
+    # Propose ending every seat, unless choices are already saved or the user came from editing one seat ("uppdrag").
     ends_all = departure is None and "uppdrag" not in request.args
     form = HandoverForm.of(plan, person, people, answered, closes=closes, ends_all=ends_all)
     if form.validate_on_submit() and form.run_service(
@@ -101,7 +103,7 @@ def take_back_departure(person_id: int) -> ViewResponse:
 
 
 def list_handover_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List those who have left, or are leaving, and at whom something still points."""
+    """List a task for each person who has left, or is leaving, and still has duties that nobody has taken over."""
     if not actor.may(MANAGE_ASSOCIATION):
         return []
     return [

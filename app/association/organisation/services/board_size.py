@@ -1,4 +1,8 @@
-"""The office's confirmation of how many ordinary seats the board has (rule F13)."""
+"""Stores the office's confirmations of how many ordinary seats the board has (rule F13).
+
+Each confirmation has a first day, so that earlier meetings keep the number that their quorum was counted against. The
+number can be entered on its own page or in the settings.
+"""
 
 from dataclasses import replace
 from datetime import date
@@ -21,7 +25,7 @@ _EARLIEST = date(2004, 1, 1)  # lag (2003:1210) came into force
 
 
 def confirm_board_seats(session: Session, *, actor: Actor | None, seats: int, valid_from: date | None = None) -> None:
-    """Store the charter's number from a day on, by default for as long back as the board has looked the same.
+    """Store the number from ``valid_from``, by default from the day since which the board has been unchanged.
 
     Raises:
         DomainError: on ``seats`` or ``valid_from``, when the register shows that the number cannot be right.
@@ -46,40 +50,44 @@ def _require_enough(register: BoardRegister, confirmation: Confirmation, day: da
     members = len(register.list_member_ids(day))
     if confirmation.seats < members:
         raise DomainError("association.seats_below_members", field=field, members=members)
-    if replace(register, confirmations=(confirmation,)).find_confirmation(day) is None:
+    if not _is_valid_on(register, confirmation, day):
         raise DomainError("association.seats_too_few", field=field, day=day)
 
 
+def _is_valid_on(register: BoardRegister, confirmation: Confirmation, day: date) -> bool:
+    """Return whether the confirmation would be valid on a day, if it were the only one."""
+    return replace(register, confirmations=(confirmation,)).find_confirmation(day) is not None
+
+
 def follow_setting(session: Session, charter: Charter) -> None:
-    """Take a new number from the settings, before they are saved. Days that are confirmed keep theirs."""
+    """Store a changed number in the settings as a confirmation. Call this before the settings are saved."""
     today = clock.today()
     register = settings_queries.get_board_register(session)
     seats = charter.board_seats
     if seats == register.charter.board_seats:
         return
     confirmation = register.find_confirmation(today)
-    if confirmation is None:
+    if confirmation is None:  # reach back as far as possible, but not past an earlier confirmation
         first_day = max([register.suggest_first_day(today), *(each.valid_from for each in register.confirmations)])
-    else:  # a number that was typed today is corrected
-        first_day = confirmation.valid_from if register.settings_saved_on == today else today
-    if seats and replace(register, confirmations=(Confirmation(first_day, seats),)).find_confirmation(today) is None:
+    elif register.settings_saved_on == today:  # a second change on the same day corrects the first
+        first_day = confirmation.valid_from
+    else:
+        first_day = today
+    if seats and not _is_valid_on(register, Confirmation(first_day, seats), today):
         first_day = today
         _require_enough(register, Confirmation(today, seats), today, field="board_seats")
     _store(session, Confirmation(first_day, seats))
 
 
 def _store(session: Session, new: Confirmation) -> Confirmation:
-    """Add a confirmation, and return the latest. It replaces the later ones that it would itself reach."""
+    """Add a confirmation, and return the latest one. It replaces later ones on whose first day it is still valid."""
     register = settings_queries.get_board_register(session)
-    alone = replace(register, confirmations=(new,))
-    standing = [
+    kept = [
         each
         for each in register.list_confirmations()
         if each.valid_from < new.valid_from
-        or (each.valid_from > new.valid_from and alone.find_confirmation(each.valid_from) is None)
+        or (each.valid_from > new.valid_from and not _is_valid_on(register, new, each.valid_from))
     ]
     session.execute(delete(models.ConfirmedBoardSize))
-    session.add_all(
-        models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in (*standing, new)
-    )
-    return max([*standing, new], key=lambda each: each.valid_from)
+    session.add_all(models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in (*kept, new))
+    return max([*kept, new], key=lambda each: each.valid_from)

@@ -1,7 +1,8 @@
-"""What points at a person, as the other packages list it for *Någon slutar*.
+"""The interface by which packages declare what must be handed over when a person leaves (*Någon slutar*).
 
-A package subscribes to ``duties`` with one :class:`Duty` for each column that is declared ``points.OFFICE`` or
-``points.AWAITED``.
+A duty is one kind of responsibility, such as open cases or meetings to convene. A package subscribes to ``duties`` with
+one :class:`Duty` for each person column that is declared ``points.OFFICE`` or ``points.AWAITED``. This module lists one
+person's open duties, and finds the people who have left with duties that nobody has taken over.
 """
 
 from collections.abc import Callable, Sequence
@@ -23,11 +24,11 @@ from app.kernel.database.prepared import Statement, prepared
 
 _NO_END = literal(date.max)
 HELD = "held"
-"""The part of somebody who simply has a row."""
+"""The part to use for a duty that has no distinct roles."""
 
 
 class Slot(Protocol):
-    """Reads and sets a person's part in a row; None is no part."""
+    """Reads and sets a person's part in one row: her role in it, such as a guest's at a meeting, or None for none."""
 
     def get(self, session: Session, row_id: int, person_id: int) -> str | None: ...
 
@@ -36,7 +37,7 @@ class Slot(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class SoleHolder:
-    """The slot of a column that names one person. It never replaces somebody else."""
+    """The slot for a column that names one person. It never overwrites a different person."""
 
     column: InstrumentedAttribute[int | None]
 
@@ -52,26 +53,26 @@ class SoleHolder:
 
 @dataclass(frozen=True, slots=True)
 class Duty:
-    """One kind of thing that points at a person."""
+    """One kind of responsibility that a person can have, and how to hand it over."""
 
-    key: str  # stored
+    key: str  # stored in ``Handover.duty``
     heading: str
-    # What is open after a day, with the columns ``person_id`` and ``row_id``, and ``held_on`` if it has a day.
-    # A row that ``is_taken_over`` by the next holder of her office is no task. The day may be a bind parameter.
+    # Selects the rows that are open after a day, which may be a bind parameter. The columns are ``person_id``,
+    # ``row_id``, ``held_on`` if the row has a date, and ``is_taken_over`` if it can pass to a successor by itself.
     select_open: Callable[[date], Select[*tuple[Any, ...]]]
     describe: Callable[[Row[*tuple[Any, ...]]], PanelLink]
-    column: InstrumentedAttribute[Any] | None = None
+    column: InstrumentedAttribute[Any] | None = None  # the person column that this duty covers
     advice: str = ""
-    # Without these two nobody can take it over, and ``advice`` gives the way forward.
+    # Without ``slot`` and ``subject`` it cannot be handed over, and ``advice`` says what to do instead.
     slot: Slot | None = None
-    subject: type[Any] | None = None  # the model of ``row_id``, in whose log the handover is written
-    top_part: str = ""  # the one part that replaces what the successor has already
-    outcomes: Sequence[Outcome] = (Outcome.WAIT, Outcome.DROP, Outcome.KEEP)  # the first is proposed for want of one
-    needs_login: bool = False
-    is_by_seat: bool = True  # it is stranded when her last seat ends, and not only when she has left
-    is_task: bool = True
+    subject: type[Any] | None = None  # the model of ``row_id``, in whose audit log the handover is written
+    top_part: str = ""  # a successor who already has a part keeps it, unless this part is handed over
+    outcomes: Sequence[Outcome] = (Outcome.WAIT, Outcome.DROP, Outcome.KEEP)  # the first is the fallback
+    needs_login: bool = False  # the successor must have an account
+    is_by_seat: bool = True  # it needs a successor as soon as the person's last seat ends
+    is_task: bool = True  # the office gets a task while it lacks a successor
     is_dated: bool = False  # its rows are meetings after the last day, so it is handed over at once
-    is_still_open: Callable[[Session, int], bool] = lambda _session, _row_id: True  # asked before taking back
+    is_still_open: Callable[[Session, int], bool] = lambda _session, _row_id: True  # checked before an undo
 
 
 duties: Hook[[], Sequence[Duty]] = Hook()
@@ -94,7 +95,7 @@ class OpenDuty(NamedTuple):
 
 
 def list_open_duties(session: Session, person_id: int, last_day: date) -> list[OpenDuty]:
-    """List what points at a person after her last day."""
+    """List the duties that a person still has after her last day, each with links to its rows."""
     return [
         OpenDuty(duty, [duty.describe(row) for row in rows])
         for duty in list_duties()
@@ -103,7 +104,7 @@ def list_open_duties(session: Session, person_id: int, last_day: date) -> list[O
 
 
 class Stranded(NamedTuple):
-    """Somebody who has left, or is leaving, and at whom something still points."""
+    """A person who has left, or is leaving, with duties that nobody has taken over."""
 
     person_id: int
     name: str
@@ -116,10 +117,14 @@ def list_stranded(session: Session, today: date) -> list[Stranded]:
 
 @prepared
 def _select_stranded(_kind_count: int, *, today: date) -> Statement:
+    """Select the people with an open duty who have left, have lost their last seat, or await a successor.
+
+    A duty that the person was chosen to keep does not count. ``_kind_count`` is only part of the statement's cache key.
+    """
     kinds = [duty for duty in list_duties() if duty.is_task]
     holder = union_all(*(_select_holders(duty, today) for duty in kinds)).subquery().c
 
-    def is_answered(outcome: Outcome) -> ColumnElement[bool]:
+    def has_outcome(outcome: Outcome) -> ColumnElement[bool]:
         answer = exists().where(
             Departure.person_id == holder.person_id,
             Departure.last_day < holder.held_on,
@@ -131,14 +136,14 @@ def _select_stranded(_kind_count: int, *, today: date) -> Statement:
 
     seats_end = select(func.max(func.coalesce(Seat.valid_to, _NO_END))).where(Seat.person_id == holder.person_id)
     has_lost_seat = holder.is_by_seat & (seats_end.correlate_except(Seat).scalar_subquery() < today)
-    is_gone = or_(departure_queries.has_left(holder.person_id, today), is_answered(Outcome.WAIT), has_lost_seat)
+    is_gone = or_(departure_queries.has_left(holder.person_id, today), has_outcome(Outcome.WAIT), has_lost_seat)
     return departure_queries.select_names_with_last_day(
-        select(holder.person_id).where(is_gone, ~is_answered(Outcome.KEEP))
+        select(holder.person_id).where(is_gone, ~has_outcome(Outcome.KEEP))
     )
 
 
 def _select_holders(duty: Duty, today: date) -> Select[*tuple[Any, ...]]:
-    """Select each person once, or once for each day of a dated duty."""
+    """Select the people who have this duty: once each, or once for each day if it is dated."""
     row = duty.select_open(today).subquery().c
     holders = select(
         row.person_id,

@@ -1,4 +1,10 @@
-"""Somebody leaves: her seats end, and what points at her goes to others after her last day."""
+"""Records that a person leaves the association, hands over her duties, and can undo both.
+
+``build_plan`` lists her seats and open duties (see ``duties``) with proposed successors, and ``record_departure`` saves
+the office's choices. Seats and coming meetings change at once. Other duties are handed over, and the account is closed,
+by the worker after her last day. Every change is stored with the ``Departure``, so that ``take_back_departure`` can
+reverse it.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -28,17 +34,17 @@ _record_audit = audit_log.Recorder("leaving")
 
 
 class SeatPlan(NamedTuple):
-    """A seat that she has on her last day, and who follows her in it."""
+    """A seat that the person holds on her last day, and who could take it over."""
 
     seat: SeatRow
-    runs_on: bool
+    runs_on: bool  # it continues after the last day unless it is ended
     successor: SeatRow | None
     substitute: SeatRow | None  # who can step in (lag 2003:1210, 15 §)
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What the page shows for a last day."""
+    """The seats and duties to decide about for a given last day, and the proposed successor for the duties."""
 
     seats: list[SeatPlan]
     later_seats: list[SeatRow]
@@ -48,13 +54,15 @@ class Plan:
 
 
 class Answer(NamedTuple):
+    """The office's choice for one kind of duty."""
+
     outcome: Outcome
     successor_id: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Choices:
-    """What the office has answered. A duty without an answer is left as it is."""
+    """The office's choices on the handover form. A duty without an answer is left as it is."""
 
     ending_seat_ids: Collection[int] = ()
     substitute_seat_ids: Mapping[int, int] = field(default_factory=dict)  # by the ledamot's seat
@@ -72,24 +80,27 @@ def find_last_day(session: Session, person_id: int) -> date | None:
 
 
 def find_conflicting_day(session: Session, person_id: int, last_day: date) -> date | None:
-    """Return another last day that must be taken back first: one still to come, or an earlier one that left nothing."""
+    """Return the last day of another departure that must be undone before this one is recorded.
+
+    That is one that is still to come, or an earlier one after which the person kept no seat and no duty.
+    """
     departures = departure_queries.list_departures(session, person_id)
-    if any(row.last_day == last_day for row in departures):
+    if any(departure.last_day == last_day for departure in departures):
         return None
     ends = [seat.valid_to or date.max for seat in seat_queries.list_person_seats(session, person_id)]
-    for row in departures:
-        is_final = not row.keeps_duties and all(end <= row.last_day for end in ends)
-        if row.last_day >= clock.today() or (is_final and row.last_day < last_day):
-            return row.last_day
+    for departure in departures:
+        is_final = not departure.keeps_duties and all(end <= departure.last_day for end in ends)
+        if departure.last_day >= clock.today() or (is_final and departure.last_day < last_day):
+            return departure.last_day
     return None
 
 
 def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
-    """Gather her seats and duties. The successor is the holder of the same office on the next day, or else today."""
+    """List a person's seats and duties. A successor is sought on the day after her last, and failing that today."""
     own_seats = seat_queries.list_person_seats(session, person_id)
     gone_ids = departure_queries.list_ids_of_leavers(session)
     next_day = last_day + timedelta(days=1)
-    holders = [
+    seats_by_day = [
         [seat for seat in seat_queries.list_all_seats_on(session, day) if seat.person_id not in gone_ids]
         for day in (next_day, max(next_day, clock.today()))
     ]
@@ -97,7 +108,7 @@ def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
         SeatPlan(
             seat,
             runs_on=(seat.valid_to or date.max) > last_day,
-            successor=_find_successor(seat, holders, last_day),
+            successor=_find_successor(seat, seats_by_day, last_day),
             substitute=stepping_in.propose_substitute_for_leaver(session, seat_id=seat.id, last_day=last_day),
         )
         for seat in own_seats
@@ -115,12 +126,16 @@ def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
 
 
 def _propose_successor_id(seats: Sequence[SeatPlan], *, has_had_office: bool) -> int | None:
-    """What came with an office goes only to its next holder, never to whoever takes her seat as ledamot."""
-    rows = sorted(seats, key=lambda row: row.runs_on)
-    followers = [row.successor or row.substitute for row in rows]
+    """Propose who takes over the duties, preferring the successor in a seat that is already ending.
+
+    The duties of a chair, a director or the like go only to the next holder of that office, never to a substitute.
+    """
+    plans = sorted(seats, key=lambda plan: plan.runs_on)
     if has_had_office:
-        followers = [row.successor for row in rows if row.seat.role in OFFICES]
-    return next((follower.person_id for follower in followers if follower), None)
+        candidates = [plan.successor for plan in plans if plan.seat.role in OFFICES]
+    else:
+        candidates = [plan.successor or plan.substitute for plan in plans]
+    return next((candidate.person_id for candidate in candidates if candidate), None)
 
 
 def _is_used(session: Session, seat: SeatRow) -> bool:
@@ -139,23 +154,23 @@ def list_later_seats(session: Session, seat: Seat) -> list[SeatRow]:
     ]
 
 
-def _find_successor(seat: SeatRow, holders: Sequence[Sequence[SeatRow]], last_day: date) -> SeatRow | None:
-    for seats in holders:
+def _find_successor(seat: SeatRow, seats_by_day: Sequence[Sequence[SeatRow]], last_day: date) -> SeatRow | None:
+    for seats in seats_by_day:
         if successor_id := find_successor_id(seat, seats, last_day):
             return next(other for other in seats if other.person_id == successor_id)
     return None
 
 
 def record_departure(session: Session, *, actor: Actor, person_id: int, last_day: date, choices: Choices) -> Departure:
-    """End seats and hand over. What has no day of its own, and the account, wait until the last day has passed.
+    """End the chosen seats and store the handovers, carrying out those that are already due.
 
-    Pressing again for the same day adds to the same departure.
+    Submitting again for the same day adds to the same departure.
 
     Raises:
         DomainError: on a duty's key, on ``closes_account``, ``leaving.other_day``, or as when a seat is edited.
     """
     person = accounts.get_person_entity(session, person_id)
-    departure_queries.lock_person(session, person_id)  # two presses are taken one after the other
+    departure_queries.lock_person(session, person_id)  # serialises concurrent submissions
     if other_day := find_conflicting_day(session, person_id, last_day):
         raise DomainError("leaving.other_day", name=person.name, last_day=other_day)
     earlier = departure_queries.list_departures(session, person_id)
@@ -187,7 +202,10 @@ def _map_last_days(session: Session) -> dict[int, str | None]:
 
 
 def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Choices) -> None:
-    """End the chosen seats and let substitutes step in, noting what each seat was."""
+    """End the chosen seats and let substitutes step in.
+
+    To allow an undo, all seats' last days are compared before and after, and the differences are stored.
+    """
     last_day = departure.last_day
     before = _map_last_days(session)
     seats = seat_queries.list_person_seats(session, departure.person.id)
@@ -215,7 +233,7 @@ def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Ch
 
 
 def _remove_later_seat(session: Session, actor: Actor, row: SeatRow, *, error_field: str) -> dict[str, Any]:
-    """Remove a seat that begins after her last day, and return what restores it, less its typed text."""
+    """Remove a seat that begins after the last day. Return the values needed to restore it, without its free text."""
     if _is_used(session, row):
         raise DomainError("leaving.seat_used", field=error_field, role=row.role_word, first_day=row.valid_from)
     seat = queries.get_row(session, Seat, row.id)
@@ -239,7 +257,7 @@ def _add_removed_seat(session: Session, actor: Actor, person_id: int, stored: Ma
 def _add_handover(
     session: Session, departure: Departure, earlier: Sequence[Departure], duty: Duty, answer: Answer
 ) -> None:
-    """Store an answer in place of any about the same duty that has moved nothing yet."""
+    """Store the choice for a duty, replacing earlier choices for it that have not moved any rows yet."""
     if answer.successor_id is not None:
         successor = accounts.get_person(session, answer.successor_id)
         if successor.id == departure.person_id or successor.id in departure_queries.list_ids_of_leavers(session):
@@ -252,7 +270,7 @@ def _add_handover(
 
 
 def _forget_finished_duties(session: Session, departure: Departure, earlier: Sequence[Departure]) -> None:
-    """What she kept at an earlier last day, and has finished since, does not keep her from leaving now."""
+    """Drop earlier choices to keep a duty that has since been finished, so that the person can count as having left."""
     open_keys = {duty.key for duty, _ in duties.list_open_duties(session, departure.person.id, departure.last_day)}
     for row in earlier:
         if row.last_day < departure.last_day:
@@ -262,6 +280,7 @@ def _forget_finished_duties(session: Session, departure: Departure, earlier: Seq
 
 
 def _check_closing(session: Session, actor: Actor, departure: Departure) -> None:
+    """Refuse to close the account of a person who keeps a seat or a duty, or the user's own with immediate effect."""
     person = departure.person
     seats = seat_queries.list_person_seats(session, person.id)
     if departure.keeps_duties or any((seat.valid_to or date.max) > departure.last_day for seat in seats):
@@ -278,6 +297,7 @@ def carry_out_departures(session: Session) -> None:
 
 
 def _carry_out(session: Session, actor: Actor | None, departure: Departure) -> None:
+    """Carry out the handovers that are due. Once the last day has passed, also revoke the person's access."""
     session.flush()
     has_passed = departure.last_day < clock.today()
     duties_by_key = {duty.key: duty for duty in duties.list_duties()}
@@ -286,21 +306,21 @@ def _carry_out(session: Session, actor: Actor | None, departure: Departure) -> N
         duty = duties_by_key[handover.duty]
         if handover.is_done or not (has_passed or duty.is_dated):
             continue
-        if handover.successor_id in gone_ids:  # since she was chosen
+        if handover.successor_id in gone_ids:  # the successor has left too, since being chosen
             handover.outcome = Outcome.WAIT
             handover.successor_id = None
         if handover.outcome in {Outcome.HAND_OVER, Outcome.DROP}:
             rows = duties.fetch_open(session, duty, departure.person_id, departure.last_day)
-            handover.moved = [_move(session, actor, departure, handover, duty, row.row_id) for row in rows]
+            handover.moved = [_hand_over_row(session, actor, departure, handover, duty, row.row_id) for row in rows]
             handover.is_done = True
     if has_passed:
         departure.is_pending = False
-        _shut_out(session, actor, departure)
+        _revoke_access(session, actor, departure)
     session.flush()
 
 
-def _shut_out(session: Session, actor: Actor | None, departure: Departure) -> None:
-    """Stop the links that would create an account, and close hers if asked. Not if she has got a new seat since."""
+def _revoke_access(session: Session, actor: Actor | None, departure: Departure) -> None:
+    """Expire the person's invitations, and close her account if that was chosen, unless she has a seat or duty left."""
     person = departure.person
     if person.id not in departure_queries.list_ids_of_leavers(session):
         return
@@ -311,10 +331,10 @@ def _shut_out(session: Session, actor: Actor | None, departure: Departure) -> No
             account_services.close_user(session, actor=actor, person_id=person.id)
 
 
-def _move(
+def _hand_over_row(
     session: Session, actor: Actor | None, departure: Departure, handover: Handover, duty: Duty, row_id: int
 ) -> list[Any]:
-    """Move one row, and return its id, her part and the successor's earlier part."""
+    """Give one row to the successor, if any. Return [row id, the leaver's part, the successor's earlier part]."""
     slot = db.require(duty.slot)
     part = slot.get(session, row_id, departure.person_id)
     slot.put(session, actor, row_id, departure.person_id, None)
@@ -336,14 +356,15 @@ def _record_on_row(session: Session, actor: Actor | None, duty: Duty, row_id: in
 
 
 def take_back_departure(session: Session, *, actor: Actor, person_id: int, departure_id: int) -> None:
-    """Undo a departure that was a mistake. What has been changed or finished since stays, and so does a closed account.
+    """Undo a departure. Seats and rows that have changed since are left alone, and a closed account stays closed.
 
     Raises:
         DomainError: ``leaving.has_served``, or as when a seat is edited.
     """
     departures = departure_queries.list_departures(session, person_id)
     departure = db.or_404(next((row for row in departures if row.id == departure_id), None))
-    for change in sorted(departure.seat_changes, key=lambda change: not change["is_added"]):  # make room first
+    # Remove the added seats first, or the restored ones would overlap them.
+    for change in sorted(departure.seat_changes, key=lambda change: not change["is_added"]):
         if "removed" in change:
             _add_removed_seat(session, actor, person_id, change["removed"])
         else:
@@ -351,7 +372,7 @@ def take_back_departure(session: Session, *, actor: Actor, person_id: int, depar
     duties_by_key = {duty.key: duty for duty in duties.list_duties()}
     for handover in reversed(departure.handovers):
         for moved in handover.moved:
-            _move_back(session, actor, departure, handover, duties_by_key[handover.duty], moved)
+            _hand_back_row(session, actor, departure, handover, duties_by_key[handover.duty], moved)
     person = departure.person
     _record_audit(session, actor, person, "taken_back", f"ångrade att {person.name} slutar {departure.last_day}")
     session.delete(departure)
@@ -370,17 +391,20 @@ def _restore_seat(session: Session, actor: Actor, change: Mapping[str, Any]) -> 
         values = db.from_row(seat_services.SeatValues, seat, valid_to=_parse_day(change["before"]))
         seat_services.edit_seat(session, actor=actor, seat_id=seat.id, values=values)
         return
-    # A summons to a coming meeting is no obstacle: she was summoned as substitute too.
+    # The seat was added for a substitute who stepped in. Only past meetings prevent its removal, since she is
+    # summoned to coming ones as a substitute anyway.
     yesterday = clock.today() - timedelta(days=1)
-    so_far = Seat(person_id=seat.person_id, body_id=seat.body_id, valid_from=seat.valid_from, valid_to=yesterday)
-    if any(seat_services.seat_used(session, so_far)):
+    seat_until_yesterday = Seat(
+        person_id=seat.person_id, body_id=seat.body_id, valid_from=seat.valid_from, valid_to=yesterday
+    )
+    if any(seat_services.seat_used(session, seat_until_yesterday)):
         raise DomainError("leaving.has_served", name=seat.person.name)
     _record_audit(session, actor, seat.person, "seat_taken_back", f"ångrade att {seat.person.name} blev ledamot")
     session.delete(seat)
     session.flush()
 
 
-def _move_back(
+def _hand_back_row(
     session: Session, actor: Actor, departure: Departure, handover: Handover, duty: Duty, moved: Sequence[Any]
 ) -> None:
     row_id, part, earlier_part = moved
@@ -405,15 +429,17 @@ def save_seat(
     steps_in: bool,
     later_seats: LaterSeats = LaterSeats.KEEP,
 ) -> str:
-    """Save a seat and, if asked and it ends before its term, let the substitute step in. Return her name, or "".
+    """Save an edited seat. If it ends mid-term and ``steps_in`` is set, the substitute takes it over.
 
-    No seat is extended past a coming departure.
+    Return the substitute's name, or "". A seat cannot be extended past its holder's coming departure.
     """
     stored = queries.get_row(session, Seat, seat_id)
-    for row in departure_queries.list_departures(session, stored.person_id):
-        is_extended = (stored.valid_to or date.max) <= row.last_day < (values.valid_to or date.max)
-        if is_extended and row.last_day >= clock.today() and values.person_id == stored.person_id:
-            raise DomainError("leaving.other_day", field="valid_to", name=row.person.name, last_day=row.last_day)
+    for departure in departure_queries.list_departures(session, stored.person_id):
+        is_extended = (stored.valid_to or date.max) <= departure.last_day < (values.valid_to or date.max)
+        if is_extended and departure.last_day >= clock.today() and values.person_id == stored.person_id:
+            raise DomainError(
+                "leaving.other_day", field="valid_to", name=departure.person.name, last_day=departure.last_day
+            )
     later = list_later_seats(session, stored) if values.person_id == stored.person_id else []
     if later_seats is LaterSeats.REMOVE:
         for seat in later:

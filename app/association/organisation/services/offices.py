@@ -33,16 +33,17 @@ def give_office(
     """
     if last_day and last_day < first_day:
         raise DomainError("association.seat_ends_before_start", field="last_day", valid_from=first_day)
-    own = _list_unbroken_seats(session, person_id, first_day)
-    if not own:
+    person_seats = _list_unbroken_seats(session, person_id, first_day)
+    if not person_seats:
         raise DomainError("association.not_regular", field="person_id", day=first_day.isoformat())
     seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
-    others = [seat for seat in seats if seat.person_id != person_id and seat.role is office.role]
-    holder_ids = [seat.person_id for seat in offices.list_holders(others, office, first_day)]
-    ends = [last_day or date.max, own[-1].valid_to or date.max]
+    others_in_office = [seat for seat in seats if seat.person_id != person_id and seat.role is office.role]
+    holder_ids = [seat.person_id for seat in offices.list_holders(others_in_office, office, first_day)]
+    end_limits = [last_day or date.max, person_seats[-1].valid_to or date.max]
     if office is Office.CHAIR:
         replaces_id = next(iter(holder_ids), None)
-        ends += [seat.valid_from - offices.ONE_DAY for seat in others if seat.valid_from > first_day]
+        # The period ends before that of a chair who is already registered for later.
+        end_limits += [seat.valid_from - offices.ONE_DAY for seat in others_in_office if seat.valid_from > first_day]
     if replaces_id:
         if replaces_id not in holder_ids:
             raise DomainError("association.not_holder", field="replaces_id", day=first_day.isoformat())
@@ -50,8 +51,8 @@ def give_office(
             if seat.role is not office.role:
                 break
             _change_role(session, actor, seat, Role.REGULAR, Period(first_day, date.max))
-    for seat in own:
-        _change_role(session, actor, seat, office.role, Period(first_day, min(ends)))
+    for seat in person_seats:
+        _change_role(session, actor, seat, office.role, Period(first_day, min(end_limits)))
 
 
 def _list_unbroken_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
@@ -62,6 +63,7 @@ def _list_unbroken_seats(session: Session, person_id: int, day: date) -> list[Se
 
 
 def _change_role(session: Session, actor: Actor, seat: SeatRow, role: Role, period: Period) -> None:
+    """Give a seat another role during a period. The stored seat becomes the first part, and later parts are added."""
     stored = db.from_row(SeatValues, seat)
     first, *later = (
         replace(stored, role=part_role, valid_from=first_day, valid_to=None if last_day == date.max else last_day)

@@ -1,4 +1,4 @@
-"""The operator's way to give an association an office again."""
+"""Lets the operator add an administrator from the command line, when nobody in the office has an open account."""
 
 from sqlalchemy.orm import Session
 

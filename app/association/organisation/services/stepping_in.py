@@ -19,7 +19,7 @@ from app.kernel.database import db
 
 
 class SteppingIn(NamedTuple):
-    """A seat that has been given a last day, and who is next in turn for it."""
+    """An offer to let the substitute who is next in line take over an ended seat from ``first_day``."""
 
     seat: SeatRow
     substitute: SeatRow
@@ -35,19 +35,19 @@ def _list_entitled(session: Session, seat_id: int, last_day: date) -> list[SeatR
 
 
 def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
-    """Return the seat of the substitute who is next in turn, if a seat that ends on a day is a resignation."""
+    """Return the seat of the substitute who is next in line, if ending this seat on ``last_day`` leaves a vacancy."""
     return next(iter(_list_entitled(session, seat_id, last_day)), None)
 
 
 def propose_substitute_for_leaver(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
-    """Return who would be next in turn if the holder's later seats were removed too."""
+    """Like :func:`propose_substitute`, but as if the holder's later seats were removed too."""
     seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     seat = next((row for row in seats if row.id == seat_id), None)
     if seat is None:
         return None
     register = settings_queries.get_board_register(session)
-    left = tuple(row for row in register.tenures if row.person_id != seat.person_id or row.first_day <= last_day)
-    return next(iter(list_entitled_substitutes(seat, last_day, seats, replace(register, tenures=left))), None)
+    remaining = tuple(row for row in register.tenures if row.person_id != seat.person_id or row.first_day <= last_day)
+    return next(iter(list_entitled_substitutes(seat, last_day, seats, replace(register, tenures=remaining))), None)
 
 
 def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[SteppingIn]:
@@ -74,7 +74,12 @@ def step_in(session: Session, *, actor: Actor, seat_id: int, substitute_seat_id:
     last_day = queries.get_row(session, models.Seat, seat_id).valid_to
     if last_day is None or substitute_seat_id not in {row.id for row in _list_entitled(session, seat_id, last_day)}:
         raise DomainError("association.no_stepping_in")
-    own = queries.get_row(session, models.Seat, substitute_seat_id)
-    values = db.from_row(SeatValues, own, role=Role.REGULAR, valid_from=last_day + ONE_DAY)
-    edit_seat(session, actor=actor, seat_id=own.id, values=db.from_row(SeatValues, own, valid_to=last_day))
+    substitute_seat = queries.get_row(session, models.Seat, substitute_seat_id)
+    values = db.from_row(SeatValues, substitute_seat, role=Role.REGULAR, valid_from=last_day + ONE_DAY)
+    edit_seat(
+        session,
+        actor=actor,
+        seat_id=substitute_seat.id,
+        values=db.from_row(SeatValues, substitute_seat, valid_to=last_day),
+    )
     return add_seat(session, actor=actor, values=values)
