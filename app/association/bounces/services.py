@@ -6,7 +6,7 @@ from app.association.bounces import queries
 from app.association.personal_links.services.renewing import renew_links
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 from app.kernel.text.emails import Message
@@ -15,7 +15,7 @@ addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook()
 """Answers with the page where a letter's address is chosen, when that is not the register, or
 where a stopped one is sent anew."""
 
-written_anew: Hook[[Session, outbox.OutboxMessage], bool] = Hook()
+written_anew: QuestionHook[[Session, outbox.OutboxMessage], bool] = QuestionHook()
 """Answers whether a bounced letter is written anew on that page, since its links and files may no longer hold."""
 
 outdated: Hook[[Session, outbox.OutboxMessage], bool] = Hook()
@@ -49,7 +49,7 @@ def link_bounce(session: Session, actor: Actor | None, received: Message, bounce
 
 
 def is_written_anew(session: Session, message: outbox.OutboxMessage) -> bool:
-    return message.bounced_at is not None and any(written_anew(session, message))
+    return message.bounced_at is not None and written_anew(session, message)
 
 
 def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> str:

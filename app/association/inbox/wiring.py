@@ -15,7 +15,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(refetching.SENTENCES)
     app.register_blueprint(routes.pages)
     todo.tasks.subscribe(routes.list_post_tasks)
-    waiting_post.subscribe(routes.count_waiting_post)
+    waiting_post.provide(routes.count_waiting_post)
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)
     worker.long_jobs.subscribe(screening.screen_next_message)

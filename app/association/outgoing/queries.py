@@ -18,7 +18,7 @@ from app.association.register.models import Case
 from app.documents.files.domain import DOCX, ERASED_SHA256, PDF
 from app.documents.files.models import FileSource, FileVersion
 from app.documents.sealing.queries import find_source_of_pdf
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.database.erasure_log import ERASED_TEXT
@@ -49,8 +49,8 @@ class Receipt:
         return self.name or self.address or "gallrad mottagare"
 
 
-blanked_receipts: Hook[[Session, Rows], list[Receipt]] = Hook()
-"""Subscribers return the receipts of e-mail that has been blanked, from rows that keep the recipients longer."""
+blanked_receipts: QuestionHook[[Session, Rows], list[Receipt]] = QuestionHook()
+"""Answers with the receipts of e-mail that has been blanked, from rows that keep the recipients longer."""
 
 MAY_ARRIVE = or_(
     OutboxMessage.failed_at.is_(None),
@@ -170,8 +170,7 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
         )
         for message in messages
     ]
-    for blanked in blanked_receipts(session, rows):
-        receipts += blanked
+    receipts += blanked_receipts(session, rows)
     return sorted(receipts, key=lambda receipt: receipt.message_id)
 
 

@@ -12,7 +12,7 @@ from app.kernel.mail.message import author_of_mail
 def init_app(_app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(outbox.SENTENCES)
-    templating.case_numbers.subscribe(queries.find_case_number)
-    author_of_mail.subscribe(queries.find_author)
-    pdfs.postscripts.subscribe(services.format_word_links)
+    templating.case_numbers.provide(queries.find_case_number)
+    author_of_mail.provide(queries.find_author)
+    pdfs.postscripts.provide(services.format_word_links)
     exposures.subscribe(services.list_exposures)

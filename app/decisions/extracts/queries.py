@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from functools import cache
-from itertools import chain
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, and_, literal, or_, select, union_all
@@ -15,7 +14,7 @@ from app.decisions.extracts.domain import Contact, DeliveryFacts, DeliveryMethod
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
@@ -58,10 +57,10 @@ class CaseRow(NamedTuple):
     last_error: str | None
 
 
-applicant_letters: Hook[[Session, Sequence[int]], list[LetterRow]] = Hook()
+applicant_letters: QuestionHook[[Session, Sequence[int]], list[LetterRow]] = QuestionHook()
 """The decision letters about some cases. Their applicants need no extract."""
 
-applicant_contacts: Hook[[Session], list[Contact]] = Hook()
+applicant_contacts: QuestionHook[[Session], list[Contact]] = QuestionHook()
 """The people behind each application, to suggest as recipients."""
 
 
@@ -263,7 +262,7 @@ def find_applicant_letter(
 def list_decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRow]:
     """Return the attested decisions about applications on some cases, with their letters."""
     ids = sorted(case_ids)
-    return list(chain.from_iterable(applicant_letters(session, ids))) if ids else []
+    return applicant_letters(session, ids) if ids else []
 
 
 def list_contacts(session: Session) -> list[Contact]:
@@ -277,7 +276,7 @@ def list_contacts(session: Session) -> list[Contact]:
     ).subquery()
     statement = select(known.c.name, known.c.organisation, known.c.email).where(known.c.email != "")
     contacts = db.fetch_all(session, Contact, statement.order_by(known.c.sort_key, known.c.id))
-    return [*contacts, *chain.from_iterable(applicant_contacts(session))]
+    return [*contacts, *applicant_contacts(session)]
 
 
 def list_case_dispatches(session: Session, case_id: int) -> list[CaseRow]:

@@ -42,7 +42,7 @@ def init_app(app: Flask) -> None:
     register_hooks.decision_recorded.subscribe(signed.on_decision_recorded)
     register_hooks.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
     register_hooks.matter_called.subscribe(lifecycle.call_up_matter)
-    settled_between_meetings.subscribe(between.map_settled)
+    settled_between_meetings.provide(between.map_settled)
     ruling_correction_proposed.subscribe(signed.check_correction)
     ruling_corrected.subscribe(signed.on_corrected)
     todo.tasks.subscribe(routes.list_tasks)

@@ -15,7 +15,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     duties.subscribe(services.list_handovers)
-    own_duties.subscribe(queries.list_year)
+    own_duties.provide(queries.list_year)
     case_panels.subscribe(routes.build_case_panel)
     attested.subscribe(services.mark_decided)
     attested_immediately.subscribe(services.mark_decided)

@@ -37,7 +37,7 @@ from app.documents.sealing.models import PdfExport
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, memo, secrecy, text_search
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared import Statement, prepared
@@ -48,10 +48,11 @@ from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
-case_names: Hook[[Session, str | None], list[MarkedName]] = Hook()
-# Subscribers return the numbers of the cases that are about the same thing as the case with this number.
-related_cases: Hook[[Session, str], list[str]] = Hook()
+case_names: QuestionHook[[Session, str | None], list[MarkedName]] = QuestionHook()
 """Answers with the names of a case (its number), or without a number of all marked cases."""
+
+related_cases: QuestionHook[[Session, str], list[str]] = QuestionHook()
+"""Answers with the numbers of the cases that are about the same thing as the case with this number."""
 
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
@@ -221,7 +222,7 @@ def list_published_minutes(
 
 def list_marked_names(session: Session, held_on: date) -> list[MarkedName]:
     """List the names by which the minutes of a day may mention confidential cases."""
-    return [name for names in case_names(session, None) for name in names if name.since <= held_on]
+    return [name for name in case_names(session, None) if name.since <= held_on]
 
 
 def list_paragraphs_mentioning(session: Session, case_number: str, today: date) -> list[tuple[NewestRow, str]]:
@@ -230,8 +231,8 @@ def list_paragraphs_mentioning(session: Session, case_number: str, today: date) 
     They belong to the case or to a related one. Nothing links a § of another case to an initiative that it lists,
     so there the name counts too, but only with its capital letter and from the day that it came into use.
     """
-    numbers = {case_number, *(number for related in related_cases(session, case_number) for number in related)}
-    names = [name for names in case_names(session, case_number) for name in names]
+    numbers = {case_number, *related_cases(session, case_number)}
+    names = case_names(session, case_number)
     mentions = []
     for minutes in list_published_minutes(session, today, or_secret=True):
         places = {

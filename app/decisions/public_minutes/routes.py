@@ -192,7 +192,7 @@ def _render_version(
 def _list_decision_lines(day: date, published: PublishedVersion) -> list[DecisionLine]:
     """Return the decisions in published minutes, a line each."""
     row = db.from_row(queries.NewestRow, published, meeting_id=published.minutes_version.meeting_id, meeting_on=day)
-    return [line for lines in services.decided_in(db.session(), row) for line in lines]
+    return list(services.decided_in(db.session(), row))
 
 
 def _map_court_sentences(published: PublishedVersion) -> dict[str, str]:

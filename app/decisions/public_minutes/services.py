@@ -32,7 +32,7 @@ from app.documents.secret_text.domain import Passage, PassageKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import audit_log, secrecy, write_lock
 from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
@@ -291,7 +291,7 @@ def _store_decision(session: Session, actor: Actor, review: MaskingReview, decis
     _record_audit(session, actor, review.version, decision.verdict, sentence, **details)
 
 
-decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook()
+decided_in: QuestionHook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = QuestionHook()
 """Asked with published minutes: the decisions in them, a line each."""
 
 REPLACED = "Ersatt av version {number}, som maskar mer."

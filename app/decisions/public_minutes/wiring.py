@@ -28,7 +28,7 @@ def init_app(app: Flask) -> None:
     audit_chain.verifications.subscribe(services.verify_published)
     after_meeting.rows.subscribe(routes.list_rows)
     case_panels.subscribe(routes.build_marked_case_panel)
-    published_minutes.subscribe(services.list_titles_for_case)
+    published_minutes.provide(services.list_titles_for_case)
     unpublish_minutes.subscribe(services.unpublish_for_case)
     keep_minutes_published.subscribe(services.keep_published)
     other_passages.subscribe(services.list_masked_passages)

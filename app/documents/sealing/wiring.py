@@ -17,7 +17,7 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(cli.commands)
     worker.awaited_jobs.subscribe(make_awaited_pdf)
     worker.long_jobs.subscribe(make_backlog_pdf)
-    pdfs.offers.subscribe(mailing.find_offer)
+    pdfs.offers.provide(mailing.find_offer)
     pdfs.pdf_wanted.subscribe(mailing.order_pdf)
     todo.tasks.subscribe(routes.sealing_tasks)
     audit_chain.verifications.subscribe(services.verify_pdfs)

@@ -14,6 +14,6 @@ from app.funding.initiatives.services import own_project_named, own_project_rena
 def init_app(_app: Flask) -> None:
     projects_with_money.subscribe(list_budgeted_project_ids)
     projects_with_money.subscribe(list_booked_project_ids)
-    own_project_named.subscribe(store_activity)
+    own_project_named.provide(store_activity)
     own_project_renamed.subscribe(rename_project_rows)
     own_project_renamed.subscribe(rename_project_lines)

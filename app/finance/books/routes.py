@@ -189,7 +189,7 @@ def _describe_consequences(book: Book) -> Iterator[str]:
         return
     session, year, parsed = db.session(), book.ends_on.year, book.parsed
     yield from checks.list_period_warnings(parsed, book.year_index, book.ends_on)
-    for title in filter(None, services.book_users(session, book.ends_on)):
+    if title := services.book_users(session, book.ends_on):
         yield (
             f"{title} är låst och bygger på de belopp som används nu. Dokumentet ändras inte, men "
             "Klubba visar var den nya filen avviker från det."

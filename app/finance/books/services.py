@@ -25,7 +25,7 @@ from app.funding.ledger.domain.activities import Activity
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, editing
 from app.kernel.text.cleaning import normalize_name
@@ -43,7 +43,7 @@ KEY_FIGURE_LABELS = {
 }
 
 # Given a book's end date, returns the title of a locked document based on it, or "".
-book_users: Hook[[Session, date], str] = Hook()
+book_users: QuestionHook[[Session, date], str] = QuestionHook()
 _record_audit = audit_log.Recorder("book")
 
 
@@ -176,7 +176,7 @@ def _days_read_from_comparison(session: Session, book: Book) -> list[date]:
 def _require_no_locked_document(session: Session, days: list[date]) -> None:
     """Raise DomainError if a locked document is based on books ending on any of the days."""
     for day in days:
-        for title in filter(None, book_users(session, day)):
+        if title := book_users(session, day):
             raise DomainError("books.under_document", title=title)
 
 

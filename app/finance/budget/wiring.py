@@ -22,7 +22,7 @@ def init_app(app: Flask) -> None:
     addressed_at.subscribe(consulting.find_address_page_url)
     for module in (routes, versions, contributions, consulting):
         app.register_blueprint(module.pages)
-    budgeted.subscribe(queries.describe_adoption)
+    budgeted.provide(queries.describe_adoption)
     reopened.subscribe(standing.follow_all_budgets)
     matter_of_case.subscribe(matter.find_budget_matter)
     matters_waiting.subscribe(matter.list_waiting_matters)

@@ -8,5 +8,5 @@ from app.funding.ledger.queries import project_ledgers, whole_ledger
 
 def init_app(app: Flask) -> None:
     app.cli.add_command(cli.command)
-    whole_ledger.subscribe(queries.read_ledger)
-    project_ledgers.subscribe(queries.map_project_ledgers)
+    whole_ledger.provide(queries.read_ledger)
+    project_ledgers.provide(queries.map_project_ledgers)

@@ -46,14 +46,14 @@ from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import load_situation
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import memo
 from app.kernel.text.swedish import format_day
 
 # The tables of a year's signed årsredovisning (rule LAST).
-signed_tables: Hook[[Session, int], Sequence[Table]] = Hook()
+signed_tables: QuestionHook[[Session, int], Sequence[Table]] = QuestionHook()
 # The tables of a frozen document, which should agree with today's.
-frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook()
+frozen_tables: QuestionHook[[Session, domain.PaperKind, int], domain.Frozen | None] = QuestionHook()
 
 
 def build_statements(
@@ -100,28 +100,27 @@ def build_closing_statements(session: Session, year: int, *, overview: bool = Tr
     """
     outcome = find_latest_outcome(session, year)
     kind = domain.PaperKind.INTERIM if outcome and not outcome.whole_year else domain.PaperKind.ANNUAL
-    signed = [table for tables in signed_tables(session, year - 1) for table in tables]
+    signed = signed_tables(session, year - 1)
     statements = build_money_statements(session, kind, year, signed=signed, overview=overview)
-    locked = [*filter(None, frozen_tables(session, kind, year))]
-    if locked:  # too late to print them
+    locked = frozen_tables(session, kind, year)
+    outdated_checks: list[domain.FailedCheck] = []
+    if locked:
+        # It is too late to print the pledges.
         missing_pledges = [_ask_for_contingencies(day, year) for day in statements.balance_days]
         statements = replace(statements, lacks=tuple(lack for lack in statements.lacks if lack not in missing_pledges))
-    outdated_checks: list[domain.FailedCheck] = []
-    for document in locked:
         same_period = statements
-        if outcome and document.until not in {None, outcome.ends_on}:  # later months' books change nothing in it
-            same_period = build_money_statements(session, kind, year, signed=signed, until=document.until)
-        outdated_checks += checks.check_frozen_is_current(document, same_period.tables)
-    if not (outcome and outcome.whole_year):
-        frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
-        outdated_checks = [*map(checks.build_missing_books_warning, frozen), *outdated_checks]
+        if outcome and locked.until not in {None, outcome.ends_on}:  # later months' books change nothing in it
+            same_period = build_money_statements(session, kind, year, signed=signed, until=locked.until)
+        outdated_checks += checks.check_frozen_is_current(locked, same_period.tables)
+    if not (outcome and outcome.whole_year) and (annual := frozen_tables(session, domain.PaperKind.ANNUAL, year)):
+        outdated_checks.insert(0, checks.build_missing_books_warning(annual))
     return replace(statements, faults=(*outdated_checks, *statements.faults))
 
 
 def list_outdated_documents(session: Session, year: int) -> list[domain.FailedCheck]:
     """Return a warning for each locked document of a year that the books no longer match."""
     kinds = domain.PaperKind.ANNUAL, domain.PaperKind.INTERIM
-    if not any(any(frozen_tables(session, kind, year)) for kind in kinds):
+    if not any(frozen_tables(session, kind, year) for kind in kinds):
         return []
     faults = build_closing_statements(session, year, overview=False).faults
     return [fault for fault in faults if fault.key == checks.OUTDATED_CHECK_KEY]

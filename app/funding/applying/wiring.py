@@ -44,7 +44,7 @@ def init_app(app: Flask) -> None:
     register_hooks.matter_called.subscribe(declines.put_decline_on_agenda)
     other_recipients.subscribe(board_day.list_holders)
     others_notified.subscribe(board_day.on_told)
-    withdrawn_cases.subscribe(queries.map_withdrawn_cases)
+    withdrawn_cases.provide(queries.map_withdrawn_cases)
     resumption_changed.subscribe(board_day.on_resumption)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)

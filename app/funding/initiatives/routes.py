@@ -154,7 +154,7 @@ def _build_own_values(session: Session, project: Initiative, actor: Actor) -> _P
 def _build_own_money_panel(session: Session, project: Initiative) -> InitiativePanel:
     """Build the panel of every year in which the project has money."""
     activity = build_initiative_activity(project)
-    (ledgers,) = project_ledgers(session, activity)
+    ledgers = project_ledgers(session, activity)
     measures = (Measure.BUDGET, Measure.BOOKED, Measure.FORECAST)
     amounts = {
         year: [ledger.amount(measure, year, activity) for measure in measures] for year, (ledger, _) in ledgers.items()

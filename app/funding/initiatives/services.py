@@ -29,7 +29,7 @@ from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, db
 
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook()
 """Answers with a part of an initiative's page, which its owner reads too, for this reader."""
 
-own_project_named: Hook[[Session, Activity], int | None] = Hook()
+own_project_named: QuestionHook[[Session, Activity], int | None] = QuestionHook()
 """Answered by ``finance.activities``, which stores the project unless it has that name, with its ``activity_id``."""
 
 own_project_renamed: Hook[[Session, Actor, Activity], None] = Hook()
@@ -281,7 +281,7 @@ def add_own_project(session: Session, *, actor: Actor, description: domain.OwnDe
         DomainError: ``initiative.name_taken``, ``initiative.period``.
     """
     _require_free_name(session, description.name, Initiative.case_id.is_not(None))
-    (activity_id,) = own_project_named(session, build_project_activity(description.name))
+    activity_id = own_project_named(session, build_project_activity(description.name))
     project = db.require(queries.find_own_project(session, db.require(activity_id)))
     describe_own_project(session, actor=actor, initiative_id=project.id, description=description)
     return project

@@ -55,14 +55,14 @@ from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, prepared
 
-whole_ledger: Hook[[Session, int], Ledger] = Hook()
+whole_ledger: QuestionHook[[Session, int], Ledger] = QuestionHook()
 """Answered by ``finance.ledger`` with a year's ledger, which has budget, books and forecast too."""
 
-project_ledgers: Hook[[Session, Activity], dict[int, tuple[Ledger, int]]] = Hook()
+project_ledgers: QuestionHook[[Session, Activity], dict[int, tuple[Ledger, int]]] = QuestionHook()
 """Answered by ``finance.ledger`` with an own project's ledger and booked income, for each year that has any."""
 
 
@@ -642,5 +642,4 @@ def map_granted_totals(session: Session, initiatives: Collection[Initiative]) ->
 
 def read_year(session: Session, year: int) -> Ledger:
     """Return a year's ledger with every measure."""
-    (ledger,) = whole_ledger(session, year)
-    return ledger
+    return whole_ledger(session, year)

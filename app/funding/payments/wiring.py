@@ -22,8 +22,8 @@ def init_app(app: Flask) -> None:
     for part in (requesting, payees, accounts, paying):
         app.register_blueprint(part.pages)
     agreement_signed.subscribe(adjusting.on_agreement_signed)
-    claimed_costs.subscribe(queries.list_claimed_costs)
-    settled_versions.subscribe(queries.is_settled_against)
+    claimed_costs.provide(queries.list_claimed_costs)
+    settled_versions.provide(queries.is_settled_against)
     last_day_changed.subscribe(adjusting.on_last_day_changed)
     awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(routes.list_payment_tasks)

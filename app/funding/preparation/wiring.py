@@ -61,7 +61,7 @@ def init_app(app: Flask) -> None:
     register_hooks.recusal_hints.subscribe(round_services.map_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
-    outdated_annexes.subscribe(list_outdated_briefs)
+    outdated_annexes.provide(list_outdated_briefs)
     summons_leaving.subscribe(renew_briefs)
     outgoing_files.subscribe(select_attached_file_ids)
     outgoing_files.subscribe(summons_queries.select_point_file_ids)

@@ -14,5 +14,5 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
     worker.awaited_jobs.subscribe(saving.save_next_queued_import)
-    outages.long_writers.subscribe(progress.describe_running)
+    outages.long_writers.provide(progress.describe_running)
     worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, worker.SWEEP_INTERVAL))

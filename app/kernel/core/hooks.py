@@ -27,3 +27,22 @@ class Hook(Generic[P, R]):
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> list[R]:
         """Call the subscribers in subscription order and return their results."""
         return [function(*args, **kwargs) for function in self._subscribers]
+
+
+class QuestionHook(Generic[P, R]):
+    """A question that exactly one function answers, so that a missing provider is never taken for "no"."""
+
+    def __init__(self) -> None:
+        self.provider: Callable[P, R] | None = None
+
+    def provide(self, function: Callable[P, R]) -> None:
+        """Set the provider. The same one may be set again, so the app can be created again."""
+        if self.provider is not None and self.provider != function:
+            raise RuntimeError(f"{function!r} cannot answer a question that {self.provider!r} already answers")
+        self.provider = function
+
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
+        """Return the provider's answer."""
+        if self.provider is None:
+            raise RuntimeError("The question has no provider. Create the app first, or call provide() in a wiring.py")
+        return self.provider(*args, **kwargs)

@@ -12,7 +12,7 @@ from sqlalchemy.exc import DBAPIError, InterfaceError, OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeoutError
 
 from app.config import COMMAND, Settings
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import engines, storage
 
 
@@ -74,13 +74,13 @@ _ACCESS_DENIED_PATTERN = re.compile(
 )
 
 
-long_writers: Hook[[], str] = Hook()
+long_writers: QuestionHook[[], str] = QuestionHook()
 """Answers with a sentence on long work that holds the write lock just now, or with nothing."""
 
 
 def attribute_lock_to_writer(outage: Outage) -> Outage:
     """Return the outage with a message naming Klubba's own long job, if that holds the lock."""
-    writer_message = next(filter(None, long_writers()), "") if outage is DATABASE_LOCKED else ""
+    writer_message = long_writers() if outage is DATABASE_LOCKED else ""
     return Outage(writer_message, outage.reason, "Låset släpps när det är klart.") if writer_message else outage
 
 

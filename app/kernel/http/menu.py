@@ -80,7 +80,7 @@ def add_pages(app: Flask, section: str, pages: Sequence[Page], tab: str = "") ->
 
 
 def _hidden_features() -> frozenset[Feature]:
-    association = next(iter(association_of_page()), None)
+    association = association_of_page()
     return association.hidden if association else frozenset()
 
 

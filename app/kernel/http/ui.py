@@ -14,7 +14,7 @@ from markupsafe import Markup, escape
 
 from app.config import ROOT
 from app.kernel.core import clock, days, money
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.wordings import KEPT_DAYS
 from app.kernel.http import editor_library, moved_scripts
@@ -33,8 +33,8 @@ _DATE = re.compile(r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4
 _CELL_BREAK = Markup('<span class="cell-break">\t</span>')
 _LINE_BREAK = Markup("<br>")
 
-association_of_page: Hook[[], Any] = Hook()
-"""Returns the association shown in the page header; ``organisation`` subscribes."""
+association_of_page: QuestionHook[[], Any] = QuestionHook()
+"""Returns the association shown in the page header; ``organisation`` answers."""
 
 
 def _format_day(value: date | datetime, pattern: str) -> str:
@@ -197,11 +197,7 @@ def init_app(app: Flask) -> None:
 
     @app.context_processor
     def inject_page_context() -> dict[str, Any]:
-        return {
-            "actor": current_actor(),
-            "association": next(iter(association_of_page()), None),
-            "csrf_token": csrf_token,
-        }
+        return {"actor": current_actor(), "association": association_of_page(), "csrf_token": csrf_token}
 
     app.jinja_env.globals.update(
         csrf_token=csrf_token, url_if_allowed=url_if_allowed, wording_days=KEPT_DAYS, diff_words=diff_words

@@ -37,7 +37,7 @@ def deliver_next(settings: Settings, mailer: Mailer) -> bool:
     """
     with db.new_session(read_only=True) as read_session:
         due, outage = outbox.has_due_messages(read_session), outbox.get_outage(read_session)
-        author = next(filter(None, author_of_mail(read_session)), None) if due else None
+        author = author_of_mail(read_session) if due else None
         ready_ids = [] if due else pdfs.list_ready_ids(read_session)
     if ready_ids:
         with db.new_transaction() as session:
@@ -70,7 +70,7 @@ def _claim_and_send(session: Session, settings: Settings, mailer: Mailer, author
         if outbox.has_become_secret(session, message):
             outbox.mark_refused(message, STOPPED_NOTE)
             return True
-        postscript = "".join(pdfs.postscripts(session, message))
+        postscript = pdfs.postscripts(session, message)
     build = partial(build_message, message, sender=settings.mail_from, author=author, postscript=postscript)
     return _send(session, mailer, message, lambda: build(storage=get_storage()))
 

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.environment import is_public
 from app.kernel.core.days import fold_calendar_lines
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database.storage import Storage
 from app.kernel.mail.attachments import iter_parts
 from app.kernel.mail.outbox import OutboxMessage
@@ -29,7 +29,7 @@ class Author(NamedTuple):
     address: str
 
 
-author_of_mail: Hook[[Session], Author | None] = Hook()
+author_of_mail: QuestionHook[[Session], Author | None] = QuestionHook()
 """Answers with the association, once it has been set up."""
 
 

@@ -7,7 +7,7 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.mail import outbox
 from app.kernel.mail.attachments import Attachment, Form, get_form, with_form
 from app.kernel.mail.outbox import OutboxMessage
@@ -26,19 +26,18 @@ class PdfOffer(NamedTuple):
     pdf_size: int = 0
 
 
-offers: Hook[[Session, str], PdfOffer] = Hook()
-"""The one subscriber answers for the file with this SHA-256. It writes nothing."""
+offers: QuestionHook[[Session, str], PdfOffer] = QuestionHook()
+"""Answers for the file with this SHA-256. It writes nothing."""
 
 pdf_wanted: Hook[[Session, str], None] = Hook()
 """Called with the SHA-256 of a file whose PDF an e-mail lacks, also if it failed for an earlier one."""
 
-postscripts: Hook[[Session, OutboxMessage], str] = Hook()
-"""Subscribers answer with lines to end an e-mail whose forms have been chosen, or ""."""
+postscripts: QuestionHook[[Session, OutboxMessage], str] = QuestionHook()
+"""Answers with lines to end an e-mail whose forms have been chosen, or ""."""
 
 
 def _get_offer(session: Session, attachment: Attachment) -> PdfOffer:
-    (offer,) = offers(session, attachment["sha256"])
-    return offer
+    return offers(session, attachment["sha256"])
 
 
 def _list_undecided(session: Session, attachments: list[Attachment], *offered: Form) -> list[str]:

@@ -17,7 +17,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined, Template
 from sqlalchemy.orm import Session
 
 from app.config import ROOT
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.money import format_kronor
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import db, secrecy
@@ -58,8 +58,8 @@ class SecretCase(NamedTuple):
     number: str  # empty for a draft that continues a confidential case
 
 
-case_numbers: Hook[[Session, str, int], str] = Hook()
-"""Subscribers are given a table and an id, and answer with the number of that row's case, or ""."""
+case_numbers: QuestionHook[[Session, str, int], str] = QuestionHook()
+"""Answers, for a table and an id, with the number of that row's case, or ""."""
 
 
 @cache
@@ -130,7 +130,7 @@ def find_secret_case(session: Session, subject_type: str, subject_id: int) -> Se
     """Return the case of a row, if the row is secret."""
     if not secrecy.list_grounds_of(session, subject_type, subject_id):
         return None
-    return SecretCase("".join(case_numbers(session, subject_type, subject_id)))
+    return SecretCase(case_numbers(session, subject_type, subject_id))
 
 
 def withhold(email: Email, case: SecretCase) -> Email:

@@ -12,7 +12,7 @@ from app.association.accounts.models import User
 from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared import Statement, prepared
@@ -22,12 +22,12 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.calendar.domain import Duty, DutyKind, DutyOccurrence, build_duties
 from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
 
-own_duties: Hook[[Session, int], list[DutyOccurrence]] = Hook()
+own_duties: QuestionHook[[Session, int], list[DutyOccurrence]] = QuestionHook()
 """Answers with the office's own duties that fall due in a year."""
 
 
 def list_own_duties(session: Session, year: int) -> list[DutyOccurrence]:
-    return [row for rows in own_duties(session, year) for row in rows]
+    return own_duties(session, year)
 
 
 def find_plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:

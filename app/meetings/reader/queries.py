@@ -11,7 +11,7 @@ from app.association.accounts.models import LoginSession, Person, User
 from app.documents.file_text.domain.uploads import ScannedText
 from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.files.queries import CopyRow
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
@@ -145,13 +145,12 @@ def map_annex_files(session: Session, file_ids: Sequence[int]) -> dict[int, Anne
     return {file.id: file for file in db.fetch_all(session, AnnexFile, _select_annex_files(file_ids=file_ids))}
 
 
-scanned_texts: Hook[[Session, Sequence[int]], Mapping[int, ScannedText]] = Hook()
+scanned_texts: QuestionHook[[Session, Sequence[int]], Mapping[int, ScannedText]] = QuestionHook()
 """Answers with what the search has read of the scanned pages of these file versions, in one statement."""
 
 
 def map_scanned_texts(session: Session, file_ids: Sequence[int]) -> dict[int, ScannedText]:
-    answers = scanned_texts(session, file_ids) if file_ids else []
-    return {file_id: text for answer in answers for file_id, text in answer.items()}
+    return dict(scanned_texts(session, file_ids)) if file_ids else {}
 
 
 def find_person_of_login(session: Session, *, login_id: int, user_id: int) -> int | None:

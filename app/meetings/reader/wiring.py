@@ -8,4 +8,4 @@ from app.meetings.reader.routes import annexes, offline
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(offline.pages)  # the blueprint of routes, with the views of both
-    annex_text.subscribe(annexes.read_annex)
+    annex_text.provide(annexes.read_annex)

@@ -24,7 +24,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.make_attested_document)
-    signed_copies.subscribe(queries.map_signed_copies)
+    signed_copies.provide(queries.map_signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     annex_offers.subscribe(offers.offer_previous_minutes)
     unlocked.subscribe(services.cancel_open_requests)

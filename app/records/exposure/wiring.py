@@ -16,8 +16,8 @@ from app.records.exposure.services import checking, copies
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     audit_commands.add_command(cli.audit_secrecy)
-    blanked_receipts.subscribe(blanked.list_receipts)
-    readers.copies.subscribe(copies.map_rows_with_copies)
+    blanked_receipts.provide(blanked.list_receipts)
+    readers.copies.provide(copies.map_rows_with_copies)
     readers.mark_set.subscribe(copies.unpublish_copies)
     todo.tasks.subscribe(routes.list_tasks)
     upgraded.subscribe(checking.check_after_upgrade)

@@ -99,7 +99,7 @@ def build_link(destination: Destination) -> Link | None:
     """Return the link, or None if the user lacks the view's permission or the association does not use the page."""
     actor = current_actor()
     view: Any = current_app.view_functions[destination.view]
-    association = next(iter(ui.association_of_page()), None)
+    association = ui.association_of_page()
     hidden = association.hidden if association else frozenset()
     if not view.permission.allows(actor) or not is_shown(view, hidden):
         return None

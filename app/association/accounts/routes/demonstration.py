@@ -25,7 +25,8 @@ def require_open_demonstration() -> None:
 
 def is_open() -> bool:
     """Return whether the page layout offers the demonstration's roles. Safe on the error page for a lost database."""
-    if not settings().is_trial or not any(head and head.is_demonstration for head in ui.association_of_page()):
+    head = ui.association_of_page() if settings().is_trial else None
+    if head is None or not head.is_demonstration:
         return False  # known from the page's header, without a query
     try:
         return demonstration.is_open(db.session())

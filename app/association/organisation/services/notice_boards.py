@@ -8,7 +8,7 @@ from app.association.organisation import domain, models, queries
 from app.association.organisation.services.changes import apply_changes, require_unique_name
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import audit_log
 
 _record_audit = audit_log.Recorder("association")
@@ -39,7 +39,7 @@ def add_notice_board(
     _record_audit(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
 
 
-board_used: Hook[[Session, int], bool] = Hook()
+board_used: QuestionHook[[Session, int], bool] = QuestionHook()
 """Answers whether anything has been posted on a notice board."""
 
 
@@ -58,10 +58,10 @@ def edit_notice_board(
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
     board = queries.get_row(session, models.NoticeBoard, board_id)
     require_unique_name(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
-    if digital != board.digital and any(board_used(session, board_id)):  # its notices would move
+    if digital != board.digital and board_used(session, board_id):  # its notices would move
         raise DomainError("association.notice_board_used", field="digital")
     changes_member = board.member_organisation_id not in {None, member_organisation_id}
-    if changes_member and any(board_used(session, board_id)):
+    if changes_member and board_used(session, board_id):
         raise DomainError("association.board_member_fixed", field="member_organisation_id")
     if member_organisation_id is not None:
         _check_board_member(session, member_organisation_id, digital=digital, board_id=board_id, ended_on=ended_on)

@@ -10,7 +10,7 @@ from app.association.organisation.domain.numbers import Numbered, NumberSeries, 
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log, counters
 
 _record_audit = audit_log.Recorder("association")
@@ -18,13 +18,13 @@ _record_audit = audit_log.Recorder("association")
 
 FIRST_YEAR, LAST_YEAR = 1990, 2200
 
-numbers_given: Hook[[Session], Sequence[Series]] = Hook()
+numbers_given: QuestionHook[[Session], Sequence[Series]] = QuestionHook()
 """Answers with the (body id, year) in which §§ have got numbers; those are never changed."""
 
 
 def list_numbered_series(session: Session) -> list[Series]:
     """Return every body and year in which §§ have got numbers."""
-    return sorted({series for answer in numbers_given(session) for series in answer})
+    return sorted(set(numbers_given(session)))
 
 
 def add_paragraph_pattern(

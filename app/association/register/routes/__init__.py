@@ -17,7 +17,7 @@ from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.association.register.services import cases, hooks, marks, readers
 from app.association.register.services import records as register_records
-from app.association.register.services.followers import map_report_notes
+from app.association.register.services.followers import report_notes
 from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
 from app.documents.screening.queries.messages import screen_messages
@@ -86,7 +86,7 @@ def _build_tab_conditions() -> dict[str, ColumnElement[bool]]:
         "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
         "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
         "Mötesärenden": meetings,
-        "Nya ansökningar": queries.case_in_any(hooks.unregistered_cases()),
+        "Nya ansökningar": Case.id.in_(hooks.unregistered_cases()),
     }
 
 
@@ -98,7 +98,7 @@ def _render_case_list(
     page = max(1, request.args.get("sida", 1, type=int))
     rows = queries.list_cases(session, case_filter, *conditions, page=min(page, 10_000))
     ongoing_count, unregistered_count = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
-    waiting_post = sum(hooks.waiting_post(session, require_actor()))
+    waiting_post = hooks.waiting_post(session, require_actor())
     return render_template(
         "association/register/index.html",
         heading=tab or "Alla ärenden",
@@ -155,7 +155,7 @@ def case(case_id: int) -> ViewResponse:
         ),
         state_word=domain.STATE_WORDS[stored_case.state],
         records=records,
-        report_notes=map_report_notes(session, [record.id for record in records]),
+        report_notes=report_notes(session, [record.id for record in records]),
         moved_out=[move for move in moves if move.from_case_id == case_id],
         moved_in={move.to_serial: move for move in moves if move.to_case_id == case_id},
         linked_cases=queries.list_linked_cases(session, case_id),
@@ -298,8 +298,7 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
         message = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
         message += " Ett protokoll som har avpublicerats kommer inte tillbaka förrän du publicerar det igen."
         return flash_and_redirect(message, "registry.case", case_id=case.id)
-    answers = () if record else hooks.published_minutes(db.session(), case)
-    published = [title for titles in answers for title in titles]
+    published = [] if record else hooks.published_minutes(db.session(), case)
     if form.validate_on_submit() and form.run_service(
         marks.mark_case,
         actor=require_actor(),

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.models import Record
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 
 
 class FormerRecord(NamedTuple):
@@ -25,10 +25,5 @@ record_changed: Hook[[Session, Actor | None, Record, FormerRecord], None] = Hook
 records_ended: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 """Called with the ids of records that have been voided or erased."""
 
-report_notes: Hook[[Session, Collection[int]], Mapping[int, str]] = Hook()
+report_notes: QuestionHook[[Session, Collection[int]], Mapping[int, str]] = QuestionHook()
 """Answers with a line for each of these records that is reported to the board."""
-
-
-def map_report_notes(session: Session, record_ids: Collection[int]) -> dict[int, str]:
-    answers = report_notes(session, record_ids) if record_ids else ()
-    return {record_id: note for notes in answers for record_id, note in notes.items()}

@@ -16,7 +16,7 @@ from app.association.register.domain.funding_cases import FundingCase
 from app.association.register.domain.rulings import RuledMatter
 from app.association.register.models import Case
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import memo
 
 if TYPE_CHECKING:
@@ -31,9 +31,9 @@ case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook()
 # Ask for the ids of the cases that keep a meeting's own records, and of those in which something
 # has come in that the office has yet to register.
 meeting_cases: Hook[[], Select[int]] = Hook()
-unregistered_cases: Hook[[], Select[int | None]] = Hook()
+unregistered_cases: QuestionHook[[], Select[int | None]] = QuestionHook()
 
-waiting_post: Hook[[Session, Actor], int] = Hook()
+waiting_post: QuestionHook[[Session, Actor], int] = QuestionHook()
 """Answers with how many messages wait for a person in Inkommet."""
 
 case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook()
@@ -71,25 +71,25 @@ def find_matter(session: Session, case_id: int | None) -> RuledMatter | None:
     return next(filter(None, matter_of_case(session, case_id)), None) if case_id else None
 
 
-funding_cases: Hook[[Session], list[FundingCase]] = Hook()
+funding_cases: QuestionHook[[Session], list[FundingCase]] = QuestionHook()
 """Answers with the cases of applications and imported grants, the oldest first."""
 
 
 def list_funding_cases(session: Session) -> list[FundingCase]:
-    return memo.memoize(session, "funding cases", lambda: [case for cases in funding_cases(session) for case in cases])
+    return memo.memoize(session, "funding cases", lambda: funding_cases(session))
 
 
 def find_funding_case(session: Session, case_id: int) -> FundingCase | None:
     return next((case for case in list_funding_cases(session) if case.case_id == case_id), None)
 
 
-signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook()
+signed_copies: QuestionHook[[Session, Sequence[int]], Mapping[int, FileVersion]] = QuestionHook()
 """Answers with the documents that have the signatures in, by the registered file (its id)."""
 
 recusal_hints: Hook[[Session, Collection[int]], Mapping[int, Sequence[domain.RecusalHint]]] = Hook()
 """Answers with who may be recused in some cases and why, by case id (rules K12, K13)."""
 
-published_minutes: Hook[[Session, Case], list[str]] = Hook()
+published_minutes: QuestionHook[[Session, Case], list[str]] = QuestionHook()
 """Answers with the titles of the minutes on the web that tell of a case."""
 
 unpublish_minutes: Hook[[Session, Actor, Case], None] = Hook()
@@ -118,8 +118,7 @@ def map_decision_urls(
 
 def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, FileVersion]:
     """Map the ids of registered files to their copies that include the signatures."""
-    answers = signed_copies(session, file_ids) if file_ids else ()
-    return {file_id: copy for answer in answers for file_id, copy in answer.items()}
+    return dict(signed_copies(session, file_ids)) if file_ids else {}
 
 
 def load_sidebar(

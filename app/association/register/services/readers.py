@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.models import Case
 from app.kernel.core.actor import Actor
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import db, secrecy
 
 Rows = Mapping[str, Collection[int]]
@@ -62,10 +62,10 @@ class WithdrawalChoice:
 exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 """Answers with where any of the rows can be read outside the office, or has been e-mailed."""
 
-files_naming: Hook[[Session, Collection[int]], Collection[int]] = Hook()
+files_naming: QuestionHook[[Session, Collection[int]], Collection[int]] = QuestionHook()
 """Returns the ids of files that mention these cases' contents, although ``secrecy.trace`` does not reach them."""
 
-copies: Hook[[Session, Rows], Rows] = Hook()
+copies: QuestionHook[[Session, Rows], Rows] = QuestionHook()
 """Returns the e-mails that repeat the rows' text, and under ``COPIED_TO_WEB`` the published minutes that do."""
 COPIED_TO_WEB = "published copy"
 
@@ -87,10 +87,10 @@ def list_exposures_of(session: Session, row: db.Base, *, with_copies: bool = Fal
     Looking for copies of its words means reading all published minutes and the outbox.
     """
     rows = secrecy.trace(session, row)
-    for answer in copies(session, rows) if with_copies else ():
-        rows |= {kind: set(ids) for kind, ids in answer.items()}
+    if with_copies:
+        rows |= {kind: set(ids) for kind, ids in copies(session, rows).items()}
     if case_ids := rows.get(Case.__tablename__):
-        rows.setdefault(secrecy.FILES, set()).update(*files_naming(session, case_ids))
+        rows.setdefault(secrecy.FILES, set()).update(files_naming(session, case_ids))
     return list_exposures(session, rows)
 
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Sequence
 from email.utils import parseaddr
-from itertools import chain
 
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
@@ -19,13 +18,13 @@ from app.documents.files.models import AttachedFile, Document, FileVersion
 from app.documents.screening.domain import MessageFinding, MessageScreening
 from app.documents.screening.queries.messages import screen_messages
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.text.emails import Message
 from app.kernel.text.sensitive import list_numbers_and_masks, truncated_personal_numbers
 
-initiative_names: Hook[[Session], list[tuple[int, str]]] = Hook()
+initiative_names: QuestionHook[[Session], list[tuple[int, str]]] = QuestionHook()
 """Answers with pairs of a case's id and the name of its initiative or application."""
 
 
@@ -33,7 +32,7 @@ def list_name_matches(session: Session, subject: str) -> list[NameMatch]:
     """List the open cases that a subject names."""
     choices = register.list_case_choices(session)
     cases = [Candidate(case.id, case.number, case.heading) for case in choices if case.state is CaseState.OPEN]
-    return match_names(subject, cases, chain(*initiative_names(session)))
+    return match_names(subject, cases, initiative_names(session))
 
 
 def select_message_ids() -> Select[int]:

@@ -89,14 +89,14 @@ def show(appeal_id: int) -> ViewResponse:
             _flash_remedy_status(remedy)
         return flash_and_redirect("Uppgifterna om överklagandet är sparade.", "appeals.show", appeal_id=appeal.id)
     paragraph = minutes.get_paragraph(session, appeal.paragraph_id) if appeal.paragraph_id else None
-    names_by_sender = services.hold_recipients(session, appeal.case_id) if appeal.case_id else []
+    recipients = services.hold_recipients(session, appeal.case_id) if appeal.case_id else []
     return form.render(
         "decisions/matters/appeal.html",
         appeal=appeal,
         paragraph=paragraph,
         meeting=agenda_queries.get_meeting(session, paragraph.meeting_id) if paragraph else None,
         case=register.get_case(session, appeal.case_id) if appeal.case_id else None,
-        recipients=[name for names in names_by_sender for name in names],
+        recipients=recipients,
         remedy=remedy,
         awaits_remedy=appeal in queries.list_awaiting_remedy(session),
         back_url=_build_decision_url(session, appeal),

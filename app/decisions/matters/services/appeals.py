@@ -18,7 +18,7 @@ from app.decisions.matters.queries.appeals import Appealable
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -31,7 +31,7 @@ _record_audit = audit_log.Recorder("appeal")
 
 hold_changed: Hook[[Session, int, Doubt | None], None] = Hook()
 """The court has stayed or annulled the decision in effect in a case; with None, that no longer holds."""
-hold_recipients: Hook[[Session, int], list[str]] = Hook()
+hold_recipients: QuestionHook[[Session, int], list[str]] = QuestionHook()
 """Name those whom ``hold_changed`` reaches by e-mail in a case."""
 
 

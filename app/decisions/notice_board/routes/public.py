@@ -198,8 +198,7 @@ def index() -> ViewResponse:
 
 def _map_published_links(session: Session, posting_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map posting ids to links to the published minutes, where there are any."""
-    answers = services.read_at(session, posting_ids) if posting_ids else []
-    return {posting_id: link for answer in answers for posting_id, link in answer.items()}
+    return dict(services.read_at(session, posting_ids)) if posting_ids else {}
 
 
 @notices.get("/flode.xml")
@@ -243,7 +242,7 @@ def show(posting_id: int) -> ViewResponse:
         "decisions/notice_board/notice.html",
         posted_notice=_build_notice_context(notice),
         reading=minutes_link,
-        decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
+        decisions=services.decided_at(session, posting_id),
         appeal=settings_queries.get_charter(session).how_to_appeal,
     )
 

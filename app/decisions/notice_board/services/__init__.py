@@ -25,7 +25,7 @@ from app.documents.files import services as files
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.settings import has_public_address
 from app.kernel.database import audit_log, db, memo, write_lock
@@ -523,10 +523,10 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
         transition_meeting(session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence)
 
 
-read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook()
+read_at: QuestionHook[[Session, Collection[int]], Mapping[int, PanelLink]] = QuestionHook()
 """Asked with ids of postings: where everybody reads what they are about, of what is published."""
 
-decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook()
+decided_at: QuestionHook[[Session, int], tuple[domain.DecisionLine, ...]] = QuestionHook()
 """Asked with the id of a posting: the published decisions that it is about, a line each."""
 
 

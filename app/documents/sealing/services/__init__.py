@@ -21,7 +21,7 @@ from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import ACTIVE_JOB_STATES, JobState, reset_attempts
 from app.kernel.database import audit_log, bell
@@ -41,7 +41,7 @@ may_read_pdf: Hook[[Session, Actor | None, PdfExport], bool] = Hook()
 The package that requested the PDF subscribes. If no subscriber returns True, access is denied.
 """
 
-certificate_name: Hook[[Session], str] = Hook()
+certificate_name: QuestionHook[[Session], str] = QuestionHook()
 """Returns the association's name, for a self-issued certificate."""
 
 
@@ -102,7 +102,7 @@ def explain_seal(attachments: Iterable[FileVersion]) -> str:
 
 def get_association_name(session: Session) -> str:
     """Return the name to put in a self-issued certificate."""
-    return next((name for name in certificate_name(session) if name), "Klubba")
+    return certificate_name(session) or "Klubba"
 
 
 def prepare_key(session: Session) -> str:

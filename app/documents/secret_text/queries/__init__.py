@@ -85,7 +85,7 @@ def describe_source(session: Session, passage: Passage) -> str:
     """Return the Swedish end of a sentence that says where the quoted words come from."""
     if passage.kind is PassageKind.NAME:
         return "är namnet på en ansökan eller insats med sekretess"
-    number = "".join(case_numbers(session, passage.table, passage.row_id))
+    number = case_numbers(session, passage.table, passage.row_id)
     case = f" i ärende {number}" if number else ""
     if passage.kind is PassageKind.MASK:
         return f"har maskats i protokollet{case}"

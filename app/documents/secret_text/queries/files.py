@@ -12,14 +12,14 @@ from app.documents.sealing.models import PdfExport
 from app.documents.secret_text.domain.words import iter_strings
 from app.documents.secret_text.queries import list_text_findings, load_check
 from app.kernel.core.app_state import get_state
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.core.read_ahead import reusable
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import SensitiveFinding
 
-indexed_texts: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
+indexed_texts: QuestionHook[[Session, Collection[str]], Mapping[str, str]] = QuestionHook()
 """Answers with the text of those files (SHA-256) that the search has finished reading, scanned pages included."""
 
 printed_marks: Hook[[Session, Collection[str]], Mapping[str, Collection[SensitiveFinding]]] = Hook()
@@ -45,8 +45,8 @@ def map_stored_words(session: Session, checksums: Collection[str]) -> dict[str, 
     )
     words = {row.sha256: FileWords(row.media_type, row.data or row.source_data or None) for row in rows}
     if uploads := [sha256 for sha256, file in words.items() if file.data is None]:
-        for answer in indexed_texts(session, uploads):
-            words |= {sha256: words[sha256]._replace(data=text) for sha256, text in answer.items()}
+        for sha256, text in indexed_texts(session, uploads).items():
+            words[sha256] = words[sha256]._replace(data=text)
     return words
 
 

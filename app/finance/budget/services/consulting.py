@@ -22,13 +22,13 @@ from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, LimitReached
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import join_words
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
 
-plan_papers: Hook[[Session, int], WholeDocument | None] = Hook()
+plan_papers: QuestionHook[[Session, int], WholeDocument | None] = QuestionHook()
 """Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
 
 _record_audit = audit_log.Recorder("consultation")
@@ -37,7 +37,7 @@ _TOKEN_BYTES = 32  # the length by which the outbox recognizes a secret link
 
 def find_full_plan_document(session: Session, year: int) -> WholeDocument | None:
     """Return the full verksamhetsplan that can be sent instead of the budget alone."""
-    return next(filter(None, plan_papers(session, year)), None)
+    return plan_papers(session, year)
 
 
 def send_proposal(

@@ -27,13 +27,13 @@ from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule, get_schedule, map_costs, map_stated_costs
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.text.swedish import format_day
 
-claimed_costs: Hook[[Session, Initiative], Sequence[ClaimedCost]] = Hook()
+claimed_costs: QuestionHook[[Session, Initiative], Sequence[ClaimedCost]] = QuestionHook()
 """Answered by ``payments`` with the costs that claims from 1.0.0 disallow and no review has replaced."""
 
-settled_versions: Hook[[Session, ReportVersion], bool] = Hook()
+settled_versions: QuestionHook[[Session, ReportVersion], bool] = QuestionHook()
 """Answered by ``payments``: whether the money is settled against this version of the final report."""
 
 _CLAIM_REASON = "Enligt återkravet den"
@@ -135,7 +135,7 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
         return None
     if governing and number < governing_number:  # an earlier report counts only for the years that it corrects
         corrections = schedule.map_corrections(governing_number, governing, with_unaccepted=to_accept)
-        if not to_accept and any(settled_versions(session, governing)):
+        if not to_accept and settled_versions(session, governing):
             return None
         return _load_correction_review(session, schedule, schedule.sent[number], corrections)
     version = schedule.sent[number]
@@ -147,12 +147,11 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
     report = schedule.rows[number]
     claimed = [
         cost
-        for costs in claimed_costs(session, schedule.initiative)
-        for cost in costs
+        for cost in claimed_costs(session, schedule.initiative)
         if report.final or cost.line[1] <= report.ends_on.year
     ]
     is_in_doubt = any(cost.is_in_doubt for cost in claimed)
-    if not to_accept and report.final and not is_in_doubt and any(settled_versions(session, version)):
+    if not to_accept and report.final and not is_in_doubt and settled_versions(session, version):
         return None
 
     # A corrected year is reviewed on its correction instead.
@@ -169,7 +168,7 @@ def _load_correction_review(
     years = {year for year, correction in corrections.items() if correction is version}
     if not years:
         return None
-    claimed = [cost for costs in claimed_costs(session, schedule.initiative) for cost in costs if cost.line[1] in years]
+    claimed = [cost for cost in claimed_costs(session, schedule.initiative) if cost.line[1] in years]
     questions = _list_questions(session, schedule, version, claimed)
     return Review(version, [question for question in questions if question.line[1] in years], claimed)
 

@@ -22,10 +22,10 @@ from app.funding.rulings.models import FundFrame
 from app.funding.rulings.queries.agenda import map_placed_amounts
 from app.kernel.core import clock, money
 from app.kernel.core.features import Feature
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import memo
 
-budgeted: Hook[[Session, int], str] = Hook()
+budgeted: QuestionHook[[Session, int], str] = QuestionHook()
 """Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
 
 

@@ -19,7 +19,7 @@ def set_frame(
     session: Session, *, actor: Actor | None, year: int, ore: int | None, source: str = "", version: int = 0
 ) -> FundFrame:
     """Set the frame of a year without an adopted budget; raises as :func:`write_frame`."""
-    for decision in filter(None, frame_queries.budgeted(session, year)):
+    if decision := frame_queries.budgeted(session, year):
         raise DomainError("frame.budgeted", field="year", year=year, decision=decision)
     return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
 

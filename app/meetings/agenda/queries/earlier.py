@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import Document, FileVersion
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, LeftMark, Meeting, QuotedMatter
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
@@ -29,12 +29,12 @@ class ParagraphSummary(NamedTuple):
     free_texts: Sequence[str]  # the proposal beside a ruling, as it read when the § was left untreated
 
 
-paragraph_summary: Hook[[Session, int], ParagraphSummary | None] = Hook()
+paragraph_summary: QuestionHook[[Session, int], ParagraphSummary | None] = QuestionHook()
 """Given an item's id, the minutes package returns the summary of its §, or None if it has no §."""
 
 
 def find_paragraph_summary(session: Session, item: AgendaItem) -> ParagraphSummary | None:
-    return next(filter(None, paragraph_summary(session, item.id)), None)
+    return paragraph_summary(session, item.id)
 
 
 def list_for_matters(session: Session, matter_ids: Collection[int]) -> Sequence[AgendaItem]:

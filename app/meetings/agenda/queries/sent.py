@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, classify_standing_heading
@@ -28,13 +28,13 @@ from app.meetings.agenda.queries.withdrawn import filter_readable, is_withdrawn
 _MAX_VERSION = 2**31 - 1  # a version that no sending reaches
 _IS_SENT = AgendaItem.sent_as != ""
 
-settled_between_meetings: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
+settled_between_meetings: QuestionHook[[Session, Collection[str]], Mapping[str, str]] = QuestionHook()
 """Answers, by case number, with a sentence on each of these cases that was settled between meetings."""
 
-withdrawn_cases: Hook[[Session, Collection[str]], Mapping[str, bool]] = Hook()
+withdrawn_cases: QuestionHook[[Session, Collection[str]], Mapping[str, bool]] = QuestionHook()
 """Answers, for those of these case numbers that are applications, whether each has been withdrawn."""
 
-annex_text: Hook[[Meeting, AnnexRow], object] = Hook()
+annex_text: QuestionHook[[Meeting, AnnexRow], object] = QuestionHook()
 """The reader answers with the annex as it stands among the papers, with its text."""
 
 WITHDRAWN_SENTENCE = "Sökanden har återtagit ansökan."
@@ -85,14 +85,12 @@ def _mark_settled(session: Session, meeting: Meeting, sent: SentPapers) -> tuple
     # An application that is withdrawn during the meeting keeps its item.
     candidates = sent.items if meeting.state is MeetingState.IN_SESSION else gone
     numbers = {item.case_number for item in candidates if item.case_number}
-    of_applications = withdrawn_cases(session, numbers) if numbers else []
-    applications = {number: answer[number] for answer in of_applications for number in answer}
+    applications = withdrawn_cases(session, numbers) if numbers else {}
     withdrawn = {number for number in applications if applications[number]}
     has_ruling = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting.id, AgendaItem.ruling.is_not(None))
     ruled_ids = set(session.scalars(has_ruling)) if withdrawn else set()
     gone_numbers = {item.case_number for item in gone if item.case_number}
-    answers = settled_between_meetings(session, gone_numbers) if gone_numbers else []
-    sentences = {number: sentence for answer in answers for number, sentence in answer.items()}
+    sentences = settled_between_meetings(session, gone_numbers) if gone_numbers else {}
     taken_off = (gone_numbers & applications.keys()) - sentences.keys() - withdrawn
     if taken_off:
         taken_off -= {item.case_number for item in load_agenda(session, meeting.id, ())}

@@ -46,7 +46,7 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
         "meetings/agenda/annex.html",
         meeting=meeting,
         annex=annex,
-        paper=annex_text(meeting, annex)[0],
+        paper=annex_text(meeting, annex),
         url=url,
         query=query,
         is_email=annex.media_type in emails.MEDIA_TYPES,

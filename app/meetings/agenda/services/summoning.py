@@ -29,7 +29,7 @@ from app.documents.word import Rendered
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import pluralize
@@ -55,7 +55,7 @@ if TYPE_CHECKING:
 summons_leaving: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called just before a summons is frozen, to renew the annexes that Klubba has made."""
 
-outdated_annexes: Hook[[Session, Meeting], list[str]] = Hook()
+outdated_annexes: QuestionHook[[Session, Meeting], list[str]] = QuestionHook()
 """Answers with the checksums of the annexes that ``summons_leaving`` would renew."""
 
 summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
@@ -443,7 +443,7 @@ def build_draft(session: Session, meeting: Meeting, previous_summons: Summons | 
     context = documents.build_summons_context(session, meeting, previous_summons)
     if not context["andringar"] or not _renews_annexes(previous_summons, context):
         return Draft(context)
-    outdated = {sha256 for checksums in outdated_annexes(session, meeting) for sha256 in checksums}
+    outdated = set(outdated_annexes(session, meeting))
     if not outdated:
         return Draft(context)
     names = [annex["text"] for item in context["arenden"] for annex in item["bilagor"] if annex["sha256"] in outdated]

@@ -22,7 +22,7 @@ from app.documents.word.marks import Mark
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
@@ -287,7 +287,7 @@ def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
     return {row["tal"]: row["beslut"] for row in version.data["paragrafer"]}
 
 
-notice_sentence: Hook[[Session, int], str] = Hook()
+notice_sentence: QuestionHook[[Session, int], str] = QuestionHook()
 """Answers, for a minutes version's id, with a sentence on when it was announced, or nothing."""
 
 
@@ -316,7 +316,7 @@ def prepare_extract(
         ),
         year=meeting_row.held_on.year,
         attested=signature_days,
-        posted=" ".join(filter(None, notice_sentence(session, version.id))),
+        posted=notice_sentence(session, version.id),
         certified_by=_get_certifier(actor),
         town_and_day=f"{town} den {format_day(clock.today())}",
     )

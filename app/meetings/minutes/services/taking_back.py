@@ -176,10 +176,9 @@ def _take_off_withdrawn(session: Session, actor: Actor | None, meeting: Meeting)
     case_ids_by_number = {item.case.number: item.case.id for item in items if item.ruling and item.case}
     if not case_ids_by_number:
         return
-    for answer in withdrawn_cases(session, set(case_ids_by_number)):
-        for number, is_withdrawn in answer.items():
-            if is_withdrawn:
-                agenda_services.take_case_off_agenda(session, actor, case_ids_by_number[number])
+    for number, is_withdrawn in withdrawn_cases(session, set(case_ids_by_number)).items():
+        if is_withdrawn:
+            agenda_services.take_case_off_agenda(session, actor, case_ids_by_number[number])
 
 
 def take_back_opening(

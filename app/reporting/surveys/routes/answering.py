@@ -83,7 +83,7 @@ def _render_page(name: str, link: queries.Link, **context: Any) -> str:
         questionnaire = queries.load_questionnaire(db.session(), link.survey_id, link.group)
     else:
         _, questionnaire = _load_cached_questionnaire(link.code)
-    (association,) = ui.association_of_page()
+    association = ui.association_of_page()
     context |= build_questionnaire_context(link, questionnaire)
     return ui.render_partial(f"reporting/surveys/{name}.html", association=association, link=link, **context)
 

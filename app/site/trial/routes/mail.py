@@ -67,7 +67,7 @@ def show(message_id: int) -> ViewResponse:
     return render_template(
         "site/trial/message.html",
         message=message,
-        text=add_postscript(message.body, "".join(pdfs.postscripts(session, message))),
+        text=add_postscript(message.body, pdfs.postscripts(session, message)),
         parts=list(iter_parts(message.attachments)),
         has_published_login=bool(login),
     )

@@ -20,7 +20,7 @@ from app import command as klubba
 from app.association.register.domain import authority
 from app.config import ROOT
 from app.decisions.matters.services import gate
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.jobs import worker
 from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.model import BrokenInvariant
@@ -61,6 +61,8 @@ def list_functions(value):
     """List the functions that using a value may run."""
     if isinstance(value, worker._Throttled):
         value = value.__wrapped__
+    if isinstance(value, QuestionHook):
+        value = value.provider
     if isinstance(value, Hook | list | tuple | dict):
         members = value.values() if isinstance(value, dict) else value
         return [function for member in members for function in list_functions(member)]

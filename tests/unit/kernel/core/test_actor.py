@@ -6,7 +6,7 @@ import pytest
 
 from app.kernel.core import actor as roles
 from app.kernel.core.actor import Actor, Role, allow_anyone, has_role, is_signed_in, permission
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 
 
 def person(*held_roles: Role) -> Actor:
@@ -66,3 +66,19 @@ def test_a_hook_calls_every_subscriber_once_in_order():
     hook.subscribe(abs)
 
     assert hook(-3) == [-6, 3]
+
+
+def test_a_question_returns_the_answer_of_its_one_provider():
+    question: QuestionHook[[int], int] = QuestionHook()
+    question.provide(abs)
+    question.provide(abs)
+
+    with pytest.raises(RuntimeError, match="already answers"):
+        question.provide(int)
+
+    assert question(-3) == 3
+
+
+def test_a_question_without_a_provider_is_an_error():
+    with pytest.raises(RuntimeError, match="no provider"):
+        QuestionHook()()
