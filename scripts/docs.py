@@ -1,4 +1,4 @@
-"""The documents that are written from the code: rules, statutes, permissions, blueprints, states, schemas, fields."""
+"""The documents that are generated: rules, statutes, permissions, blueprints, hooks, states, schemas, fields."""
 
 import json
 import sys
@@ -21,6 +21,7 @@ from app.kernel.core import rules, statutes
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database import exchange
 from app.meetings.minutes.exchange import MEETING
+from scripts.hook_list import render_hook_list
 from scripts.permission_matrix import render_permission_matrix
 from scripts.typed_text import render_typed_text
 
@@ -107,6 +108,7 @@ def generate_documents(app: Flask) -> dict[Path, str]:
         Path("docs/reference/statutes.md"): statutes.render_markdown(),
         Path("docs/reference/permissions.csv"): render_permission_matrix(app),
         Path("docs/reference/blueprints.md"): _render_blueprints(app),
+        Path("docs/reference/hooks.md"): render_hook_list(),
         _GUIDE: _render_template_guide((ROOT / _GUIDE).read_text()),
         **{
             Path(f"docs/reference/{form.key}.schema.json"): f"{text}\n"
