@@ -231,6 +231,13 @@ def import_cycles(root: Path = ROOT) -> list[str]:
     return cycles
 
 
+def would_form_cycle(importer: str, target: str, root: Path = ROOT) -> bool:
+    """Return whether importing a module of the same area would lead back to the importer."""
+    graph = _import_graph(root, importer.split(".")[1])
+    imported = set(_with_parents(target)) - set(_with_parents(importer))
+    return any(importer in _reachable(graph, module) for module in imported & graph.keys())
+
+
 def mutual_imports(root: Path = ROOT) -> set[tuple[str, str]]:
     """Return the pairs of packages that import each other, each pair in alphabetical order."""
     imports = {
