@@ -26,7 +26,8 @@ from app.kernel.database import db
 def make_standing(session: Session, *, actor: Actor, year: int, activity: Activity, owner: str = "") -> int:
     """Make an activity a standing initiative from ``year`` on, and return the initiative's id.
 
-    The activity is either an imported grant, or one of the association's own projects, which ``owner`` takes over.
+    The activity is either an imported grant that no application in Klubba changes, or one of the association's own
+    projects, which ``owner`` takes over. ``budgeted_from`` is what marks an initiative as standing.
     """
     budget_year = lock_budget_year(session, year)
     _require_outside_frames(session, year, activity)
@@ -42,7 +43,7 @@ def make_standing(session: Session, *, actor: Actor, year: int, activity: Activi
     if initiative.budgeted_from or initiative.state in FINISHED_STATES or not is_only_registered(session, initiative):
         raise DomainError("initiative.cannot_stand")
     initiative.budgeted_from = year
-    for item in plan.amounts:  # end the own projects whose rows count as this activity
+    for item in plan.amounts:  # end the own projects whose budget rows are joined with this activity
         if item.counts_as == activity and item.activity and (project_id := item.activity.project_id):
             grants.end_project_before(session, db.require(initiatives.find_own_project(session, project_id)), year)
     record_change(session, actor, budget_year, "tied", f"gjorde {initiative.name} till en stående insats från {year}")

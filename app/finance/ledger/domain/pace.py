@@ -113,13 +113,13 @@ class Pace:
     def initiatives(self) -> list[InitiativePace]:
         """The initiatives that have any amount, the largest first."""
         rows = self.outlook.rows
-        # What is booked on no initiative may be the cost of those that the books do not name.
-        is_all_named = self.outlook.booked_to and not any(row.is_unallocated and row.sum(Stage.BOOKED) for row in rows)
+        # An initiative without bookings has cost 0, unless some cost is booked on no initiative and so may be its own.
+        is_all_split = self.outlook.booked_to and not any(row.is_unallocated and row.sum(Stage.BOOKED) for row in rows)
         initiatives = []
         for row in rows:
             booked = row.sum(Stage.BOOKED)
             if row.item.activity and (row.budget or row.committed or booked):
-                known_booked = 0 if booked is None and is_all_named else booked
+                known_booked = 0 if booked is None and is_all_split else booked
                 initiatives.append(InitiativePace(row, known_booked, self._count_elapsed(row.item.activity)))
         return sorted(initiatives, key=lambda initiative: -(initiative.allowed or initiative.booked or 0))
 
@@ -271,7 +271,10 @@ class Pace:
     def _check_rows(
         self, key: str, label: str, rows: Sequence[LedgerRow], budget: int | None, *, is_cost: bool = True
     ) -> Deviation | None:
-        """Check rows by their forecast. Few lines are booked evenly, so time counts only if it alone shows bad news."""
+        """Check rows by their forecast, and by elapsed time only if that is unfavourable and the forecast is not.
+
+        Few rows are booked evenly over the year, so a favourable deviation by time says little.
+        """
         outlook = self.outlook
         by_forecast = self._check_forecast(key, label, _sum_stage(rows, Stage.FORECAST), budget, is_cost=is_cost)
         elapsed = None if outlook.closed else count_year_elapsed(outlook)

@@ -68,14 +68,14 @@ class HeadlineFigure:
 
 @dataclass(frozen=True)
 class Standing:
-    """A year at a glance. Amounts are öre, and None where they cannot be known. It names no initiative."""
+    """A year at a glance, in totals only. Amounts are öre, and None where they cannot be known."""
 
     outlook: Outlook
     today: date
     opening_equity: int | None
     is_opening_forecast: bool  # last year is not fully booked
     equity_percent: int
-    frame: FrameYear | None  # the funding budget; None for an association that takes no applications
+    frame: FrameYear | None  # the funding budget, with ``room`` left to grant; None if no applications are taken
     entered: KeyFigures | None = None  # the result and equity of a past year whose books are not all here
 
     @property
@@ -120,9 +120,10 @@ class Standing:
         return self.opening_equity + self.booked_result
 
     def _compute_lead(self, whole_year: int | None) -> float:
-        """Return how far the booked result is ahead of the elapsed share of the result ``whole_year``.
+        """Return the booked result less the part of a ``whole_year`` result that is expected by now.
 
-        The unit is the smallest significant deviation, and a negative lead means that the books are behind.
+        After six months that part is half. The lead is counted in multiples of the smallest significant deviation, and
+        is negative if the books are behind.
         """
         elapsed = count_year_elapsed(self.outlook)
         if whole_year is None or self.booked_result is None or elapsed is None:
