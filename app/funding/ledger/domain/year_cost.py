@@ -3,7 +3,7 @@
 The cost is the amount that the owner has reported as used, less the costs that the office does not accept and those
 beyond the grant, plus any debt that is waived. The office records unaccepted costs on the report. Earlier releases used
 repayment claims for that, and two kinds of those still count: claims from 1.0.0, which state the disallowed amount, and
-older ones, for which it has to be estimated.
+older ones, whose ``disallowed`` is None and has to be estimated. A withdrawn claim counts as far as it was repaid.
 """
 
 from collections.abc import Sequence
@@ -42,8 +42,9 @@ def _sum_claimed_costs(ledger: Ledger, year: int, activity: Activity, *, in_doub
     total = 0
     for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year):
         if claim.disallowed and claim.is_in_doubt == in_doubt:
-            standing = claim.ore if claim.counts_on(None) else 0
-            total += count_claimed_cost(claim.disallowed, standing, _sum_on_claim(payments, claim))
+            is_withdrawn = not claim.counts_on(None)
+            claimed = 0 if is_withdrawn else claim.ore
+            total += count_claimed_cost(claim.disallowed, claimed, _sum_on_claim(payments, claim))
     return total
 
 
@@ -90,7 +91,7 @@ def _apply_unexplained_claims(ledger: Ledger, year: int, activity: Activity, acc
     paid = ledger.total(Measure.PAID_FOR_YEAR, year, activity)
     open_at_year_end = 0
     for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year):
-        if claim.disallowed is not None:
+        if claim.disallowed is not None:  # from 1.0.0 or later
             continue
         repaid_later = _sum_on_claim(payments, claim, after=year)
         if claim.counts_on(None):

@@ -15,9 +15,10 @@ def compute_unused(
 ) -> dict[Key, int]:
     """Return the total that each line should carry over from a fully reported year, including ``carried`` so far.
 
-    A line's unused money is its budget less its reported cost, so money for a refused cost stays and is owed. The
-    year's total is reduced by overspent lines and by advances that are ``claimed`` back. It never falls below the
-    amount already carried, since the board may have moved that on. The lines share the total in their order.
+    A line's unused money is its budget (``in_force``) less its reported cost. A cost that the office has refused counts
+    as reported, so its money is not carried over, and the owner owes it. The year's total is reduced by overspent lines
+    and by advances that are ``claimed`` back. It never falls below the amount already carried, since the board may have
+    moved that on. The lines share the total in their order.
     """
     lines = account.list_year_lines(year)
     unused = {}  # negative for an overspent line
@@ -59,7 +60,7 @@ def compute_following_advances(account: Account, changes: Mapping[Key, int], app
             grant_ids = [grant_id for grant_id, year in account.grants if year == key.year]
             funded_by = max(grant_ids, default=application_id)
         line = account.get_line(source)
-        overdrawn = -line.free
+        overdrawn = -line.free  # paid or approved beyond the budget that the line has left
         advance = min(abs(ore), overdrawn, line.paid)
         if advance > 0:
             parts += rebook_to_other_year(account, source, target, advance, funded_by)

@@ -35,22 +35,25 @@ def sum_claimed_by_year(claims: Sequence[OpenClaim], account: Account) -> Counte
 
 
 def _sum_owed_above_grant(account: Account) -> Counter[int]:
+    """Sum, by year, the payments that exceed the grant and are not waived."""
     sums = Counter[int]()
     for line in account.lines:
         sums[line.key.year] += line.paid - line.in_force - line.waived
-    return +sums
+    return +sums  # only the positive years
 
 
 def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
     """Return the claim that replaces the open ones when a decision changes the debt, or None if they stand.
 
-    Each year's claim follows the change in that year's debt, but never exceeds its payments. If a cut leaves more paid
-    than is granted, at least that much is claimed, even if it was already owed as unused or refused (invariant I2).
+    ``before`` and ``after`` are the account without and with the decision. Where a year's debt has grown, all of it is
+    claimed; where it has shrunk, the claim shrinks by as much. In a year that the decision cuts, at least the payments
+    above the new grant are claimed, even if the debt is unchanged (I2 in docs/reference/invariants.md). No year's claim
+    exceeds its payments.
     """
     above_grant = _sum_owed_above_grant(after)
     cut_years = above_grant - _sum_owed_above_grant(before)
     minimum = Counter({year: above_grant[year] for year in cut_years})
-    if not all(claim.years for claim in claims):  # from before claims had years
+    if not all(claim.years for claim in claims):  # an old claim names no years, so only the total can be revised
         total = sum(claim.ore for claim in claims)
         ore = max(revise_claim(total, before.owed, after.owed), minimum.total())
         return None if ore == total else allocate_claim(after, ore)

@@ -50,7 +50,11 @@ class Debt:
 
     @property
     def claimed_by_line(self) -> Counter[Key]:
-        """The part of each line's debt that the open claims cover. Within a year, disallowed costs go first."""
+        """The part of each line's debt that the open claims cover.
+
+        Matching the claims to lines gives only each year's total. That is spread over the year's lines again, with the
+        disallowed costs first.
+        """
         owed = Counter({line.key: line.owed for line in self.account.lines})
         disallowed = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
         covered = sum(_share_among_claims(owed, self.claims).values(), Counter[Key]())
@@ -146,7 +150,8 @@ def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
         return
     after = debt.account.with_repaid(amounts)
     still_claimed = max(debt.claimed - sum(amounts.values()), 0)
-    if after.owed - still_claimed <= debt.unclaimed:
+    unclaimed_after = after.owed - still_claimed
+    if unclaimed_after <= debt.unclaimed:  # the debt has shrunk at least as much as the claims
         return
     years = {key.year for key, ore in amounts.items() if ore}
     repaid_by_claim = split_repayment(amounts, debt.claims)

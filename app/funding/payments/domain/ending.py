@@ -14,7 +14,8 @@ def compute_ceiling(line: LineAccount, *, starts_on: date, last_day: date, agree
     year = line.key.year
     if year > last_day.year:
         return 0
-    if year < last_day.year or line.used is not None:
+    if year < last_day.year or line.used is not None:  # ``used`` is set by the final report
         return None
     ceiling = EarlyEnd(starts_on, last_day, agreed_ends_on).prorate(line.granted)
-    return None if last_day in {agreed_ends_on, date(year, 12, 31)} else ceiling
+    has_lost_no_days = last_day in {agreed_ends_on, date(year, 12, 31)}
+    return None if has_lost_no_days else ceiling

@@ -1,6 +1,8 @@
 """Load an initiative's ``Account``: the granted, paid, reported and owed amounts on each of its budget lines.
 
 An account is not stored. It is summed from the agreements, the office's entries, the payments and the reports.
+The office may "move" money between lines, or "release" it to the funding budget. A "change" is a later application that
+alters the grant. Its increases count once its agreement is signed, but its "cuts" count as soon as they are decided.
 """
 
 from collections import Counter, defaultdict
@@ -46,6 +48,7 @@ def get_account(session: Session, initiative: Initiative) -> Account:
 
 
 def _compute_account(session: Session, initiative: Initiative) -> Account:
+    """Sum the budget and the payments by line, add the reported costs, and then the amounts by decision."""
     sums: _Sums = defaultdict(Counter)
     for line in grant_queries.list_granted_lines(session, initiative):
         sums[Key(line.text, line.year)]["agreed"] += line.ore
@@ -79,7 +82,8 @@ def _add_moves_and_releases(session: Session, initiative: Initiative, sums: _Sum
         else:
             sums[change.key]["moved"] -= change.ore
             sums[Key(change.target, change.year)]["moved"] += change.ore
-    for line_key, ore in grant_queries.sum_signed_moves(session, initiative).items():  # "agreed" includes these
+    # A later agreement's budget includes the earlier moves, which must not count twice.
+    for line_key, ore in grant_queries.sum_signed_moves(session, initiative).items():
         sums[Key(*line_key)]["moved"] -= ore
 
 
@@ -140,7 +144,7 @@ def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[Cla
 def _find_ceiling(initiative: Initiative, line: LineAccount) -> int | None:
     if agreed := initiative.agreed_ends_on:
         return compute_ceiling(line, starts_on=initiative.starts_on, last_day=initiative.ends_on, agreed_ends_on=agreed)
-    # Earlier versions ended an initiative without asking for its last day. Its money waits for that day.
+    # Earlier releases ended an initiative without asking for its last day. Nothing is paid while that is missing.
     lacks_last_day = initiative.state is InitiativeState.ENDED and clock.today() < initiative.ends_on
     return 0 if lacks_last_day and line.used is None else None
 
@@ -191,6 +195,7 @@ def _load_remaining_grants(
         decided[row.application_id][row.year + 1] += row.ore
         carried_away[row.year] -= row.ore
     # The money carried away is cut last, since it may include money that was granted after the extension.
+    # It belongs to no decision, so its application id is 0.
     return rules.compute_remaining_grants([*decided.items(), (0, carried_away)])
 
 
@@ -202,9 +207,9 @@ def may_have_unrecorded_payments(session: Session, initiative: Initiative, balan
 
 
 def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, int]:
-    """Return the öre per line of the latest report, for the years it fully covers, less what is not accepted.
+    """Return each line's cost in the latest sent report, less refused costs, for the years that it fully covers.
 
-    Until that report is accepted, the statement about the one before it stands.
+    The refused costs are those of the latest accepted report, which may be an earlier one.
     """
     schedule = reports.get_schedule(session, initiative)
     if not schedule.sent:

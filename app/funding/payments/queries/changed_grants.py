@@ -24,7 +24,7 @@ from app.kernel.database.prepared import Statement, prepared
 
 
 def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
-    """Return the öre taken or released per line, which no change may remove."""
+    """Return the öre per line that no change may remove: paid, approved, or released to the funding budget."""
     return dict(rules.compute_committed(get_account(session, initiative)).items())
 
 
@@ -35,7 +35,7 @@ def map_moved_by_line(session: Session, initiative: Initiative) -> dict[tuple[st
 
 
 def map_released_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
-    """Return the öre per line that the office has released to the frame."""
+    """Return the öre per line that the office has released, that is, given back to the funding budget."""
     lines = get_account(session, initiative).lines if list_line_changes(session, initiative) else ()
     return {line.key: line.released for line in lines}
 
@@ -43,10 +43,9 @@ def map_released_by_line(session: Session, initiative: Initiative) -> dict[tuple
 def sum_already_returned_by_year(
     session: Session, application_id: int, change: Mapping[tuple[str, int], int]
 ) -> dict[int, int]:
-    """Return the öre per year that a change would return to the frame a second time.
+    """Return the öre per year that the office has released, and that a change's cut would release a second time.
 
-    ``application_id`` is the application that the change continues, and ``change`` is each line's
-    increase or decrease.
+    ``application_id`` is the application that the change continues. ``change`` has each line's increase or decrease.
     """
     initiative = initiatives.find_initiative_for_application(session, application_id)
     if initiative is None or not list_line_changes(session, initiative):

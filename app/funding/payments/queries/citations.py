@@ -99,6 +99,10 @@ def _list_replaced(session: Session) -> list[_Replaced]:
 
 @prepared
 def _select_replaced() -> Statement:
+    """Select each replaced decision with its § (``former_record_id``), and the time of the first revision after it.
+
+    A revision is a later decision on the same application that has a ``cause``.
+    """
     decision = ApplicationDecision
     later = aliased(ApplicationDecision)
     columns = decision.application_id, RecordedDecision.record_id, RecordedDecision.paragraph_label

@@ -43,16 +43,16 @@ def add_claimed_costs(
     claimed = []
     for claim, claim_year in session.execute(statement.order_by(ClaimYear.id)).all():
         repaid = _sum_repaid_by_line(claim, claim_year.year)
-        standing = 0 if claim.struck_on else claim_year.ore
-        ore = count_claimed_cost(claim_year.disallowed_ore or 0, standing, repaid.total())
+        claimed_ore = 0 if claim.struck_on else claim_year.ore
+        ore = count_claimed_cost(claim_year.disallowed_ore or 0, claimed_ore, repaid.total())
         lines = [key for key in paid if key.year == claim_year.year]
-        # The likeliest lines first: where it was repaid, then where it was paid, both within the reported costs.
+        # The amount fills the lines up to each of these limits in turn, the likeliest guess first.
         limits: list[dict[Line, int]] = [
-            {key: min(repaid[key], costs.get_accepted(key) - paid[key]) for key in lines},
-            {key: min(paid[key] + repaid[key], costs.get_accepted(key)) for key in lines},
-            {key: costs.get_accepted(key) for key in lines},
-            {key: repaid[key] for key in lines},
-            {key: ore for key in lines if paid[key] or repaid[key]},
+            {key: min(repaid[key], costs.get_accepted(key) - paid[key]) for key in lines},  # repaid, yet accepted
+            {key: min(paid[key] + repaid[key], costs.get_accepted(key)) for key in lines},  # ever paid, and accepted
+            {key: costs.get_accepted(key) for key in lines},  # accepted
+            {key: repaid[key] for key in lines},  # repaid
+            {key: ore for key in lines if paid[key] or repaid[key]},  # any line with a payment takes the rest
         ]
         placed = place_claimed_cost(ore, limits)
         is_in_doubt = bool(claim_year.is_in_doubt)

@@ -29,7 +29,11 @@ def read_balance(session: Session, initiative: Initiative, day: date = date.max)
 
 
 def add_line_facts(session: Session, entries: Sequence[Entry], is_wanted: Callable[[Entry], bool]) -> list[Entry]:
-    """Return the entries with those two adjustments made to the wanted ones. Each costs loading a grant's account."""
+    """Return the entries, adjusted for overspent lines and groundless waivers.
+
+    That needs the grant's account, which is expensive to load. So only the current entries (``counts_on(None)``) that
+    pass ``is_wanted`` are adjusted.
+    """
     completed = list(entries)
     waivers = {}
     for index, entry in enumerate(entries):

@@ -32,7 +32,7 @@ def list_open_claims(session: Session, initiative: Initiative) -> list[OpenClaim
 
 
 def get_debt(session: Session, initiative: Initiative) -> Debt:
-    """Return an initiative's debt. While the settlement waits, it is what the set-off will leave."""
+    """Return an initiative's debt, less the part that a pending final settlement will set off against unpaid costs."""
     debt = get_debt_before_set_off(session, initiative)
     if debt.set_off and initiative in queries.map_unsettled_initiatives(session):
         return Debt(debt.account.with_parts_paid(debt.list_set_off_parts()), debt.claims)
@@ -76,7 +76,7 @@ def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
 
 
 def list_with_outdated_claim(session: Session) -> list[Initiative]:
-    """List the initiatives that have an outdated claim, except those for which the settlement brings it up."""
+    """List the initiatives with an outdated claim. ``map_possibly_owing`` leaves most ended ones to the settlement."""
     return [initiative for initiative in map_possibly_owing(session) if has_outdated_claim(session, initiative)]
 
 
@@ -113,6 +113,7 @@ def map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
 def _select_possibly_owing() -> Statement:
     """Select the grants that have any of the causes of a debt."""
     signed = initiatives.select_signed_applications()
+    # ``signed_for`` is set on a decision that was replaced after its agreement had been signed.
     revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
     is_waived_final = ProgressReport.final & (ProgressReport.state == ReportState.WAIVED)
     ids = union_all(

@@ -47,8 +47,9 @@ def resolve_payee_name(session: Session, initiative: Initiative, typed: str) -> 
 def load_payee(session: Session, initiative: Initiative, name: str = "") -> Payee:
     """Collect a party's payment details from its approved requests and applications; by default the owner's.
 
-    The owner is the form's default, so the office may enter another party's invoice in its name by mistake.
-    An account that was entered that way is therefore proposed only if no other is known.
+    The office may have entered another party's invoice in the owner's name, which is the form's default. So if several
+    accounts are known, only a trusted one is proposed: from an application, from a request that the owner's side wrote,
+    or from a request that names another party.
     """
     name = name or initiative.owner
     owner_side = initiatives.load_access(session, initiative).owner_side

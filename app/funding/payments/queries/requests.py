@@ -84,6 +84,7 @@ def get_unreserved_account(session: Session, initiative: Initiative) -> Account:
 
 
 def _reserve(balances: Account, reserved: Mapping[Key, int]) -> Account:
+    """Return the balances with the reserved amounts counted as approved, by subtracting their negatives."""
     return balances.without_approved({key: -ore for key, ore in reserved.items()})
 
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def take_over_claimed_costs(session: Session, actor: Actor, initiative: Initiative, years: Collection[int]) -> None:
-    """Let a statement of accepted costs replace the costs that claims disallow in these years."""
+    """Log the office's review of these years, which replaces the costs that repayment claims from 1.0.0 disallow."""
     queries.lock_initiative(session, initiative)
     for part in claimed_costs.list_not_taken_over(session, initiative):
         if part.year in years:

@@ -24,7 +24,10 @@ if TYPE_CHECKING:
 
 
 def carry_unused_money(session: Session, actor: Actor, initiative: Initiative) -> None:
-    """Make the carried amounts agree with the accepted reports, and let the advances follow."""
+    """Recompute each year's unused money from the accepted reports, and store the difference as new carry-overs.
+
+    Money that was already paid in advance is rebooked to the year that it moves to.
+    """
     for year, extension in map_carrying_years(session, initiative).items():
         queries.lock_initiative(session, initiative)
         changes = _compute_changes(session, initiative, year)

@@ -67,9 +67,10 @@ def _map_refused(schedule: Schedule) -> dict[Line, int]:
 
 
 def find_overtaken_year(session: Session, schedule: Schedule, number: int) -> int | None:
-    """Return the year in which a report's correction has no effect, if there is one.
+    """Return the year in which the corrected costs of report ``number`` have no effect, if there is one.
 
-    That happens when it changes the costs for part of a year, and a later report had already been sent.
+    A correction replaces only whole years. If the report ends within a year, and a later report was sent before the
+    correction, that later report still gives the year's costs.
     """
     row = schedule.rows[number]
     *_, previous, version = row.versions
@@ -139,7 +140,7 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
             return None
         return _load_correction_review(session, schedule, schedule.sent[number], corrections)
     version = schedule.sent[number]
-    if not to_accept:
+    if not to_accept:  # only the governing report's answers can be changed
         if governing is None or number != governing_number:
             return None
         version = governing
@@ -151,6 +152,7 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
         if report.final or cost.line[1] <= report.ends_on.year
     ]
     is_in_doubt = any(cost.is_in_doubt for cost in claimed)
+    # The settlement locks the answers, unless nobody has said whether the report includes an old claim's costs.
     if not to_accept and report.final and not is_in_doubt and settled_versions(session, version):
         return None
 

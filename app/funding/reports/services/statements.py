@@ -49,7 +49,10 @@ def save_statement(
 
 
 def _keep_claimed_costs(actor: Actor, schedule: Schedule, review: Review) -> None:
-    """Copy the costs that old claims disallow to the report being replaced, so that later reviews ask about them."""
+    """Store the costs that repayment claims from 1.0.0 disallow as refusals on the previously accepted report.
+
+    This statement stops those claims from counting, but later reviews must still ask about their costs.
+    """
     _, governing = find_governing(schedule) or (0, None)
     if governing and governing is not review.version:
         for cost in review.claimed:
