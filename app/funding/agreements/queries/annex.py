@@ -35,9 +35,10 @@ def list_annex_files(session: Session, application: Application) -> list[FileVer
     submissions = queries.list_submissions(session, application.id)
     if not submissions:
         return []
+    latest = submissions[0]
     if not _is_own_file(application):
-        return [submissions[0].file_version]
-    files = [attachment.file_version for attachment in queries.list_submitted_attachments(session, submissions[0])]
+        return [latest.file_version]
+    files = [attachment.file_version for attachment in queries.list_submitted_attachments(session, latest)]
     if sum(file.size for file in files) > MAX_ATTACHED_BYTES:
         return []
     findings = screening.list_file_findings(session, {file.sha256: file.filename for file in files}, scan_all=True)

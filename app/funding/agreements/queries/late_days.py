@@ -22,7 +22,7 @@ class LateDays:
 
 
 def find_late_days(session: Session, application: Application, terms: Terms) -> LateDays | None:
-    """Return the late due dates. The final report has the association's usual time after the end.
+    """Return the dates after the end. The final report is late only after the days that the settings allow for it.
 
     Report dates, and payment dates that a person has chosen, count only if the ruling has been revised, since the end
     may then have moved.
@@ -45,8 +45,8 @@ def find_late_days(session: Session, application: Application, terms: Terms) -> 
         return None
 
     decision = ruling_queries.find_decision_in_effect(session, application.id)
-    is_revised = bool(decision and decision.cause)
-    if change:  # its default plan may have late dates on purpose: those already agreed, and time to report
+    is_revised = bool(decision and decision.cause)  # only a revised decision has a cause
+    if change:  # skip the dates of a change's default plan, which are already agreed or give time to report
         rhythm = drafts.find_matching_rhythm(session, application, terms)
         defaults = drafts.build_terms_paid_by(session, application, rhythm)
         reports = [report for report in reports if report not in defaults.reports]

@@ -67,7 +67,8 @@ def follow_setting(session: Session, application: Application, terms: Terms) -> 
     rules = get_rules(session)
     if terms.reports_chosen or rules == USUAL_RULES:
         return terms.reports
-    # The draft was saved with the default dates, and with either the default or today's time for the final report.
+    # The draft does not say which rules generated its dates. So try the default dates, with first the default and then
+    # today's time for the final report. If the draft has every date of that plan, those are the assumed ones.
     for assumed_rules in (USUAL_RULES, ReportRules(final_days=rules.final_days)):
         assumed = build_plan(session, application, assumed_rules)
         if set(assumed) <= set(terms.reports):

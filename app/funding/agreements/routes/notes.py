@@ -218,14 +218,17 @@ def _note_late_days(session: Session, application: Application, terms: Terms) ->
 def _note_named_days(
     session: Session, application: Application, terms: Terms, back: Mapping[str, str]
 ) -> Iterator[Note]:
-    """Warn of each date that the conditions mention and the report plan lacks."""
+    """Warn of each date that the decision's conditions or the office's terms mention, and the report plan lacks.
+
+    Any date in the conditions counts. ``report_days`` are those in sentences about reporting, in either text.
+    """
     if application.topic is Topic.CANCEL:
         return
     starts_on, ends_on = drafts.get_period(application)
     planned = {report.due_on for report in terms.reports}
     not_before = max(starts_on, application.decided_on or starts_on)
     conditions = drafts.get_conditions(session, application).sentences
-    named_days = find_named_days(conditions, not_before=not_before)
+    condition_days = find_named_days(conditions, not_before=not_before)
     report_days = find_named_days(filter(is_about_reporting, conditions), not_before=not_before)
     # The office's own terms also quote earlier rulings, whose days have passed.
     days_in_terms = find_named_days(filter(is_about_reporting, terms.terms.splitlines()), not_before=not_before)
@@ -233,7 +236,7 @@ def _note_named_days(
     report_texts = filter(is_about_reporting, [*conditions, *terms.terms.splitlines()])
     yearly_days = find_yearly_days(report_texts, not_before=not_before, ends_on=ends_on)
     yield from _note_yearly_days(application, terms, yearly_days, back)
-    for day, words in sorted((report_days | named_days).items()):
+    for day, words in sorted((report_days | condition_days).items()):
         if day in planned or day in yearly_days:
             continue
         add_button = _build_button(

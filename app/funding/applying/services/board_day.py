@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
 
 def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
+    """List the applicants, for the page on which the office chooses whom to notify of the change."""
     return [
         Recipient(
             Audience.APPLICANTS,
@@ -31,7 +32,9 @@ def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
 
 
 def on_told(session: Session, _actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
-    if channel != (Audience.APPLICANTS, True):
+    """E-mail the applicants when the office has chosen to notify them."""
+    audience, is_emailed = channel
+    if audience != Audience.APPLICANTS or not is_emailed:
         return
     for application in queries.list_applications_before(session, meeting):
         _email_applicant(session, application, meeting.held_on, is_cancelled=meeting.state is MeetingState.CANCELLED)

@@ -2,6 +2,8 @@
 
 The e-mail's text and files become attachments of the application. They remain the files of the e-mail's record in the
 register, so marking it as confidential, moving it or erasing it affects them too.
+
+A ``Post`` is the incoming e-mail. A ``Deed`` is an action that the office can choose when it registers that e-mail.
 """
 
 from __future__ import annotations

@@ -81,10 +81,10 @@ def set_detached(session: Session, actor: Actor | None, *, application_id: int, 
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List who can read the rows through an application. Subscribes to the register's ``exposures``.
+    """List who can read ``rows`` (ids by table) through an application. Subscribes to the register's ``exposures``.
 
-    The page offers to detach only a file that came by e-mail. It advises that unless the whole application is affected,
-    since its readers then stay the same.
+    Only a file that came by e-mail gets a checkbox for detaching it. The box is ticked in advance, except when the
+    whole application is among the rows: its readers then stay the same.
     """
     file_ids = rows.get("file_version", ())
     exposures = []

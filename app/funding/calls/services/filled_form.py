@@ -54,6 +54,7 @@ def _load_content(session: Session, application: Application) -> Content:
 
 
 def _list_pages(session: Session, application: Application, content: Content) -> Sequence[Section]:
+    """List the form's pages. The municipalities to choose from are today's, and any that are already chosen."""
     places = [*list_municipality_names(session, clock.today())]
     chosen = content["initiative"].get("municipalities", ()) if places else ()
     return word_form.list_printed_pages(application.form, [*places, *chosen])
@@ -128,7 +129,7 @@ def read_filled_form(session: Session, *, application_id: int, filename: str, co
             path for path in changed if stamper.hash_text(stored_texts.get(path, "")) != stamped_hashes.get(path)
         }
 
-    blank = [
+    blank = [  # both versions of the form without answers, so that their own text is not taken for the applicant's
         *read_blocks(render_blank_form(session, application.form, application.call).rendered.content),
         *read_blocks(_render(session, application, pages, {}).content),
     ]

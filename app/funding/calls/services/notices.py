@@ -69,6 +69,7 @@ def describe_holders(session: Session, applications: Iterable[Application]) -> H
 
 
 def list_holding_applications(session: Session, call_id: int) -> list[Application]:
+    """List the applications that a change to the call can still affect."""
     return [row for row in queries.list_call_applications(session, call_id) if row.state in ONGOING]
 
 
@@ -89,8 +90,8 @@ def keep_earlier_terms(session: Session, call: Call, before: CallTerms) -> None:
 
 def _has_lapsed(application: Application, terms: CallTerms, today: date) -> bool:
     last_day = compute_last_day(terms.closes_on, application.reopened_until)
-    is_own_draft = application.state is ApplicationState.DRAFT and not application.on_paper
-    return is_own_draft and last_day is not None and last_day < today
+    is_applicants_draft = application.state is ApplicationState.DRAFT and not application.on_paper
+    return is_applicants_draft and last_day is not None and last_day < today
 
 
 def _list_unsettled(session: Session, call_id: int | None) -> list[EarlierCall]:
@@ -107,6 +108,7 @@ def map_untold(session: Session, call_id: int | None = None) -> dict[Application
 
 
 def compute_untold_version(session: Session, call_id: int) -> int:
+    """Return a checksum of the unsettled changes, so that a page that has missed a later change is refused."""
     return editing.content_version([row.id for row in _list_unsettled(session, call_id)])
 
 

@@ -112,7 +112,7 @@ class RegistrationForm(NumbersForm):
             raise ValidationError("Mötet har inte varit ännu. Ange den dag då gruppen tog ställning.")
 
     def add_domain_error(self, error: DomainError) -> None:
-        """Show each refused answer at the field that it was typed in."""
+        """Show each refused answer at its field. ``_refused`` makes the page ask about a suspected personnummer."""
         if not isinstance(error, AnswersRefused):
             super().add_domain_error(error)
             return
@@ -261,6 +261,7 @@ class ExtensionForm(RegistrationForm):
     ) -> Self:
         """Build the form with a field for each cost and year, filled from the grant or the ``answers`` to amend."""
         change = changes.Change(changes.Topic.TIME, grant, begun)
+        # A grant that has begun keeps its start date. The page hides that field, so it is replaced by an optional one.
         fields: dict[str, Any] = {"starts_on": DateField("Startdatum")} if begun else {}
         for row, cost in enumerate([*grant.texts, "Ny kostnad"], start=1):
             for year in change.years:

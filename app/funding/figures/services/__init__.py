@@ -35,7 +35,8 @@ _record_audit = audit_log.Recorder("breakdown")
 # Keys in a Word file's data:
 _PAGE = "sida"  # the page of an entry in the table of contents
 _FINAL_PAGE = "sida_som_faststalld"  # its page in the adopted form of the document
-_LAYOUT = "layout_sha256"  # a checksum that changes with anything that could move a heading
+_IS_PROBE = "provas"  # prints markers around an entry's page number, so that it can be read from the PDF
+_LAYOUT = "layout_sha256"  # of the file as rendered at freezing; another template or letterhead gives another checksum
 
 
 def save_batch(
@@ -166,7 +167,7 @@ def _measure_pages(session: Session, data: Block) -> list[str]:
     measure = paging.find_measure(session) if data["framsida"] else None
     if measure is None:
         return []
-    probe = with_entry_values(data, "provas", [True] * len(list_contents(data)))
+    probe = with_entry_values(data, _IS_PROBE, [True] * len(list_contents(data)))
     return measure(_render(session, probe, marks.EXAMPLE).content)  # every mark takes the same room
 
 

@@ -112,7 +112,7 @@ class OldPositionForm(NumbersForm, EditForm):
     def from_position_page(cls, round_: Preparation) -> Self:
         """Read a post to the position's own address, whose fields had no prefix."""
         token = request.form.get(f"round{round_.id}-version") or request.form.get("version", "")
-        if _had_field(token, "place"):  # a script has just followed the redirect, and kept the meeting's version
+        if _had_field(token, "place"):  # the meeting's token, which a script took from the page it was redirected to
             token = str(round_.version_id)
         return cls._read(round_, token, posted_prefix="")
 
@@ -136,9 +136,9 @@ class OldPositionForm(NumbersForm, EditForm):
         posted = MultiDict({new: request.form[old] for old, new in names.items() if old in request.form})
         if round_.position_ore:  # like the other fields, it stays if it is left out
             posted.setdefault(f"{prefix}ore", format_kronor(round_.position_ore, unit=False))
-        if _had_field(token, f"{posted_prefix}ore"):
+        if _had_field(token, f"{posted_prefix}ore"):  # from an old page, whose hashes are of these fields
             posted[f"{prefix}version"] = _rename_fields(token, names)
-        elif token:
+        elif token:  # any hashes are of other fields, so only the number can be compared
             posted[f"{prefix}version"] = _get_version_number(token)
         elif round_.position or round_.position_text or round_.notes or round_.share != Share():
             raise DomainError("old_post.version_missing", name=round_.application.name, field_name=f"{prefix}version")

@@ -98,10 +98,10 @@ def draft_notes(session: Session, meeting: GroupMeeting) -> Draft:
 
 def is_update_due(session: Session, meeting: GroupMeeting) -> bool:
     """Return whether a coming meeting has been summoned, and some recipient lacks the present version."""
-    is_coming = meeting.held_on >= clock.today() and not (meeting.is_cancelled or meeting.file_version_id)
-    if not (meeting.calendar_sequence and is_coming) or summons_queries.find_sending(
-        session, meeting.id, SendingKind.NOTES
-    ):
+    is_summoned = bool(meeting.calendar_sequence)  # it grows with each calendar invitation or cancellation
+    has_report = bool(meeting.file_version_id)
+    is_coming = meeting.held_on >= clock.today() and not (meeting.is_cancelled or has_report)
+    if not (is_summoned and is_coming) or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES):
         return False
     return bool(draft_summons(session, meeting).newcomers)
 
@@ -156,7 +156,8 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
     if summons is None or meeting.held_on < clock.today():
         return
     names = recipients.map_names(recipients.list_recipients(session, meeting))
-    former = {key: name for key, name in recipients.map_holders(session, meeting).items() if key not in names}
+    summoned = recipients.map_holders(session, meeting)
+    former = {address: name for address, name in summoned.items() if address not in names}
     for row in summons.recipients:
         row.is_dismissed = row.email in former
     session.flush()
@@ -170,8 +171,8 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     """Cancel a meeting, and return the number of people notified. Its applications wait for another meeting."""
     meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     rounds = queries.list_meeting_rounds(session, meeting.id)
-    has_notes = meeting.file_version_id or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES)
-    if has_notes or any(round_.position for round_ in rounds):
+    is_written_up = meeting.file_version_id or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES)
+    if is_written_up or any(round_.position for round_ in rounds):
         raise DomainError("group.was_held")
     for round_ in rounds:
         round_.meeting = None
