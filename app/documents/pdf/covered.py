@@ -69,6 +69,7 @@ def find_covered_characters(page: Any, text_page: Any) -> set[int]:
     """Return the indexes of the characters in a PDFium page's covered words."""
     if not text_page.count_chars() or _is_plain(page):
         return set()
+    # A form is a group of objects, and its members are listed too. An object's ``level`` is above 0 within one.
     objects = [part for part in page.get_objects() if part.type != raw.FPDF_PAGEOBJ_FORM]
     texts = [part for part in objects if part.type == raw.FPDF_PAGEOBJ_TEXT]
     graphics = [part for part in objects if part.type != raw.FPDF_PAGEOBJ_TEXT]
@@ -83,13 +84,13 @@ def find_covered_characters(page: Any, text_page: Any) -> set[int]:
     unseen = ImageChops.subtract(ink, visible)
 
     # A scanner makes its text invisible, or puts it beneath the picture.
-    is_beneath = is_picture(page) and 2 * _count_pixels(unseen) >= _count_pixels(ink)
+    is_text_under_scan = is_picture(page) and 2 * _count_pixels(unseen) >= _count_pixels(ink)
     modes = {raw.FPDFTextObj_GetTextRenderMode(text.raw) for text in texts}
     covered: list[_Word] = []
-    if is_beneath or raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes:
+    if is_text_under_scan or raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes:
         scan = _render(page, [part for part in objects if not _is_large_image(part, page)], draw_annots=False)
         covered += [word for word in _iter_words(page, text_page, shown) if _is_covered_in_scan(word, shown, scan)]
-    if not is_beneath and unseen.getbbox():
+    if not is_text_under_scan and unseen.getbbox():
         covered += [word for word in _iter_words(page, text_page, shown) if _is_unseen(word, ink, unseen)]
     return {index for word in covered for index in word.indexes}
 

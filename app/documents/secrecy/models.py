@@ -35,8 +35,9 @@ def spares_published(
 ) -> Callable[[secrecy.GroundColumns], ColumnElement[bool]]:
     """Build a link's ``unless`` condition: the file is a later copy of one that is already published.
 
-    Files with the same bytes share their secrecy, so a mark that the copy inherits would take the original off the web.
-    A mark on a row in ``own_tables`` is about the file itself, and is not exempted.
+    Files with the same bytes share their secrecy. If published minutes are attached to a confidential case, the copy
+    would inherit the case's mark, and the original would vanish from the web. So such a mark does not pass the link. A
+    mark on a row in ``own_tables``, such as the file's own record, is about the file itself and does pass.
     """
 
     def is_spared(ground: secrecy.GroundColumns) -> ColumnElement[bool]:

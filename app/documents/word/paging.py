@@ -30,7 +30,7 @@ _CONTENT_TYPES = "[Content_Types].xml"
 
 _SECTION = re.compile(r"<w:sectPr\b.*?</w:sectPr>", re.DOTALL)
 _ONLY_AT_START = re.compile(r'<w:(?:titlePg|type|pgNumType)\b[^>]*/>|<w:\w+Reference [^>]*w:type="first"[^>]*/>')
-_LATER_HEADER = re.compile(r'(<w:headerReference (?![^>]*w:type="first")[^>]*r:id=")([^"]+)')
+_HEADER_AFTER_FIRST_PAGE = re.compile(r'(<w:headerReference (?![^>]*w:type="first")[^>]*r:id=")([^"]+)')
 _HEIGHTS = re.compile(r'<w:pgSz [^>]*w:h="(\d+)"|<w:pgMar [^>]*w:top="(\d+)"[^>]*w:bottom="(\d+)"')
 _TEXT = re.compile(r"<w:t(?: [^>]*)?>([^<]*)")
 _KEEPS = re.compile(r"<w:keep(?:Next|Lines)\b[^>]*/>")
@@ -67,8 +67,8 @@ class _Section(NamedTuple):
 
 
 def break_pages(state: RenderState) -> dict[str, RunningHead]:
-    """Rewrite ``state.out`` in sections, and return the headers that they need, by relationship id."""
-    style = state.look.style_xml(RUNNING_HEAD)
+    """Rewrite the body's XML pieces (``state.out``) in sections. Return their headers, by relationship id."""
+    style = state.look.style_xml(RUNNING_HEAD)  # ``look`` has the template's styles
     body = _split_body(state) if style else None
     if body is None:
         return {}
@@ -82,9 +82,9 @@ def break_pages(state: RenderState) -> dict[str, RunningHead]:
             # Point the section at its own copies of the template's headers.
             head_xml = f"<w:p><w:pPr>{style}</w:pPr><w:r>{TEXT_TAG}{escape(section.numbers)}</w:t></w:r></w:p>"
             prefix = f"paragraf{index}"
-            for _, template_id in _LATER_HEADER.findall(properties):
+            for _, template_id in _HEADER_AFTER_FIRST_PAGE.findall(properties):
                 heads[prefix + template_id] = RunningHead(template_id, head_xml)
-            properties = _LATER_HEADER.sub(rf"\1{prefix}\2", properties)
+            properties = _HEADER_AFTER_FIRST_PAGE.sub(rf"\1{prefix}\2", properties)
         if index < len(sections) - 1:
             state.out.append(_end_section(section.xml, properties))
         else:
@@ -97,7 +97,7 @@ def _split_body(state: RenderState) -> _Body | None:
     number_style = state.look.style_xml("Paragrafnummer", "rStyle")
     paragraphs = []
     spans = []
-    for start, end, item in state.paragraph_spans:
+    for start, end, item in state.paragraph_spans:  # each §'s range in ``state.out``, and its data
         xml = "".join(state.out[start:end])
         if number_style in xml:  # a table of contents repeats the §§ without this style
             paragraphs.append(_Paragraph(as_text(item.get("nummer")), xml, item.get("tal")))

@@ -28,7 +28,7 @@ _SHORT_ANSWER = 4  # words; an application is full of addresses, job titles and 
 
 
 class Fields(NamedTuple):
-    """A table's confidential columns. They are secret while the ``kind`` of row that the column ``key`` names is."""
+    """A table's columns that are secret while their owner is: a row of ``kind``, with its id in the column ``key``."""
 
     kind: str
     key: str

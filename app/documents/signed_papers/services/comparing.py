@@ -50,7 +50,7 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
 
     copies = [_align(copy_pages, locked) for copy_pages in sort_into_copies(pages, locked)]
     placed = {page for copy in copies for page in copy.pages}
-    foreign = [page for page in pages if page not in placed and (page.words or page.margin_words)]
+    foreign = [page for page in pages if page not in placed and (page.words or page.margin_words)]  # in no copy
     if not copies:
         return _judge_unrelated_file(locked, foreign, differences)
 
@@ -64,6 +64,7 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
     is_all_read = len(pages) == len(paper)
     is_all_legible = is_all_read and all(page.is_legible for page in pages if page.words)
     missing = set.intersection(*(copy.missing for copy in copies))
+    # Report text that every copy lacks, unless it may be on an illegible page or only signature pages were scanned.
     if is_all_legible and not all(_has_only_signature_pages(copy, locked) for copy in copies):
         for words in _iter_consecutive_words(missing, locked):
             numbers = sorted({word.block.paragraph for word in words if word.block.paragraph})

@@ -3,6 +3,7 @@
 The alignment is a word-level diff. Each gap is then trimmed of mismatches that printing and signing cause: table cells
 read in another order, lines taken for a header or footer, computed fields, list labels and signatures. If a trimmed
 word could hide a real change, the gap is flagged as unverified, and the scan is never reported as the same.
+To "cancel" a locked word is to remove it together with an equal scanned word that was read in another place.
 """
 
 import re
@@ -187,7 +188,7 @@ def _cancel_in_margins(gap: Gap) -> None:
         neighbours = [word for word in neighbours if not word.page.is_exact and _is_at_page_edge(word)]
     pages = list(dict.fromkeys(word.page for word in neighbours))
     margin_keys = {word.key for page in pages for word in page.margin_words}
-    for direction in (1, -1):
+    for direction in (1, -1):  # from the gap's start, then from its end, until a word is in no margin
         for word in gap.locked[::direction]:
             is_cancelled = any(_cancel(gap, word, page.margin_words) for page in pages[::direction])
             if not is_cancelled and word.key not in margin_keys:
