@@ -66,7 +66,7 @@ class FileFilter(NamedTuple):
     """
 
     admits: Callable[[ColumnElement[int]], ColumnElement[bool]]  # given a file's id
-    unrelated_kinds: frozenset[str]  # kinds that link only to files, and never to one that is admitted
+    unrelated_kinds: frozenset[str]  # kinds whose files the link never depends on, such as summonses
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,6 +173,10 @@ def list_kinds() -> set[str]:
 
 
 # Building the recursive query
+#
+# Files are the most numerous secret rows, and secrecy mostly ends at them. So a query about other kinds leaves out the
+# "file-only" kinds: the files, and the kinds that lead only to files. It keeps just the files that a ``FileFilter``
+# admits, since secrecy may pass on from those, as from a confidential e-mail to the office's reply.
 
 
 def _list_links_to(*targets: str) -> list[Link]:
@@ -249,10 +253,10 @@ def _list_file_filters(links: Sequence[Link]) -> list[FileFilter]:
 
 
 def _list_file_only_kinds() -> set[str]:
-    """Return the kinds that no other kind depends on, except through the files that a filter admits."""
-    sources = {step.source for step in LINKS if step.target != FILES}
+    """Return the files, and the kinds that pass secrecy only to files that no ``FileFilter`` needs."""
+    leading_elsewhere = {step.source for step in LINKS if step.target != FILES}
     unrelated = list_kinds().intersection(*(file_filter.unrelated_kinds for file_filter in _list_file_filters(LINKS)))
-    return (unrelated - sources) | {FILES}
+    return (unrelated - leading_elsewhere) | {FILES}
 
 
 def _get_query(kind: str, dialect_name: str) -> secrecy_cache.Query:
@@ -278,7 +282,7 @@ def _choose_kinds(kind: str, _declarations: int) -> frozenset[str]:
 def _write_query(kinds: frozenset[str], dialect_name: str, _declarations: int) -> secrecy_cache.Query:
     """Compile the SQL that selects the secret rows of some kinds, from only the marks and links that they need."""
     dialect = sa.make_url("sqlite://" if dialect_name == "sqlite" else "postgresql+psycopg://").get_dialect()()
-    skipped = _list_file_only_kinds() - kinds - {FILES}
+    skipped = _list_file_only_kinds() - kinds - {FILES}  # files are filtered one by one instead
     links = [step for step in _list_links_to(*kinds) if not skipped & {step.source, step.target}]
     sources = kinds | {step.source for step in links}
     start_rows = [
