@@ -1,4 +1,9 @@
-"""Choose the form of each attachment just before an e-mail leaves, and let it wait a little for a PDF (ADR 81)."""
+"""Decide, just before an e-mail is sent, whether each Word attachment goes as a PDF or as it is (ADR 81).
+
+The worker claims a message and calls ``hold``. If a PDF is still being made, the message goes back to the outbox with
+``AWAITING_PDF_NOTE`` in ``last_error``, until ``resume`` or ``LONGEST_WAIT`` makes it due. ``choose_forms`` then stores
+each attachment's ``Form``: PDF, or the reason why not.
+"""
 
 from datetime import timedelta
 from typing import NamedTuple
@@ -18,7 +23,7 @@ MAX_ATTACHED_BYTES = 15 * 1024**2  # base64 makes it about 20 MB, which common m
 
 
 class PdfOffer(NamedTuple):
-    """The form that a stored file can leave in now. ``LATE``: its PDF is still to come."""
+    """The form in which a stored file can be sent now. ``LATE`` means that its PDF is still being made."""
 
     form: Form
     size: int  # of the stored file
@@ -70,9 +75,9 @@ def resume(session: Session, message_ids: list[int]) -> None:
 
 
 def choose_forms(session: Session, message: OutboxMessage) -> None:
-    """Note in a claimed message how each Word file leaves in this attempt."""
+    """Note in a claimed message the form of each Word file in this attempt."""
     if message.last_error == AWAITING_PDF_NOTE:
-        message.last_error = None  # or ``resume`` would end its lease
+        message.last_error = None  # or ``resume`` would make it due again while it is being sent
     if all(get_form(attachment) is Form.KEPT for attachment in message.attachments):
         return
     offered = [(attachment, _get_offer(session, attachment)) for attachment in message.attachments]
