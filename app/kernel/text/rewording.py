@@ -5,8 +5,9 @@ diffed word by word, so that its formatting survives. An added line takes its ki
 are renumbered, and the lines are joined into blocks again.
 
 A line is what a reader of a Word file sees: a paragraph up to a line break, or a table's row with tabs between its
-cells. A link's address follows its words. A list item begins with ``ITEM`` if it keeps its kind of list or joins the
-list beside it, and otherwise with its indent and label (``format_item``).
+cells. A link's address follows its words. A list item begins either with its own indent and label, such as "2."
+(``format_item``), or with the neutral ``ITEM``, which takes the style of the line's old list or of the list beside it.
+A ``Letter`` is a character with its formatting: link address, bold and italic.
 
 Blocks have Swedish keys: stycke (paragraph), punkt (list item), tabell (table), niva (level), nummer (number), bokstav
 (lettered) and utseende (formatting).
@@ -201,7 +202,7 @@ def list_lines(text: RichText) -> list[str]:
 def reword(text: RichText, lines: Sequence[str], *, has_all_labels: bool = False) -> RichText:
     """Return the rich text changed to have these lines. New words get the formatting of those that they replace.
 
-    With ``has_all_labels``, ``ITEM`` is a bullet like any other.
+    With ``has_all_labels``, every item has its own label, so ``ITEM`` is not neutral but makes a bulleted item.
     """
     old = _split_into_lines(text)
     new = [clean_inline(line) for line in lines if line.strip()]
