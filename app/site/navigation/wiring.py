@@ -1,4 +1,9 @@
-"""Every entry of the menus, in the order shown."""
+"""Every entry of the menus, in the order shown.
+
+An entry is also the current one on the endpoints in ``lists`` (the same page, as for another year) and ``covers``
+(prefixes of the pages below it). ``listed_for`` shows it to fewer people than may open the page. ``fallback_for`` shows
+it only while that feature is on and the page's own is off.
+"""
 
 from flask import Flask
 
