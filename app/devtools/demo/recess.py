@@ -37,7 +37,10 @@ def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[Demo
 
 
 def assign_budgets(meetings: Iterable[DemoMeeting], today: date) -> list[DemoMeeting]:
-    """Let the board's last meeting before December adopt the coming year's budget, if the calendar has one."""
+    """Let the board's last past meeting before December of the previous year adopt a year's budget, if there is one.
+
+    The budget is this year's. From late November, when the next one is about to be due, it is next year's.
+    """
     assigned = list(meetings)
     year = today.year + 1 if today > date(today.year, 11, 24) else today.year
     deadline = min(today, date(year - 1, 12, 1))
