@@ -38,7 +38,7 @@ class ReportOffer:
     """A report that can be attached to an item. Accepting the offer again updates the attached report."""
 
     item_id: int
-    is_suggested: bool  # the item's heading matches; other offers are shown only while the item is open
+    is_suggested: bool  # the item's heading matches; otherwise it is shown only when the item is expanded on the page
     year: int | None  # the year in the heading; with None, ``build`` chooses
     name: str  # used in the form's key and in the file's name
     title: str
@@ -59,7 +59,7 @@ class OfferButton:
     key: str
     title: str
     verb: str = "Bifoga"
-    secrecy: str = ""
+    secrecy: str = ""  # the legal provision that makes the offered file secret, if any
 
 
 class OfferOutcome(Enum):

@@ -20,7 +20,7 @@ from app.meetings.agenda.queries.meetings import ItemRow
 
 def build_question(lack: journey.Lack) -> Note:
     """Build the note for a problem with the agenda. The caller adds its links and its position on the page."""
-    place = lack.place.partition(":")[0]
+    place = lack.place.partition(":")[0]  # where the problem is: "item" from "item:12", "person", "agenda" …
     if lack.kind in {"missing", "late"}:
         confirm_label = ""  # these cannot be accepted
     elif place == "item":
@@ -32,7 +32,7 @@ def build_question(lack: journey.Lack) -> Note:
         NoteKind.WARNING,
         lack.text,
         confirm_label=confirm_label,
-        value=lack.basis or lack.text,
+        value=lack.basis or lack.text,  # the office is asked again when this changes
         subject=ASSOCIATION if place == "person" else "",  # an answer about a person holds for every meeting
     )
 

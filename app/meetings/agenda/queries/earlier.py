@@ -57,8 +57,8 @@ def list_for_case(session: Session, case_id: int) -> list[AgendaItem]:
 def find_outdated_ids(session: Session, item: AgendaItem, matter_ids: Collection[int], case_id: int | None) -> set[int]:
     """Return the ids of the other items whose secrecy mark ``item`` should not inherit.
 
-    An item is outdated if a later item has replaced it: that one got its mark, and the office may have cleared it
-    there. It is also outdated if the same body has decided it in signed minutes.
+    Only a matter's newest item passes its mark on, so that a mark which the office has cleared there does not come
+    back from an older item. An item that the same body has decided in signed minutes passes nothing on either.
     """
     newest_ids: set[int] = set()
     older_ids: set[int] = set()
@@ -92,7 +92,7 @@ def _find_outdated_in_case(session: Session, item: AgendaItem, case_id: int) -> 
 
 
 def list_paragraph_annexes(session: Session, paragraph_id: int) -> Sequence[Annex]:
-    """List the annexes that were uploaded to a § at the meeting."""
+    """List the annexes that were uploaded to a § at the meeting, without any that is generated from its ruling."""
     statement = select(Annex).filter_by(paragraph_id=paragraph_id, ruling_digest=None)
     return session.scalars(statement.order_by(Annex.number)).all()
 

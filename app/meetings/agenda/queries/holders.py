@@ -27,6 +27,7 @@ def map_recipients(session: Session, meeting: Meeting) -> dict[Recipient, Occasi
     summons = sending.find_last_summons_with_document(session, meeting.id)
     if summons is None:
         return {}
+    # If every summons was sent outside Klubba, the office also sends the notices itself.
     is_sent_from_klubba = not summons.outside or sending.has_sent_from_klubba(session, meeting.id)
     people = select(Person).join(SummonsRecipient).where(SummonsRecipient.summons_id == summons.id)
     recipients = [
@@ -43,7 +44,7 @@ def map_recipients(session: Session, meeting: Meeting) -> dict[Recipient, Occasi
 
 
 def _assume_occasion(meeting: Meeting, summons: Summons, recipient: Recipient) -> Occasion:
-    """Return the occasion for a recipient with no stored notice: that of the summons, or of the application's page."""
+    """Return what a recipient with no stored notice knows: the summons's time, or for an applicant the present one."""
     present = get_present_occasion(meeting)
     if recipient.audience is Audience.APPLICANTS:
         return present
@@ -54,6 +55,7 @@ def _assume_occasion(meeting: Meeting, summons: Summons, recipient: Recipient) -
         hours=summoned_time.get("klockslag", present.hours),
         place=summoned_time.get("plats", present.place),
         link=summoned_time.get("lank", present.link),
+        # After a summons, any other state means cancelled, or reinstated and not yet summoned again.
         is_cancelled=meeting.state is not MeetingState.SUMMONED,
     )
 

@@ -95,7 +95,9 @@ def _select_convener_id() -> ColumnElement[int]:
 
     has_ended = chosen.valid_to < Meeting.held_on
     has_current_seat = has_seat(_is_valid_at_meeting(chosen))
-    lost_office = has_seat(is_convening(chosen), has_ended, chosen.valid_to >= planned_on)
+    holds_role = has_seat(is_convening(chosen), _is_valid_at_meeting(chosen))
+    lost_role_since_planning = has_seat(is_convening(chosen), has_ended, chosen.valid_to >= planned_on)
+    has_left = has_seat(has_ended) & ~has_current_seat
     is_successor = (former.role == current.role) | ((former.role == Role.CHAIR) & (current.role == Role.VICE_CHAIR))
     successor = (
         select(current.person_id)
@@ -107,8 +109,8 @@ def _select_convener_id() -> ColumnElement[int]:
         .correlate_except(former, current)
     )
     return case(
-        (has_seat(is_convening(chosen), _is_valid_at_meeting(chosen)), Meeting.convener_id),
-        (lost_office | (has_seat(has_ended) & ~has_current_seat), successor.scalar_subquery()),
+        (holds_role, Meeting.convener_id),
+        (lost_role_since_planning | has_left, successor.scalar_subquery()),
         else_=Meeting.convener_id,
     )
 

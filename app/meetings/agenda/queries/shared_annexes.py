@@ -58,7 +58,8 @@ def list_shared_annexes(session: Session, meeting: Meeting, *, leaving: Collecti
     ).all()
     rows_by_file, versions_by_file = _collect_sent_annexes(session, meeting, sent_versions)
     on_agenda = {row.file_version_id: row for row in list_annexes(session, meeting.id) if row.id not in leaving}
-    if meeting.state not in AGENDA_OPEN or not sent_versions:  # then the agenda itself is shared too
+    # Readers see the present agenda once it is closed for editing, or if there is no summons document to show.
+    if meeting.state not in AGENDA_OPEN or not sent_versions:
         rows_by_file |= on_agenda
 
     # A file that is off the agenda was replaced if another version of its document is on it.

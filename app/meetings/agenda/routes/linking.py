@@ -42,7 +42,7 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
         is_linked = item.case_id or any(report.agenda_item_id == item.id for report in reports)
         for report in reports:
             if not is_linked and linking.names_report(item.heading, report.heading):
-                title = f"{report.heading}, {report.told}".removesuffix(", ")
+                title = f"{report.heading}, {report.told}".removesuffix(", ")  # told is the report's origin, or ""
                 item_notes.append(_build_link_note(meeting, item, title, "rapport", report.id))
         notes += [replace(note, within=f"arende-{item.id}") for note in item_notes]
     return notes
@@ -50,7 +50,7 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
 
 def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, cases: list[FundingCase]) -> list[Note]:
     """List the notes on an item's link to an application: missing, incomplete, or contradicted by typed text."""
-    if item.ruled:
+    if item.ruled:  # the number of att-satser that a proposed ruling generates, so the item is fully linked
         return _list_second_verdict_notes(meeting, item)
     if linked_case := next((case for case in cases if case.case_id == item.case_id), None):
         return [_build_unattached_note(session, meeting, item, linked_case)] if linked_case.is_waiting else []
@@ -68,6 +68,7 @@ def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, c
 
 
 def _build_link_note(meeting: Meeting, item: ItemRow, title: str, kind: str, row_id: int) -> Note:
+    """Build a note whose button posts to :func:`link_item`. ``kind`` is its query argument, "arende" or "rapport"."""
     url = f"{url_for('meetings.link_item', day=meeting.day, item_id=item.id)}?{kind}={row_id}"
     return Note(
         f"link:{item.id}:{kind}:{row_id}",

@@ -59,7 +59,7 @@ def take_back(case_id: int, serial: int) -> ViewResponse:
 
 
 def list_record_rows(matters: Iterable[WaitingMatter]) -> list[dict[str, Any]]:
-    """Return one row for all the records among the waiting matters, or none."""
+    """Return the row that gathers all reported records in the agenda page's list of waiting matters, if any."""
     records = [matter.record for matter in matters if matter.record]
     links = [
         (record.content, url_for("reported_records.report", case_id=record.case_id, serial=record.serial))

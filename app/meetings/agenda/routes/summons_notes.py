@@ -15,7 +15,7 @@ from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.answers import build_question
 from app.meetings.agenda.routes import parts
 
-_TIME_AND_PLACE = "tid-och-plats"
+_TIME_AND_PLACE = "tid-och-plats"  # like every ``within``, the HTML id of the part that a note is shown beside
 _GIVE_REASON = Answer("Ange ett skäl", "#release_reason")
 _LINK_LABELS = {
     "edit": "Fyll i",
@@ -72,7 +72,7 @@ def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[No
     lacks = journey.check_before_sending(facts)
     names = {f"person:{person_id}": name for person_id, name in facts.without_address}
     for lack, link in zip(lacks, parts.add_fix_links(meeting, lacks), strict=True):
-        place, _, row_id = lack.place.partition(":")
+        place, _, row_id = lack.place.partition(":")  # that page, as in "agenda", "item:12" or "person:7"
         if place == "send":  # a late summons, which the form itself asks about
             continue
         note = replace(

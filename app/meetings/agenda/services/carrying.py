@@ -56,7 +56,7 @@ def return_matters(session: Session, *, actor: Actor | None, meeting: Meeting, i
         notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
     # An item that was carried to this meeting gets a new matter with its present text, so the old one is not requeued.
     matters = [matter for matter in queries.list_matters_on_agenda(session, meeting.id) if not matter.is_carried]
-    for matter in matters:
+    for matter in matters:  # remember each matter's item, in case the cancellation is undone
         session.add(RequeuedMatter(agenda_item_id=matter.agenda_item_id, waiting_matter_id=matter.id))
     requeue_matters(session, matters)
 
@@ -104,9 +104,10 @@ def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
     for carried in agenda.lock_matters_carried_from(session, meeting.id):
         if not carried.waits and carried.earlier_item_id:
             lost_item_ids.add(carried.earlier_item_id)
+            # An item that had been carried here too has an older matter, which must follow it to its new agenda.
             for older_matter in queries.list_matters_of_item(session, carried.earlier_item_id):
                 older_matter.agenda_item_id = carried.agenda_item_id
-        else:  # it may have been on another agenda meanwhile, and been marked secret there
+        else:  # the item comes back, with any secrecy mark that it got on another agenda meanwhile
             carried.agenda_item_id = carried.earlier_item_id
             marks.follow_marks(session, db.require(carried.earlier_item), is_new=False)
         session.delete(carried)
@@ -115,6 +116,6 @@ def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
 
 
 def return_notification(session: Session, matter: WaitingMatter) -> None:
-    """Requeue a matter that its signed § did not deal with, and record its item for the audit of decisions."""
+    """Requeue a decision that was to be reported in a § which did not deal with it, and remember the item it left."""
     session.merge(RequeuedMatter(agenda_item_id=matter.agenda_item_id, waiting_matter_id=matter.id))
     requeue_matters(session, [matter])

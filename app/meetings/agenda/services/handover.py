@@ -1,7 +1,7 @@
 """Declare a person's duties at coming meetings, so that they can be handed over when the person leaves.
 
 Each ``Duty`` has a query for its open rows. One that a successor can take over also has a slot, which reads and writes
-a person's part in a row.
+a person's part in a row. ``outcomes`` are the choices other than a successor: wait for one, drop the duty, or keep it.
 """
 
 from typing import Any
@@ -60,12 +60,13 @@ def _is_unopened(session: Session, meeting_id: int) -> bool:
 def list_duties() -> list[Duty]:
     return [
         Duty(
-            "convener",
-            "Sammankallande",
-            invited.select_convened_by,
-            _describe_meeting,
-            Meeting.convener_id,
-            "Med Ingen ännu kallar den som har samma uppdrag den dagen, och vice ordföranden om ordförande saknas.",
+            key="convener",
+            heading="Sammankallande",
+            select_open=invited.select_convened_by,
+            describe=_describe_meeting,
+            column=Meeting.convener_id,
+            advice="Med Ingen ännu kallar den som har samma uppdrag den dagen, "
+            "och vice ordföranden om ordförande saknas.",
             slot=SoleHolder(Meeting.convener_id),
             subject=Meeting,
             outcomes=(Outcome.WAIT, Outcome.DROP),
@@ -73,11 +74,11 @@ def list_duties() -> list[Duty]:
             is_still_open=_is_unopened,
         ),
         Duty(
-            "guest",
-            "Inbjudningar till sammanträden",
-            invited.select_guest_invitations,
-            _describe_meeting,
-            Invitee.person_id,
+            key="guest",
+            heading="Inbjudningar till sammanträden",
+            select_open=invited.select_guest_invitations,
+            describe=_describe_meeting,
+            column=Invitee.person_id,
             slot=_GuestSlot(),
             subject=Meeting,
             outcomes=(Outcome.DROP, Outcome.KEEP),
@@ -86,28 +87,28 @@ def list_duties() -> list[Duty]:
             is_still_open=_is_unopened,
         ),
         Duty(
-            "author",
-            "Medförfattarskap",
-            invited.select_authored_items,
-            _describe_item,
-            ItemAuthor.person_id,
+            key="author",
+            heading="Medförfattarskap",
+            select_open=invited.select_authored_items,
+            describe=_describe_item,
+            column=ItemAuthor.person_id,
             slot=_AuthorSlot(),
             subject=AgendaItem,
             needs_login=True,
         ),
         Duty(
-            "presenter",
-            "Föredragande",
-            invited.select_presented_items,
-            _describe_item,
+            key="presenter",
+            heading="Föredragande",
+            select_open=invited.select_presented_items,
+            describe=_describe_item,
             advice="Namnet står kvar på dagordningen. Öppna punkten och ange en annan föredragande.",
             is_task=False,
         ),
         Duty(
-            "summoned",
-            "Kallelser till kansliet",
-            invited.select_office_invitations,
-            _describe_meeting,
+            key="summoned",
+            heading="Kallelser till kansliet",
+            select_open=invited.select_office_invitations,
+            describe=_describe_meeting,
             advice="Den som har uppdraget på sammanträdesdagen kallas. En skickad kallelse behöver revideras.",
             is_task=False,
         ),

@@ -2,8 +2,8 @@
 
 A row is secret either through its own ``secrecy`` field, which names a legal provision, or through a link to another
 secret row (a *ground*). Removing or moving a row breaks such links. The functions here therefore copy the provision
-first: to the files that were sent, to copies of the item, and to ``LeftMark`` rows, from which the matter's next item
-picks it up.
+first, to three places: the files that were sent, the items on other agendas that were copied from this one
+(``ItemCopy``), and ``LeftMark`` rows, which hold it until the same matter or case is on an agenda again.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -30,7 +30,7 @@ class _Mark(NamedTuple):
 
 
 def choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
-    """Return the provision for a copy's own field, where the office can clear it, or "".
+    """Return the provision to store in the ``secrecy`` field of an item that is copied from ``source``, or "".
 
     A mark on the item's case is skipped, since the copy has the same case and is secret through it anyway.
     """
@@ -42,7 +42,7 @@ def choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
 
 def _list_marks(session: Session, item: AgendaItem) -> list[_Mark]:
     """List the marks that an item and its annexes pass on to a later item."""
-    # An item that lists decisions may be secret because of one of them. That decision keeps its own ground.
+    # A notification item passes on only its own field: a secret decision that it lists makes the next item secret too.
     provision = item.secrecy if item.kind is ItemKind.NOTIFICATION else choose_mark_of_copy(session, item)
     annexes = item_queries.list_item_annexes(session, item)
     marks = [_Mark(provision)] if provision else []
@@ -75,7 +75,7 @@ def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> 
 def _list_inherited_marks(
     session: Session, item: AgendaItem, matter_ids: Sequence[int], case_id: int | None, *, is_new: bool
 ) -> list[_Mark]:
-    """List the marks of the matters' and the case's other items: every annex's, but an item's only if it is current."""
+    """List the marks of other items about the same matters or case. An outdated item gives only its annexes' marks."""
     others = list(earlier.list_for_matters(session, matter_ids))
     if case_id:
         others += earlier.list_for_case(session, case_id)
@@ -156,7 +156,7 @@ def keeping_sub_items_secret(session: Session, meeting_id: int) -> AbstractConte
 
 
 def describe_details(session: Session, item: AgendaItem, details: ItemDetails) -> ItemDetails:
-    """Return the details for restoring a removed item. A sub-item keeps its provision, as it may get a new parent."""
+    """Return the details for restoring a removed item. A sub-item gets any inherited provision as its own mark."""
     return replace(details, secrecy=secrecy.find_provision(session, item)) if item.subordinate else details
 
 

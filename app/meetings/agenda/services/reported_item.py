@@ -74,7 +74,7 @@ def _choose_title(session: Session, record: Record, file: FileVersion, position:
 
 
 def _choose_mark(session: Session, record: Record, file: FileVersion) -> str:
-    """Return the annex's own provision (rule O3). Marks on the record and its case apply to it without one."""
+    """Return the annex's secrecy provision, or "" (rule O3). Marks on the record or its case cover it already."""
     linked = {(row.__tablename__, row.id) for row in (record, record.case)}
     grounds = secrecy.list_grounds(session, file)
     return next((ground.provision for ground in grounds if (ground.table, ground.row_id) not in linked), "")
@@ -141,7 +141,7 @@ def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter:
     is_secret = bool(secrecy.list_grounds(session, record))
     bullet = reported.format_bullet(record.number, record.content, is_secret=is_secret, is_approved=record.is_public)
     _write_background(session, actor, item, item.background.append({"punkt": bullet}))
-    if record.is_public and not is_secret:
+    if record.is_public and not is_secret:  # the bullet quotes the title, so link the item to any later secrecy mark
         session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
 
 

@@ -66,10 +66,10 @@ def _build_papers_url(session: Session, meeting: Meeting, person_id: int) -> str
 def _find_new_path_for_owner(
     find_owner: Callable[[Session, str], Holder | None], session: Session, token: str, actor: Actor | None
 ) -> str:
-    """Return the new link's path if its owner is logged in, else "". The link is derived, so nothing is written."""
+    """Return the path to redirect to if the visitor of a stopped link is its owner and logged in, else ""."""
     if actor is None:
         return ""
     owner = find_owner(session, token)
-    if owner is None or owner.filed_under.id != actor.person_id:
+    if owner is None or owner.filed_under.id != actor.person_id:  # filed_under is the owner's Person
         return ""
-    return urlsplit(owner.renew()).path
+    return urlsplit(owner.renew()).path  # renew() only computes the URL, and writes nothing

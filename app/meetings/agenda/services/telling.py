@@ -109,8 +109,9 @@ def _email_summoned(session: Session, meeting: Meeting, last_notified: Occasion)
     A person who is not summoned on the new day gets a cancellation instead, which removes the calendar entry.
     """
     summons = db.require(queries.find_last_summons_with_document(session, meeting.id))
+    # Release any summons e-mails that still wait for their PDF, so that they do not arrive after this notice.
     by_link.send_without_packet(session, meeting, "ett nytt meddelande följde innan det var klart")
-    meeting.calendar_sequence += 1
+    meeting.calendar_sequence += 1  # a calendar program replaces an event only with a higher sequence number
     link = absolute_url(summoning.MEETING_PATH.format(day=meeting.day.slug))
     mailing = summoning.build_summons_email(session, meeting, SummonsKind.REVISED, link, summons)
     convened = {person.person_id: person for person in sending.load_convened(session, meeting).everybody}

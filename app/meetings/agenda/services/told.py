@@ -24,7 +24,7 @@ def mark_notified(session: Session, meeting: Meeting, channels: Iterable[Channel
     """Record that these channels have been notified of the meeting's present time and place."""
     for audience, is_emailed in channels:
         if audience is Audience.APPLICANTS:
-            # Without a row applicants count as up to date. That also fits later ones, whose page shows the day.
+            # No row means up to date, which is also right for people who apply later and see the day in Klubba.
             statement = delete(ToldOccasion).filter_by(meeting_id=meeting.id, audience=audience, is_emailed=is_emailed)
             session.execute(statement)
         else:

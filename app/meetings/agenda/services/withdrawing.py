@@ -77,6 +77,7 @@ def _get_annex_number(session: Session, meeting: Meeting, file_id: int) -> int:
 def list_removal_exposures(session: Session, meeting: Meeting, removed: AgendaItem | Annex) -> list[Exposure]:
     """List where an item or annex stays readable after its removal. Empty if the meeting has not shared it."""
     annexes = [removed] if isinstance(removed, Annex) else agenda.list_item_annexes(session, removed)
+    # Collect the ids, by table name, of all the rows that show the removed item or annex.
     rows = secrecy.trace(session, removed) if isinstance(removed, AgendaItem) else {}
     for annex in annexes:  # an earlier version may be the one that was sent
         versions = list_versions(session, annex.file_version.document_id)
