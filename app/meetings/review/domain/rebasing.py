@@ -2,7 +2,8 @@
 
 A line has three versions: *printed* (as downloaded), *today* (in Klubba) and *returned* (in the uploaded file). If both
 later versions reword it without a conflict, the caller uses today's line in place of the printed one, and the merged
-line in place of the returned one. The file then reads as if it had been downloaded today.
+line in place of the returned one. For example, if "Ann läser planen" has become "Bo läser planen" in Klubba and "Ann
+läser budgeten" in Word, the change to apply is from "Bo läser planen" to "Bo läser budgeten".
 
 Only a hash (a *key*) is kept of a printed line. If both sides have changed it, and Word did not track the change, its
 text is recovered by hashing the possible originals until one matches.
@@ -36,7 +37,7 @@ def iter_rebased(
     """
     changed_today = [line for line in today if keys.of(line) not in printed]
     texts_by_key = {key: known[key].text for key in printed if key in known}
-    if len(texts_by_key) < len(set(printed)):
+    if len(texts_by_key) < len(set(printed)):  # some printed texts are unknown, so hash each guess at them
         for line in changed_today:
             for text in iter_possible_originals(line.text, _find_most_similar(line, returned).text):
                 texts_by_key.setdefault(keys.of(replace(line, text=text)), text)

@@ -83,7 +83,7 @@ def list_editable(paragraph: ParagraphFacts, decision: Decision, elections: Coll
 
 
 def with_typed_outcome(paragraph: ParagraphFacts, decision: Decision) -> Draft:
-    """Return the draft with the att-sats that "noted" or "filed" generates turned into a typed, editable one."""
+    """Return the draft with the standard att-sats of a § that only takes note stored as typed text, for rewording."""
     draft = paragraph.draft
     if has_ruling(paragraph, decision):
         return draft

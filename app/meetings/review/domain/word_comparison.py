@@ -31,7 +31,7 @@ def list_edits(comparison: Comparison, lines: Sequence[Line]) -> Iterator[Edit]:
     """Yield every difference between the file's lines and the printed ones, and every comment in the file."""
     layout, keys = comparison.layout, comparison.keys
     returned_by_id = word_layout.divide(layout, lines, keys)
-    untracked_by_id = word_layout.divide(layout, comparison.untracked, keys)
+    before_tracking_by_id = word_layout.divide(layout, comparison.untracked, keys)
     unmoved_ids = _find_unmoved_ids(layout, list(returned_by_id))
     owners = word_layout.map_owners(layout)
     secret_owners = {key: owner for key, owner in owners.items() if owner in comparison.secret_ids}
@@ -39,10 +39,10 @@ def list_edits(comparison: Comparison, lines: Sequence[Line]) -> Iterator[Edit]:
     for section in layout:
         paragraph_id = section.paragraph_id
         returned = returned_by_id.get(paragraph_id)
-        untracked = untracked_by_id.get(paragraph_id, ())
+        before_tracking = before_tracking_by_id.get(paragraph_id, ())
         if returned is None:
             if paragraph_id in comparison.present:
-                author = _name_authors(untracked)
+                author = _name_authors(before_tracking)
                 yield Edit(paragraph_id, Target.PARAGRAPH, "Paragrafen är struken i Word.", "deleted", author=author)
             continue
         if paragraph_id not in unmoved_ids:
@@ -53,7 +53,7 @@ def list_edits(comparison: Comparison, lines: Sequence[Line]) -> Iterator[Edit]:
             is_renumbered = True
         secret_keys = {key for key, owner in secret_owners.items() if owner != paragraph_id}
         versions = SectionVersions(comparison, section, returned)
-        yield from _SectionComparer(versions, untracked, secret_keys, comparison.generated).list_edits()
+        yield from _SectionComparer(versions, before_tracking, secret_keys, comparison.generated).list_edits()
     if is_renumbered:
         yield Edit(COVER, Target.PARAGRAPH, "Paragrafnummer är ändrade i Word. Klubba numrerar själv.", "renumbered")
 
@@ -72,7 +72,7 @@ class _SectionComparer:
     """Lists the edits within one §."""
 
     versions: SectionVersions
-    untracked: Sequence[Line]  # the § before its tracked changes
+    before_tracking: Sequence[Line]  # the § with Word's tracked changes undone; a deleted line has its author here
     secret_keys: Collection[str]  # the lines of other, secret §§, which must not be quoted in this one
     generated: Collection[str]  # sentences that Klubba writes from the meeting's times
 
@@ -133,7 +133,7 @@ class _SectionComparer:
         old_keys = [versions.section.keys[index] for index in old_indexes]
         new_keys = [versions.keys.of(versions.file_lines[index]) for index in new_indexes]
         identity = " ".join([*old_keys, ">", *new_keys])
-        deletions = [line for line in self.untracked if versions.keys.of(line) in old_keys]
+        deletions = [line for line in self.before_tracking if versions.keys.of(line) in old_keys]
         edit = Edit(versions.section.paragraph_id, target, "", identity, author=_name_authors([*deletions, *new]))
 
         if any(key in self.secret_keys for key in new_keys):
@@ -154,7 +154,7 @@ class _SectionComparer:
         versions = self.versions
         if any(versions.printed_keys[index] in versions.today_keys for index in old_indexes):
             return False
-        if not new_indexes:  # a deletion; if Klubba has a line that is new, it may only have reworded these
+        if not new_indexes:  # a deletion; any new line in Klubba could be an old one reworded, and not deleted
             return set(versions.today_keys) <= {*versions.printed_keys, *versions.returned_keys}
         new_keys = [versions.returned_keys[index] for index in new_indexes]
         return all(key in versions.today_keys and key not in versions.printed_keys for key in new_keys)
@@ -175,7 +175,8 @@ class _SectionComparer:
         else:
             has_changed = bool(today_lines)
         text = self._explain(old, new, has_changed_in_klubba=has_changed)
-        if not old_indexes or len(old) < len(old_indexes):
+        has_unknown_old_text = len(old) < len(old_indexes)  # only the hash of some printed line is left
+        if not old_indexes or has_unknown_old_text:
             old = today_lines
             if today_lines:
                 text += " Ändringen visas mot dagens text."
@@ -234,7 +235,7 @@ class _SectionComparer:
 
     def _build_quotable_text(self) -> str:
         """Return the text that a comment may quote. Its selection may begin in another §, which may be secret."""
-        lines = [*self.versions.file_lines, *self.untracked]
+        lines = [*self.versions.file_lines, *self.before_tracking]
         texts = [line.text for line in lines if self.versions.keys.of(line) not in self.secret_keys]
         text = fold_line(" ".join(texts).replace("\t", " "))
         return f"{text} {WRITTEN_ADDRESS.sub('', text)}"  # both with and without the addresses of links

@@ -2,7 +2,7 @@
 
 The template prints words around a stored line, such as "Beslut: " or "att", and Word keeps list labels outside the
 text. The surrounding words are found by locating the stored line within the printed one, and are then removed from
-the returned line.
+the returned line. Lines are compared *folded*: with the spaces and hyphens that Word changes by itself normalised.
 """
 
 import re
@@ -80,7 +80,10 @@ def _include_neighbour(
 
 
 def _read_line(keys: Keys, target: Target, stored: str, old: Line | None, new: Line, line_above: Line | None) -> str:
-    """Return the line ``new`` as its field stores it, or "" if the template's words around it have been changed."""
+    """Return the line ``new`` as its field stores it, or "" if the template's words around it have been changed.
+
+    ``old`` is the printed line that it replaces, or None for an added line. ``stored`` is the field's text for ``old``.
+    """
     bullet = ""
     if target in _FIELDS_WITH_LISTS:
         bullet = _format_bullet(new, old or line_above)
@@ -110,7 +113,7 @@ def _read_clause(versions: SectionVersions, text: str, old: Line | None, new: Li
 
 
 def _format_bullet(line: Line, printed: Line | None) -> str:
-    """Return a list item's label, or ``ITEM`` if it is in the same kind of list as the printed line."""
+    """Return a list item's label from Word, or the field's own marker (``ITEM``) if the kind of list is unchanged."""
     if line.label and printed and _classify_list(printed) == _classify_list(line):
         return ITEM
     return format_item(line.label, line.level)

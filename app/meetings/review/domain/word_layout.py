@@ -164,7 +164,7 @@ def divide(layout: Layout, lines: Sequence[Line], keys: Keys) -> dict[int, Seque
 
 
 _Score = tuple[float, ...] | None
-"""How well a line fits as a §'s heading. Higher is better, and None is no match."""
+"""How well a line fits as a §'s heading: criteria, the most important first. Higher is better, None is no match."""
 
 
 class _Match(NamedTuple):
@@ -207,7 +207,8 @@ class _Finder:
         """Return the line of the § number if the template prints it above the heading, else the heading's line."""
         if not section.heading_at:
             return at
-        for index in range(at, at - section.heading_at - 2, -1):
+        highest = at - section.heading_at - 1  # one line higher than it was printed, in case a line has been added
+        for index in range(at, highest - 1, -1):
             if index in self._taken:
                 break
             if self._labels[index]:
@@ -216,7 +217,7 @@ class _Finder:
 
     def _list_below(self, section: Section, at: int) -> list[str]:
         """Return the keys of the §'s printed lines that follow this line before the next heading."""
-        nearby = self._keys[at + 1 : at + 1 + 2 * len(section.keys)]
+        nearby = self._keys[at + 1 : at + 1 + 2 * len(section.keys)]  # the § may have grown to twice its length
         before_next_heading = takewhile(lambda key: key not in self._heading_keys, nearby)
         return [key for key in before_next_heading if key in section.keys]
 
@@ -232,7 +233,7 @@ class _Finder:
         has_style = self._lines[at].style == section.style
         if not has_style and not below and self._keys[at] not in self._owners:
             return None  # the §'s entry in a table of contents
-        return has_style, len(below), self._has_number(section, at), at
+        return has_style, len(below), self._has_number(section, at), at  # a table of contents comes earlier
 
     def score_changed_heading(self, section: Section, at: int) -> _Score:
         if self._keys[at] in self._printed_keys:

@@ -62,22 +62,23 @@ def _list_added_targets(
     below = get_printed_index(pairs, positions[-1] + 1)
     target = _find_field_beside(versions, above, below)
     is_in_decision = versions.is_in_decision(above) or versions.is_in_decision(below)
-    is_first_decision = _lacks_decision(versions) and above not in versions.printed_proposal
-    may_decide = Target.CLAUSE in versions.today.fields and (is_in_decision or is_first_decision)
+    # An att-sats may be added next to the decision. A § without one may get it anywhere but right after the proposal.
+    may_begin_decision = _lacks_decision(versions) and above not in versions.printed_proposal
+    may_add_clause = Target.CLAUSE in versions.today.fields and (is_in_decision or may_begin_decision)
     for index in indexes:
         line = versions.returned[index]
         previous = versions.returned[index - 1]
         if versions.keys.find_label(line) or (line.is_heading and line.style == versions.section.style):
             target = Target.PARAGRAPH  # a new §
-            may_decide = False
-        elif may_decide and word_clauses.adds_to_decision(
+            may_add_clause = False
+        elif may_add_clause and word_clauses.adds_to_decision(
             line, previous, versions.decision_words, is_in_decision=is_in_decision
         ):
             target = Target.CLAUSE
             is_in_decision = True
         elif target is Target.CLAUSE or word_clauses.is_clause(line) or _INTRODUCES_DECISION.match(line.text):
             target = Target.PARAGRAPH
-            may_decide = False
+            may_add_clause = False
         yield target
 
 
@@ -112,9 +113,13 @@ def _lacks_decision(versions: SectionVersions) -> bool:
 
 
 def _mark_conflicts(versions: SectionVersions, pairs: Sequence[LinePair], targets: list[Target | None]) -> None:
-    """Leave to the secretary the lines that may be another wording of a line that Klubba has changed or added.
+    """Set ``Target.PARAGRAPH`` on the changes that may collide with a change made in Klubba since the download.
 
-    A line that both sides have changed has no known text to be paired by. It looks deleted, and its new wording added.
+    A line that was reworded both in Word and in Klubba cannot be paired, so it looks like one deleted and one added
+    line. Applying the addition would give the § both wordings. Two kinds of change are therefore made by hand:
+
+    * a run of changes that has an added or deleted line, and a line that both sides changed (``is_contested``);
+    * an added line, if both sides changed any line of the §, or Klubba has a similar new line (``may_duplicate``).
     """
     changed_by_both = {
         position

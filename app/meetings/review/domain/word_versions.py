@@ -5,7 +5,9 @@
 * *returned*: the lines of the uploaded file.
 * *today*: the lines that Klubba would print now.
 
-:class:`SectionVersions` holds all three, and looks up which field of the § a printed line came from.
+:class:`SectionVersions` holds all three, and looks up which field of the § a printed line came from. A *field* is a
+text that can be edited from Word. A *part* is any labelled piece of the §, such as "Närvaro" or "Beslut". To *fold*
+a line is to normalise its spaces and hyphens for comparison.
 """
 
 from collections.abc import Mapping, Sequence
@@ -105,7 +107,11 @@ class SectionVersions:
         return FieldLine(Target.ATTENDANCE if is_attendance else Target.PARAGRAPH)
 
     def _find_in_text_fields(self, line: Line) -> FieldLine | None:
-        """Return the stored line that is printed as this line and as no other. The template may add words to it."""
+        """Return the field and the stored line that a printed line came from, or None if that is uncertain.
+
+        Each stored line is looked up among today's printed lines: as a whole line, or else within one, since the
+        template may add words. It is the source if this line is its only match.
+        """
         today_texts = [fold_line(today_line.text) for today_line in self.today_without_proposal]
         for target, stored_lines in self.today.fields.items():
             if target is Target.HEADING:
