@@ -37,7 +37,7 @@ class PersonChange:
     is_present: bool | None = None  # from the § at ``first`` to that at ``last``; None if it needs no correction
     first: int = 1
     last: int = 1
-    serves_for: int | None = None  # the index of the regular member whom a substitute replaced
+    serves_for: int | None = None  # the index of the regular member whom a substitute replaced; None: nobody (NO_CLAIM)
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,7 +102,7 @@ def _correct_attendee(facts: MinutesFacts, change: PersonChange) -> Attendee:
     person = replace(person, name=change.name or person.name)
     if change.is_present is None:
         return person
-    changes = list(person.changes)
+    changes = list(person.changes)  # the minutes' own entries: arrivals, departures, recusals, service
     if (change.first, change.last) == (1, facts.table.places):
         person = replace(person, present=change.is_present)
         outdated_kinds = _MOVEMENTS if change.is_present else {*_MOVEMENTS, ChangeKind.SERVING}

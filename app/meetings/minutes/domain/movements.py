@@ -58,10 +58,9 @@ def has_first_movement_at(person: Attendee, place: int) -> bool:
 def with_presence_from(person: Attendee, place: int, *, present: bool) -> Attendee | None:
     """Return the person as present or absent from a § on, or None if other recorded changes prevent that.
 
-    Arrivals and departures alternate, and divide the meeting into stretches of presence and absence. A tick reverses
-    the rest of the stretch that the § is in, so the movement that ended the stretch is moved to this §. If the stretch
-    begins at this §, both its movements are removed instead, so a second click undoes the first.
-    A new movement has the id 0.
+    The tick holds until the person's next movement. Take a person who is away from § 3 and back at § 7. Ticked as
+    present at § 5, the arrival moves from § 7 to § 5. Ticked as present at § 3, both the departure and the arrival are
+    removed, so a second click undoes the first. A new movement has the id 0.
     """
     if is_attending(person, place) == present:
         return person

@@ -8,8 +8,9 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 def list_printed_proposal(paragraph: ParagraphFacts) -> list[str]:
     """Return the proposed att-satser that the decision does not repeat word for word.
 
-    Standing items print none, and neither does a § whose secretary has said that only the wording
-    differs. A proposal that was changed after the summons is printed whole.
+    Standing items print none, and neither does a § whose secretary has said that only the wording differs.
+    ``summoned_proposal`` is set only if the proposal was changed after the summons. It has the summons's att-satser,
+    which are then all printed.
     """
     if paragraph.draft.is_reworded and not _is_contested(paragraph):
         return []

@@ -31,6 +31,7 @@ class DropMinutesForm(forms.ConfirmForm):
 class NotHeldForm(DropMinutesForm):
     """Why a meeting could not be held, and who came."""
 
+    # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
 
     cause = forms.EnumRadioField("Skäl", CAUSE_WORDS, "Välj varför sammanträdet inte kunde hållas.")

@@ -79,6 +79,7 @@ def list_notes(
 ) -> list[Note]:
     """List the notes on the first page and on the given §§, including answered ones."""
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
+    # A hint of jäv becomes a note only for a substitute who replaces a recused member, so other §§ need no hints.
     case_ids = {
         paragraph.case_id for paragraph in editable if paragraph.case_id and list_recusals_at(facts, paragraph.place)
     }
@@ -163,7 +164,7 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
     if problem.code == "freeze.untouched":  # one note covers all §§ whose proposal stands unread as the decision
         unread = [candidate for candidate in facts.paragraphs if is_unread(facts, candidate)]
         clauses = tuple(clause for candidate in unread for clause in candidate.clauses)
-        passages = tuple(clause.removeprefix(CONDITION_LABEL) for clause in clauses)  # several share one label
+        passages = tuple(clause.removeprefix(CONDITION_LABEL) for clause in clauses)  # a list prints the label once
         return replace(
             note, kind=NoteKind.ASSUMED, passages=passages, within="", confirm_label=_CONFIRM, value=str(clauses)
         )

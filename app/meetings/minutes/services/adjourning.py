@@ -1,7 +1,8 @@
 """Adjourn a meeting to another day, call off its resumption, and undo that.
 
 An ``Adjournment`` points at the first § of the new day. Its ``is_known`` says that the people concerned have been
-notified, so that they are not e-mailed twice.
+notified, so that they are not e-mailed twice. ``follow_adjournments`` moves the meeting's last day to the last
+resumption. Every adjournment keeps the original last day in ``planned_ends_on``, so that it can be restored.
 """
 
 from __future__ import annotations

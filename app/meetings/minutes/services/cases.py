@@ -64,7 +64,8 @@ def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: 
 def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Warn of a § whose free text seems to decide on an application or a grant, since only a ruling has effect.
 
-    Either the text concerns the §'s own case, which the § is confirmed not to decide, or it names another case.
+    There are two warnings. One is for text about money in a § that has a case, when the secretary has confirmed that
+    the § does not decide that case. The other is for text that names a case which the § is not linked to.
     """
     if paragraph.standing not in OPEN_PARTS or paragraph.immediate_version or paragraph.ruling:
         return
@@ -74,6 +75,7 @@ def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: Paragr
     cases = register_hooks.list_funding_cases(session)
     if linked_case := next((case for case in cases if case.case_id == paragraph.case_id), None):
         confirmation = paragraph.draft.confirmation
+        # ``upholds`` is the other kind of confirmation: that an earlier decision stands.
         if confirmation and not confirmation.upholds and may_decide_on_money(typed_clauses):
             sentence = (
                 f"texten ser ut att besluta om {linked_case.title}, men det är bekräftat att paragrafen inte avgör "

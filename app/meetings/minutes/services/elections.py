@@ -1,4 +1,4 @@
-"""An election written into the decision of a §."""
+"""Write an election of chair or vice chair into a §, and store its facts for updating the board's seats later."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def record_office_election(
     last: date | None = None,
     term: str = "",
 ) -> None:
-    """Add the att-sats that elects a chair or vice chair, and keep its facts for the seats."""
+    """Add the election's att-sats. The term of office is from ``first`` to ``last``, or in words in ``term``."""
     eligible = list_eligible(meeting, queries.load_minutes(session, meeting.id))
     person = next((person for person in eligible if person.id == attendance_id), None)
     if person is None:

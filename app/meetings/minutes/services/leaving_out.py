@@ -1,7 +1,7 @@
 """Write in the minutes why an item in the summons was not treated, so that it does not just go missing.
 
 The item was either taken off the agenda before the meeting, or its application was withdrawn. A withdrawn application
-can be resumed, which changes the note again.
+can be resumed, which changes the note again. A *treatment* is an agenda item or unsigned § that may decide a case.
 """
 
 from __future__ import annotations
@@ -45,12 +45,17 @@ def _describe_taken_off(item: ItemRow) -> str:
     name = f"Ärende {item.label} i kallelsen"
     if item.case_number:
         name += f", dnr {item.case_number},"
+    # ``settled`` is a sentence on the decision or withdrawal that removed the item, or "".
     reason = item.settled if item.settled and not item.is_taken_off else "Det togs från dagordningen före sammanträdet."
     return f"{name} behandlas inte. {reason}"
 
 
 def can_record_withdrawal(session: Session, case_id: int, received_on: date | None = None) -> bool:
-    """Return whether an application is before a meeting, and no § shows that it was treated before its withdrawal."""
+    """Return whether an application is before a meeting, and its withdrawal can still be written in the minutes.
+
+    It cannot if the minutes or the § are locked, if the withdrawal was received after the meeting, or if the § already
+    has another outcome, a motion, a vote or the like.
+    """
     treatments = queries.list_open_treatments(session, case_id)
     for treatment in treatments:
         paragraph = treatment.paragraph

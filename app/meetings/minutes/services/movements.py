@@ -52,6 +52,7 @@ def set_presence_from(
                     session, meeting, kind=change.kind, from_paragraph_id=first_id, to_paragraph_id=None
                 )
             )
+    # A substitute goes on replacing the same member only if present at some § both before and after the change.
     keeps_seat = changed.present and facts.table.ever_present(person)
     attendance.apply_mark(row, attendance.RosterMark(row.id, changed.present, row.replaces_id if keeps_seat else None))
     _seat_substitute(session, meeting, attendance_id, paragraph.place)
@@ -96,9 +97,10 @@ def _seat_substitute(session: Session, meeting: Meeting, attendance_id: int, pla
     person = or_404(facts.attendee(attendance_id))
     was_present_earlier = any(facts.table.presence[person.id][: place - 1])
     if place == 1 or (person.substitute and not was_present_earlier):
-        attendance.seat_substitutes(session, meeting, {attendance_id})  # no earlier § is affected
+        # This seats substitutes for the whole meeting, which is safe here since no earlier § is affected.
+        attendance.seat_substitutes(session, meeting, {attendance_id})
         facts = queries.load_minutes(session, meeting.id)
-    pair = movements.match_substitute_at(facts.table, place, attendance_id)
+    pair = movements.match_substitute_at(facts.table, place, attendance_id)  # for a seat that is still empty at this §
     if pair is None:
         return
     substitute, regular = pair

@@ -31,12 +31,13 @@ def set_wholly_remote(session: Session, *, actor: Actor | None, meeting: Meeting
 def save_distance(
     session: Session, *, actor: Actor | None, meeting: Meeting, is_remote: bool, basis: str, marks: Sequence[ModeMark]
 ) -> None:
-    """Save the page on distance: the choice for all, the board's decision, and each person's mode."""
+    """Save whether everybody is remote, the decision that allows remote attendance (``basis``), and each mode."""
     was_remote = access.lock_and_refresh_meeting(session, meeting.id).is_remote
     is_anybody_in_room = any(mark.mode is Mode.IN_ROOM for mark in marks)
     if was_remote and is_remote and is_anybody_in_room:
         raise DomainError("attendance.all_are_remote", field="is_remote")
-    if was_remote and not is_anybody_in_room:  # the page showed video for all, which was nobody's own choice
+    if was_remote and not is_anybody_in_room:
+        # In a wholly remote meeting the form shows the default mode, IN_ROOM, as VIDEO. Store it as the default again.
         marks = [ModeMark(mark.attendance_id, Mode.IN_ROOM) if mark.mode is Mode.VIDEO else mark for mark in marks]
     set_wholly_remote(session, actor=actor, meeting=meeting, is_remote=is_remote)
     set_distance(session, actor=actor, meeting=meeting, basis=basis, marks=marks)

@@ -136,7 +136,7 @@ def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, not
         access.paragraph_leaving(session, row.id)
     drafts.delete_draft_requests(session, meeting.id)
     for annex in item_queries.list_annex_entities(session, meeting.id):
-        if annex.ruling_digest and annex.agenda_item_id:
+        if annex.ruling_digest and annex.agenda_item_id:  # generated from a ruling in these minutes, so remove it
             item_id = annex.agenda_item_id
             agenda_services.set_ruling_annex(session, actor=actor, meeting=meeting, item_id=item_id, paper=None)
     for adjournment in writing.list_adjournments(session, meeting.id):
@@ -191,7 +191,7 @@ def take_back_opening(
     """
     meeting = access.lock_and_refresh_meeting(session, meeting.id)
     case_ids = {row.case_id for row in queries.list_paragraphs(session, meeting.id) if row.case_id}
-    is_summoned = has_standing_summons(session, meeting)
+    is_summoned = has_standing_summons(session, meeting)  # it then returns to SUMMONED, and otherwise to DRAFTING
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         drop_minutes(session, actor, meeting, nothing_decided=nothing_decided)
         agenda_services.transition_meeting(

@@ -1,7 +1,9 @@
 """Build the notes that a signer sees in the margin of the minutes.
 
-They show changes since the version that the signer last read, open comments, wordings that the office has confirmed,
-and unsaved text. A ``place`` is a §'s number, or ``review.FRONT`` for the front page.
+They show changes since the version that the signer last read, open comments, the secretary's confirmations about a
+decision in free text (such as that it does not decide its case), and unsaved text.
+
+A ``place`` is a §'s number, or ``review.FRONT`` for the front page.
 """
 
 from __future__ import annotations
@@ -81,7 +83,9 @@ def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> I
             continue
         has_written = any(_is_own(comment, actor) for comment in thread)
         title = f"{'Din kommentar' if has_written else 'Kommentar'} om {_format_place(version, place)}"
-        lines = [_describe_comment(row, actor) for row in thread if row.open or not row.edit]
+        lines = [
+            _describe_comment(row, actor) for row in thread if row.open or not row.edit
+        ]  # no closed ones from Word
         lines.append("Inte avslutad. Justerar du nu gäller texten som den står.")
         yield _build_note(version, "comments", place, title, "\n".join(lines), "Svara på kommentaren")
 
