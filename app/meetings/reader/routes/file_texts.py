@@ -41,8 +41,9 @@ def compute_deadline() -> float:
 def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileText | None:
     """Return an annex's text, or None while it cannot be read.
 
-    The file's own text is preferred, since it has better tables. If shapes may cover some of its words, the text of the
-    PDF copy is used instead, unless that copy shows that nothing is covered.
+    The file's own text is preferred, since it has better tables. But an author may have hidden words by drawing a shape
+    over them, and only the PDF copy shows which. The text of a file with shapes therefore comes from that copy, which
+    leaves covered words out, unless the whole copy could be read and nothing in it is covered.
     """
     with suppress(OSError, ValueError):  # out of time, or the file is missing or broken
         text = _read(_Source(annex.sha256, annex.media_type, deadline))
