@@ -58,10 +58,10 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
         if not is_closed(session, packets[-1]):
             sentences.append("Det hämtas efter inloggning. När en bilaga återkallas stängs det och görs om.")
         file_ids = {packet.file_version_id for packet in packets if packet.file_version_id}
-        subjects = queries.list_summons_subjects(session, meeting.id, versions)
+        summons_refs = queries.list_summons_subjects(session, meeting.id, versions)  # (table name, id) of each
         receipts = list_receipts(session, {FILES: file_ids})
-        if names := sorted({row.recipient for row in receipts if row.subject in subjects and row.sent_at}):
-            # If the packets themselves are among the rows, the exposure for sent e-mail names the recipients.
+        if names := sorted({row.recipient for row in receipts if row.subject in summons_refs and row.sent_at}):
+            # If the packets' own files are among the rows, another entry lists their recipients. Only count them here.
             is_named_already = file_ids <= set(rows.get(FILES, ()))
             recipients = pluralize(len(names), "en person", "personer") if is_named_already else join_words(names)
             sentences.append(f"Det har skickats med e-post till {recipients} och kan inte återkallas där.")
