@@ -110,9 +110,9 @@ def next_step(state: MeetingState, *, is_office: bool, cancellation_sent: bool =
 
 @dataclass(frozen=True, slots=True)
 class Lack:
-    """A missing prerequisite; ``place`` says where: item:<id>, agenda, invitees, summons.
+    """A missing prerequisite; ``place`` says where it is fixed, such as item:<id>, agenda or invitees.
 
-    ``kind`` is missing (must), warning (should) or late. ``topic`` tells it from others at the same place.
+    ``kind`` is missing (must), warning (should), late or coming. ``topic`` tells it from others at the same place.
     An answer holds while ``basis`` is the same, or without one the text.
     """
 
