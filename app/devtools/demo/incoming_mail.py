@@ -8,7 +8,7 @@ from hashlib import sha256
 from sqlalchemy.orm import Session
 
 from app.association.inbox.services.downloading import Fetched, build_row
-from app.association.inbox.services.listing import list_message
+from app.association.inbox.services.listing import add_message
 from app.devtools.demo import frozen_on, workday_on_or_before
 from app.devtools.seed_files import read_seed
 from app.devtools.seed_minutes_play import one_page_pdf
@@ -31,4 +31,4 @@ def receive_messages(session: Session, today: date) -> None:
                 message.add_attachment(one_page_pdf(title), "application", "pdf", filename=f"{title}.pdf")
             content = message.as_bytes()
             row = build_row(Fetched(clock.now(), content, sha256(content).hexdigest()), pass_number=0)
-            list_message(session, row, content, uid=number)
+            add_message(session, row, content, uid=number)

@@ -189,5 +189,5 @@ def _advance(seen: MailboxCursor, uid: int, fetched: Fetched | None) -> MailboxC
         cursor.last_uid = uid
         if fetched and row:
             replace_returned_links(session, fetched.content, actor=None)
-            listing.list_message(session, row, fetched.content, uid)
+            listing.add_message(session, row, fetched.content, uid)
     return cursor

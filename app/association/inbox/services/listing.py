@@ -26,7 +26,7 @@ IS_NOT_ERASED = TakenMessage.outcome.is_distinct_from(Outcome.ERASED)
 _record_audit = audit_log.Recorder("inbox")
 
 
-def list_message(session: Session, row: InboxMessage, content: bytes, uid: int) -> None:
+def add_message(session: Session, row: InboxMessage, content: bytes, uid: int) -> None:
     """Add a message to the inbox, or complete its placeholder. A duplicate is ignored."""
     if withheld := _find_withheld_without_uid(session, row.taken):
         if row.taken.is_withheld:
@@ -62,12 +62,13 @@ def complete_message(session: Session, message_id: int, row: InboxMessage, conte
         session.delete(placeholder)
     session.flush()
     if taken.content_hash != row.taken.content_hash and queries.is_taken(session, row.taken):
-        # The whole message turns out to be a duplicate of another.
+        # The whole message is a duplicate of another. Its placeholder is gone, so it counts as erased if unregistered.
         taken.outcome = taken.outcome or Outcome.ERASED
         _record_audit(session, None, taken, "merged", f"fann att meddelande {taken.id} redan var hämtat")
         return
     taken.content_hash = row.taken.content_hash
     taken.arrival_hash = row.taken.arrival_hash
+    # A placeholder that was registered has left the inbox. Only the whole message is worth showing again.
     if placeholder or row.is_whole:
         row.was_registered = taken.outcome is Outcome.REGISTERED
         taken.outcome = None
