@@ -47,7 +47,7 @@ class Confirmation:
 
 @dataclass(frozen=True, slots=True)
 class BoardSize:
-    """The ordinary seats on a day. Unless it is confirmed, the number is proposed from the register."""
+    """The ordinary seats on a day. Unless it is confirmed, the number is estimated from the register."""
 
     seats: int
     is_confirmed: bool
@@ -70,12 +70,12 @@ class BoardRegister:
 
     def count_seats(self, day: date) -> BoardSize:
         """Return the number that every quorum of the board is counted against."""
-        proposed = self._propose_by_member(day)
+        estimated = self._estimate_by_member(day)
         held = [tenure.member_id for tenure in self.tenures if tenure.first_day <= day <= tenure.last_day]
         confirmation = self.find_confirmation(day)
-        seats = max(len(held), confirmation.seats if confirmation else sum(proposed.values()))
+        seats = max(len(held), confirmation.seats if confirmation else sum(estimated.values()))
         vacant: list[int] = []
-        for member_id, count in proposed.items():
+        for member_id, count in estimated.items():
             vacant += [member_id] * (count - held.count(member_id))
         vacant.sort(key=held.count)  # a member without any ledamot surely has a vacant seat
         return BoardSize(seats, confirmation is not None, tuple(vacant[: seats - len(held)]))
@@ -102,8 +102,8 @@ class BoardRegister:
         """Return the earliest day in the term with the same estimated seats as ``day``, as a confirmation's default."""
         start = self._find_period_start(day)
         changes = {start, *(tenure.first_day for tenure in self.tenures if start < tenure.first_day <= day)}
-        proposed = self._propose_by_member(day)
-        return min(change for change in (*changes, day) if self._propose_by_member(change) == proposed)
+        estimated = self._estimate_by_member(day)
+        return min(change for change in (*changes, day) if self._estimate_by_member(change) == estimated)
 
     def find_term_start(self, day: date) -> date:
         """Return the first day of the term that includes a day. Terms follow the general elections (rule F11)."""
@@ -126,7 +126,7 @@ class BoardRegister:
     def list_member_ids(self, day: date) -> list[int]:
         return sorted(each.member_id for each in self.memberships if each.first_day <= day <= each.last_day)
 
-    def _propose_by_member(self, day: date) -> dict[int, int]:
+    def _estimate_by_member(self, day: date) -> dict[int, int]:
         """Estimate each member's seats, looking back to the previous term, since new appointments are often late.
 
         If the office has confirmed a smaller board since then, look back only to that confirmation.
@@ -135,7 +135,9 @@ class BoardRegister:
         latest = self._find_latest(day)
         if latest and latest.valid_from > start:
             since = latest.valid_from
-            if len(self.list_member_ids(since)) <= latest.seats < sum(self._count_by_member(start, since).values()):
+            seats_every_member = latest.seats >= len(self.list_member_ids(since))
+            estimate_before = sum(self._count_by_member(start, since).values())
+            if seats_every_member and latest.seats < estimate_before:
                 start = since
         return self._count_by_member(start, day)
 

@@ -43,22 +43,23 @@ _TODAY = sa.bindparam("departed_today", callable_=clock.today, type_=sa.Date)
 def has_given_up(
     person_id: ColumnExpressionArgument[Any], duty_key: str, *, given_at: InstrumentedAttribute[Any] | None = None
 ) -> ColumnElement[bool]:
-    """Build the SQL condition that a person's last day has passed and that she did not keep a kind of duty.
+    """Build the SQL condition that a row, such as an assignment, names a person who has resigned from it.
 
-    Somebody who stays or comes back has the rows that she has been given since. Without ``given_at`` she has all that
-    still name her.
+    That is so if her last day has passed, she has no seat after it, and she was not chosen to keep the duty
+    ``duty_key``. ``given_at`` is the column that says when she got the row. With it, even a person who has a later seat
+    has resigned from the rows that she got before her last day, if the handover covered this duty.
     """
     seat = Seat.__table__.alias()  # aliased() needs every model, and modules call this as they are imported
     own_seats = sa.exists().where(seat.c.person_id == Departure.person_id).correlate_except(seat)
     later_seats = own_seats.where(or_(seat.c.valid_to.is_(None), seat.c.valid_to > Departure.last_day))
-    answers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
-    answers = answers.correlate_except(Handover)
+    handovers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
+    handovers = handovers.correlate_except(Handover)
     is_lost: ColumnElement[bool] = ~later_seats
     if given_at is not None:
-        is_lost |= answers & ~(given_at > Departure.last_day)
+        is_lost |= handovers & ~(given_at > Departure.last_day)
     departures = sa.exists().where(Departure.person_id == person_id).correlate_except(Departure)
     has_gone = departures.where(Departure.last_day < _TODAY, is_lost)
-    return has_gone & ~departures.where(answers.where(Handover.outcome == Outcome.KEEP))
+    return has_gone & ~departures.where(handovers.where(Handover.outcome == Outcome.KEEP))
 
 
 def list_ids_of_leavers(session: Session) -> set[int]:

@@ -1,4 +1,8 @@
-"""Reads the association's stored settings, and the sizes of its bodies that go with them."""
+"""Reads the association's stored settings, and the history from which the board's size is computed.
+
+Both come from one UNION over five tables, to save statements. A row's ``kind`` says which table it is from, and so
+what its general columns (``id``, ``owner_id``, ``number``) mean. ``_load_board_register`` turns the rows into objects.
+"""
 
 from collections import defaultdict
 from collections.abc import Sequence
@@ -38,6 +42,7 @@ _SETTINGS_COLUMNS: dict[str, Any] = {
 
 
 def _select_settings_part(kind: str, **columns: Any) -> Select[*tuple[Any, ...]]:
+    """Select one table's branch of the UNION, with NULL in the columns that it does not use."""
     padded = (columns.get(name, sa.cast(sa.null(), type_)).label(name) for name, type_ in _SETTINGS_COLUMNS.items())
     return select(sa.literal(kind).label("kind"), *padded)
 

@@ -60,7 +60,7 @@ def _is_valid_on(register: BoardRegister, confirmation: Confirmation, day: date)
 
 
 def follow_setting(session: Session, charter: Charter) -> None:
-    """Store a changed number in the settings as a confirmation. Call this before the settings are saved."""
+    """Store a changed number in the settings as a confirmation; 0 cancels one. Call this before saving them."""
     today = clock.today()
     register = settings_queries.get_board_register(session)
     seats = charter.board_seats
@@ -80,7 +80,7 @@ def follow_setting(session: Session, charter: Charter) -> None:
 
 
 def _store(session: Session, new: Confirmation) -> Confirmation:
-    """Add a confirmation, and return the latest one. It replaces later ones on whose first day it is still valid."""
+    """Add a confirmation, and return the latest. A later one is kept only if the new one has lapsed by then."""
     register = settings_queries.get_board_register(session)
     kept = [
         each

@@ -1,8 +1,9 @@
 """The interface by which packages declare what must be handed over when a person leaves (*Någon slutar*).
 
 A duty is one kind of responsibility, such as open cases or meetings to convene. A package subscribes to ``duties`` with
-one :class:`Duty` for each person column that is declared ``points.OFFICE`` or ``points.AWAITED``. This module lists one
-person's open duties, and finds the people who have left with duties that nobody has taken over.
+one :class:`Duty` for each column that names who is responsible (``points.OFFICE``) or who must still act, as by signing
+(``points.AWAITED``). A person's *part* is her role in one such row, such as a guest's at a meeting. This module lists
+one person's open duties, and finds the people who have left with duties that nobody has taken over.
 """
 
 from collections.abc import Callable, Sequence
@@ -28,7 +29,7 @@ HELD = "held"
 
 
 class Slot(Protocol):
-    """Reads and sets a person's part in one row: her role in it, such as a guest's at a meeting, or None for none."""
+    """Reads and sets a person's part in one row. None means that she has no part in it."""
 
     def get(self, session: Session, row_id: int, person_id: int) -> str | None: ...
 
@@ -66,7 +67,7 @@ class Duty:
     # Without ``slot`` and ``subject`` it cannot be handed over, and ``advice`` says what to do instead.
     slot: Slot | None = None
     subject: type[Any] | None = None  # the model of ``row_id``, in whose audit log the handover is written
-    top_part: str = ""  # a successor who already has a part keeps it, unless this part is handed over
+    top_part: str = ""  # the highest role in a row; only it replaces a part that the successor already has
     outcomes: Sequence[Outcome] = (Outcome.WAIT, Outcome.DROP, Outcome.KEEP)  # the first is the fallback
     needs_login: bool = False  # the successor must have an account
     is_by_seat: bool = True  # it needs a successor as soon as the person's last seat ends

@@ -204,7 +204,8 @@ def _map_last_days(session: Session) -> dict[int, str | None]:
 def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Choices) -> None:
     """End the chosen seats and let substitutes step in.
 
-    To allow an undo, all seats' last days are compared before and after, and the differences are stored.
+    To allow an undo, ``departure.seat_changes`` gets an entry for each seat that changed. That of an ended or added
+    seat has its "id", and its last day "before" and "after". That of a deleted seat has its values under "removed".
     """
     last_day = departure.last_day
     before = _map_last_days(session)

@@ -33,7 +33,7 @@ def add_paragraph_pattern(
     """Let a body number its §§ in its own way from a year on (rule NUM).
 
     Raises:
-        DomainError: on ``pattern`` one that cannot be written with; on ``from_year``
+        DomainError: on ``pattern`` if it is invalid; on ``from_year``
             ``association.year_out_of_range``, ``association.pattern_exists``,
             ``association.numbers_given``.
     """
@@ -78,8 +78,8 @@ def check_default_pattern_change(session: Session, charter: domain.Charter) -> N
         DomainError: ``association.own_pattern_in_use`` on ``paragraph_pattern``.
     """
     current = settings_queries.get_charter(session)
-    readable = parse_pattern_fields(current.paragraph_pattern) is not None
-    if charter.paragraph_pattern == current.paragraph_pattern or not readable:
+    is_invalid = parse_pattern_fields(current.paragraph_pattern) is None  # it can then always be replaced
+    if charter.paragraph_pattern == current.paragraph_pattern or is_invalid:
         return
     used_series = [
         series
@@ -119,7 +119,8 @@ def set_next_numbers(session: Session, *, actor: Actor, next_numbers: Sequence[t
     for series, number in next_numbers:
         counter = counters.lock(session, series.counter)
         check_next_number(series, number, used=counter.used)
-        before, counter.said = counter.last + 1, number - 1
+        before = counter.last + 1
+        counter.said = number - 1  # the last number used, according to the office
         if number != before:
             change = f"från {series.format_number(before)} till {series.format_number(number)}"
             sentence = f"ändrade {series.label[0].lower()}{series.label[1:]} {change}"

@@ -60,13 +60,16 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> mo
 def add_newcomer(
     session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues, same_as: str = ""
 ) -> models.Seat:
-    """Add a person with a seat; raises as ``add_seat`` and ``find_or_create_person`` do."""
+    """Give a seat to a person whose name was typed in, creating the person unless she exists.
+
+    If existing people resemble her, a DomainError asks which of them she is. ``same_as`` is the office's answer.
+    """
     person_id = find_or_create_person(session, actor=actor, facts=facts, answer=same_as, is_typed=True)
     return add_seat(session, actor=actor, values=replace(values, person_id=person_id))
 
 
 def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValues) -> None:
-    """Change a seat; it is ended by its last day.
+    """Change a seat. To end it, set ``valid_to``.
 
     Raises:
         DomainError: as for ``add_seat``, and when nobody would be left at the office.
@@ -109,15 +112,16 @@ def is_seat_used(session: Session, seat: models.Seat) -> bool:
 
 
 def list_used_seat_holders(session: Session, seat_ids: Sequence[int]) -> list[str]:
-    """List the names of the holders of those seats that have already been used.
+    """List the holders' names for those of the seats that have been used, and so cannot be removed.
 
-    Actions by somebody who has another office seat are attributed to that seat.
+    A seat outside bodies is skipped if its holder also has an office seat that is not among ``seat_ids``, since that
+    seat accounts for her actions.
     """
     office = seat_queries.list_office_seats(session, clock.today())
     other_office_ids = {office_seat.person_id for office_seat in office if office_seat.id not in seat_ids}
     seats = (seat for seat_id in seat_ids if (seat := session.get(models.Seat, seat_id)))
-    needed = (seat for seat in seats if seat.body_id or seat.person_id not in other_office_ids)
-    return [seat.person.name for seat in needed if is_seat_used(session, seat)]
+    to_check = (seat for seat in seats if seat.body_id or seat.person_id not in other_office_ids)
+    return [seat.person.name for seat in to_check if is_seat_used(session, seat)]
 
 
 def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
