@@ -11,8 +11,8 @@ _ARENAS = 2  # Python runs one thread at a time, and each arena keeps what it ha
 def release_freed_blocks(min_bytes: int) -> None:
     """Let this process and its forks return a block of ``min_bytes`` or more as soon as it is freed.
 
-    Left to itself, glibc raises both limits above the largest block that it has seen freed. Each
-    thread's arena then keeps one such block for good. Other C libraries need no setting.
+    By default, glibc raises its mmap and trim thresholds above the largest block that it has seen freed. Each thread's
+    arena (memory pool) then keeps one such block for good. Other C libraries need no setting.
     """
     if mallopt := getattr(ctypes.CDLL(None), "mallopt", None):
         mallopt(_M_MMAP_THRESHOLD, min_bytes)

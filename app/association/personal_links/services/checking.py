@@ -90,7 +90,7 @@ def _leave_to_worker(session: Session, sha256: str) -> None:
 
 
 def read_uploads_ahead(contents: Iterable[bytes]) -> None:
-    """Do the parsing that storing any file needs: detect its type, and search it for links."""
+    """Check files for macros and links before the write lock is taken. Storing them reuses the cached results."""
     for content in contents:
         has_macros(content)
         if len(content) <= _LARGEST_UPLOAD_AT_ONCE:
@@ -98,7 +98,7 @@ def read_uploads_ahead(contents: Iterable[bytes]) -> None:
 
 
 def read_message_ahead(content: bytes) -> None:
-    """Do the parsing that storing a saved e-mail and its attachments needs."""
+    """Like ``read_uploads_ahead``, for a saved e-mail and its attachments."""
     _search(content, _SECONDS_FOR_A_MESSAGE)
     with suppress(emails.UnreadableMessage):
         read_uploads_ahead(file.content for file in emails.read_message(content).files)

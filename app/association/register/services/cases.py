@@ -92,7 +92,8 @@ def adopt_cases(session: Session, *, actor: Actor | None, cases: Sequence[domain
         adopted = [_add_earlier_case(session, actor, earlier_case) for earlier_case in cases]
     record_counts = zip(adopted, (len(earlier_case.records) for earlier_case in cases), strict=True)
     counters.start_series(session, {build_record_counter_name(case): last for case, last in record_counts if last})
-    for year, serial in dict(sorted(_parse_serials(session, adopted))).items():  # the highest of each
+    highest_serial_by_year = dict(sorted(_parse_serials(session, adopted)))
+    for year, serial in highest_serial_by_year.items():
         counters.continue_from(session, domain.build_counter_name(year), serial)
     return adopted
 
@@ -109,7 +110,7 @@ def _add_earlier_case(session: Session, actor: Actor | None, earlier: domain.Ear
     _add_case(session, actor, case)
     closed = f", där det avslutades {earlier.closed_on}" if earlier.closed_on else ""
     _record_audit(session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}")
-    if earlier.is_closed or closed:
+    if earlier.is_closed or earlier.closed_on:
         _transition(session, actor, case, domain.CaseEvent.CLOSE, "avslutade ärendet")
     for serial, facts in enumerate(earlier.records, start=1):
         add_record(session, actor, case, facts, (), moved_in=True, serial=serial)
@@ -204,10 +205,12 @@ def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
 def void_imported(
     session: Session, *, actor: Actor | None, case_ids: Collection[int] = (), record_ids: Collection[int] = ()
 ) -> None:
-    """Void mistakenly imported cases and records; rows stay, numbers are freed (O7).
+    """Void mistakenly imported cases and records (rule O7).
+
+    The rows are kept, with ``struck_at`` set. Each year's case counter stops counting the voided numbers.
 
     Raises:
-        DomainError: when a case has other records, or anything points at what is to be struck.
+        DomainError: when a case has other records, or another row refers to one of the cases or records.
     """
     case_in_use = queries.find_case_in_use(session, case_ids, record_ids)
     if case_in_use is not None:

@@ -28,7 +28,8 @@ def mark_case(
 ) -> None:
     """Mark a case or a record as confidential (rule O3), optionally unpublishing minutes.
 
-    With ``serial``, that record is marked instead of the case. The last two are a person's choices on the page.
+    With ``serial``, that record is marked instead of the case. ``unpublish`` and ``keep_published`` are the user's
+    choice for the published minutes that mention the case, and ``withdrawals`` for other places where it can be read.
 
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
@@ -38,7 +39,8 @@ def mark_case(
     if withdrawals:
         readers.withdraw(session, actor, marked, withdrawals)
     ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}
-    marked.confidentiality_provision, marked.confidentiality_authority = ground.values()
+    marked.confidentiality_provision = ground["provision"]
+    marked.confidentiality_authority = ground["authority"]
     marked.confidentiality_marked_on = mark.marked_on
     sentence, day = f"satte sekretessmarkering på {label}", mark.marked_on.isoformat()
     _record_audit(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)

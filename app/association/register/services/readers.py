@@ -15,7 +15,7 @@ from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import db, secrecy
 
 Rows = Mapping[str, Collection[int]]
-"""Ids by the name of their table, as ``secrecy.trace`` returns them."""
+"""Ids by table name: a row and everything that a mark on it would cover, such as a case's records and files."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,11 +63,11 @@ exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 """Answers with where any of the rows can be read outside the office, or has been e-mailed."""
 
 files_naming: QuestionHook[[Session, Collection[int]], Collection[int]] = QuestionHook()
-"""Returns the ids of files that mention these cases' contents, although ``secrecy.trace`` does not reach them."""
+"""Returns the ids of files that mention these cases' contents, but that a mark on the cases would not cover."""
 
 copies: QuestionHook[[Session, Rows], Rows] = QuestionHook()
-"""Returns the e-mails that repeat the rows' text, and under ``COPIED_TO_WEB`` the published minutes that do."""
-COPIED_TO_WEB = "published copy"
+"""Returns the ids of the e-mails and the published minutes into which the rows' text has been copied."""
+COPIED_TO_WEB = "published copy"  # the key of those minutes in ``Rows``, in place of a table name
 
 mark_set: Hook[[Session], None] = Hook()
 """Called when a case or a record has got a mark, to recheck what is public."""

@@ -49,10 +49,10 @@ def register_record(
     moved_in: bool = False,
     is_public: bool = False,
 ) -> Record:
-    """Register a record with its facts and files in a case (rule O2); today by default.
+    """Register a record with its files in a case (rule O2). ``content`` describes it, and ``dated`` defaults to today.
 
-    What is ``moved_in`` was registered elsewhere first, and is not late here. Set ``is_public``
-    only for a content without typed words: the public register shows it unreviewed.
+    ``moved_in`` marks a record imported from another register, which never counts as registered late. Set ``is_public``
+    only if ``content`` has no text that a user typed, since the public register then shows it unreviewed.
 
     Raises:
         DomainError: on ``dated``, ``counterpart`` or ``content``.
@@ -132,7 +132,7 @@ def add_record(
 
 
 def add_file(record: Record, file: FileVersion) -> None:
-    """Add a file that has been taken out of one which the record holds."""
+    """Add a file extracted from one of the record's files, such as the text of an e-mail."""
     record.files.append(RecordFile(file_version=file))
 
 

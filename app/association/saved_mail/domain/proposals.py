@@ -78,7 +78,9 @@ def _may_wrap_outside_mail(message: Message, office: Office) -> bool:
     if not office.has(message.sender):
         return False
     if _is_forward_by(office, message):
+        # A forward that was not unwrapped. It seems internal if it went to the office, or stayed within its domain.
         return any(map(office.has, message.to)) or all(map(office.shares_domain, office.list_outsiders(message)))
+    # A message from the office to itself, with an outsider as its Reply-To or as the author of the quoted text.
     quoted = quoting.read_quoted(message)
     writers = [*message.reply_to, *([quoted.sender] if quoted else [])]
     return bool(message.to) and all(map(office.has, message.to)) and not all(map(office.has, writers))
