@@ -73,6 +73,7 @@ def is_current(
         return False  # the person has left the board
     if any(_supersedes(later, election, today) for later in elections):
         return False
+    # An election that was only parsed from text is taken as outdated if a seat in the office has begun since.
     has_later_holder = any(seat.valid_from > election.first_day for seat in list_holders(seats, election.office, today))
     return election.is_certain or election.follows_entered_wording or not has_later_holder
 
@@ -82,7 +83,7 @@ def _supersedes(later: Election, election: Election, today: date) -> bool:
         return False
     if later.person_id is not None and later.person_id == election.person_id:
         return True
-    # There is only one chair, but a second vice chair need not replace the first.
+    # There is only one chair. There can be two vice chairs, so a new one supersedes only an uncertain election.
     return later.office is election.office and (later.office is Office.CHAIR or not election.is_certain)
 
 

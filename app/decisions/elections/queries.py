@@ -165,13 +165,14 @@ def _parse_elected(clause: str, seats: Sequence[SeatRow]) -> Iterator[_Elected]:
 
 
 def _is_first_day_known(stored: _Row) -> bool:
-    """Without a stated period, an election applies from the day of the meeting, provided that it lasted one day."""
+    """Without a stored day, the meeting's day applies, unless the period is only in words or the meeting spans days."""
     return stored.first_day is not None or not (stored.has_worded_term or stored.ends_on)
 
 
 @prepared
 def _select_clauses(*, since: date) -> Statement:
     """Select everything in one statement, since Översikt runs it on every visit."""
+    # A rättelse with ``first_page`` corrects attendance, place or time, and so changes no clause.
     is_open = CorrectionProposal.closed_at.is_(None) & CorrectionProposal.first_page.is_(None)
     has_open_proposal = exists().where(CorrectionProposal.paragraph_id == Paragraph.id, is_open)
     return (

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import WaitingMatter
 
 _record_audit = audit_log.Recorder("own_duty")
-_HORIZON = timedelta(days=180)
+_HORIZON = timedelta(days=180)  # occurrences due within this time can be acted on, and the first one after it
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,7 +197,8 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
     meeting_days = [m.held_on for m in agenda_queries.list_meetings_ahead(session, today) if m.body_id == duty.body_id]
     agenda_days = {number: domain.choose_agenda_day(day, meeting_days, today) for number, day in due_days.items()}
     for number, chain in queries.map_matters(session, duty).items():
-        is_too_early = len(chain) == 1 and not agenda_days.get(number)
+        was_postponed = len(chain) > 1  # by the board, so it stays in the queue however distant its due day
+        is_too_early = not was_postponed and not agenda_days.get(number)
         if chain[-1].waits and (number not in due_days or is_too_early):
             reason = "Uppgiften är gjord, avslutad eller flyttad."
             agenda_services.drop_matter(session, actor=None, waiting_id=chain[-1].id, reason=reason)
@@ -205,7 +206,7 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
     for number, day in agenda_days.items():
         if day is None:
             continue
-        matter = agenda_services.enqueue_matter(
+        matter = agenda_services.enqueue_matter(  # returns the existing matter if this origin is already queued
             session,
             actor=None,
             body_id=db.require(duty.body_id),
@@ -216,7 +217,7 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
             case_id=duty.case_id,
             origin=Origin(own_duty_id=duty.id, part=number),
         )
-        matter.not_before = date(day.year, day.month, day.day)
+        matter.not_before = date(day.year, day.month, day.day)  # a plain date, not a MeetingDate
         matter.told = f"Sista dag {format_day(due_days[number])}"
 
 

@@ -153,6 +153,7 @@ def register_version(session: Session, *, actor: Actor, document: GoverningDocum
     ruled_days = [signed.meeting_on for signed in list_signed(session, document.case_id) if signed.ruling]
     if decided_on in [document.meeting_on, *ruled_days]:
         raise DomainError("governing.in_minutes", field="decided_on")
+    # A pending proposal builds on the latest version, so only older ones may be added, or a first one.
     latest_decided_on = max((version.decided_on for version in document.versions), default=date.max)
     if document.proposed_file and decided_on >= latest_decided_on:
         raise DomainError("governing.proposed")
@@ -188,6 +189,7 @@ def remove_version(session: Session, *, actor: Actor, document: GoverningDocumen
 
 
 def _lock_for_proposal(session: Session, document: GoverningDocument) -> GoverningMatter:
+    """Lock the document, unless the board has begun to decide. A treatment is the case's item or § at one meeting."""
     matter = GoverningMatter(session, document)
     matter.lock()
     has_begun = any(

@@ -114,18 +114,19 @@ class GoverningMatter(Matter):
     def build_proposal(self) -> AgendaMatter:
         file = db.require(self.document.proposed_file)
         versions = [item.ruling["version"] for item in earlier.list_for_case(self.session, self.case_id) if item.ruling]
+        was_on_agenda = any(version.startswith(f"{file.document_id}:") for version in versions)
         return AgendaMatter(
             self.case_id,
             self.title,
             papers=(MatterPaper(f"{self.title}, förslag", file.id),),
             ruling=self._build_adoption(self.document.proposed_from, self.version),
-            starts_anew=not any(version.startswith(f"{file.document_id}:") for version in versions),
+            starts_anew=not was_on_agenda,  # a new proposal inherits nothing from the case's last agenda item
         )
 
     def list_effects(self) -> list[Effect]:
         """Return the adoption made by the last deciding §.
 
-        Return nothing while a new proposal is pending, or a rättelse of that § could adopt the new proposal.
+        Return nothing while a new proposal is pending. Otherwise, correcting that § could adopt the new proposal.
         """
         record_id = None if self.is_undecided else self.document.settled_record_id
         return [
@@ -170,7 +171,7 @@ class GoverningMatter(Matter):
         replace_ruling(self.session, actor, item, ruling)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
-        self.document.meeting_on = date(held_on.year, held_on.month, held_on.day)
+        self.document.meeting_on = date(held_on.year, held_on.month, held_on.day)  # a plain date, not a MeetingDate
 
     def on_left(self, actor: Actor | None) -> None:  # noqa: ARG002
         self.document.meeting_on = None

@@ -99,11 +99,13 @@ def list_case_appeals(session: Session, case_id: int) -> Sequence[Appeal]:
     return _list_appeals(session, Appeal.case_id == case_id)
 
 
+# A ``SignedRuling`` without content only says that its § does not decide the matter.
 _IS_APPLIED_RULING = (
     (SignedRuling.case_id == Appeal.case_id) & SignedRuling.content.is_not(None) & SignedRuling.applied_at.is_not(None)
 )
 _IS_AGAINST_RULING = exists().where(_IS_APPLIED_RULING, SignedRuling.record_id == Appeal.record_id)
-# A later ruling exists. After a decision between meetings, a delegated or urgent one is only a correction.
+# The case has a ruling later than the appealed decision. If that decision was made between meetings (it has no §), a
+# later delegated or urgent decision only corrects it, and does not count.
 _IS_DECIDED_ANEW = exists().where(
     _IS_APPLIED_RULING,
     SignedRuling.record_id > Appeal.record_id,
@@ -245,7 +247,7 @@ def _find_waiting_corrections(session: Session, record_id: int, reference: str) 
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
         .join(CorrectionProposal, CorrectionProposal.paragraph_id == Paragraph.id)
         .where(Paragraph.record_id == record_id, CorrectionProposal.closed_at.is_(None))
-        .where(CorrectionProposal.first_page.is_(None))
+        .where(CorrectionProposal.first_page.is_(None))  # not a rättelse of attendance, place or time
     )
     for day, number in session.execute(statement):
         yield Doubt(DoubtKind.CORRECTION, reference, "correction.waiting", {"day": day, "number": number})

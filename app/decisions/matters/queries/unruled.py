@@ -20,7 +20,7 @@ def list_caseless(session: Session, body_id: int, meeting_id: int | None) -> Seq
         select(Paragraph, Meeting)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .where(Meeting.body_id == body_id, Meeting.state.in_(sorted(ATTESTED)) | minutes.is_attested_immediately())
-        .where(Paragraph.case_id.is_(None), Paragraph.standing.in_(OPEN_PARTS))
+        .where(Paragraph.case_id.is_(None), Paragraph.standing.in_(OPEN_PARTS))  # not the opening and the like
         .options(selectinload(Paragraph.clauses))
         .order_by(Paragraph.id)
     )
@@ -30,10 +30,11 @@ def list_caseless(session: Session, body_id: int, meeting_id: int | None) -> Seq
 
 
 def list_unconfirmed_clauses(session: Session, paragraph_id: int) -> list[str]:
-    """List a §'s free-text clauses, unless it has a ruling or the secretary has confirmed what they mean."""
+    """List a §'s free-text clauses, unless it has a ruling or the secretary has confirmed that they change nothing."""
     facts = minutes.load_minutes(session, minutes.get_paragraph(session, paragraph_id).meeting_id)
     paragraph = facts.by_id(paragraph_id)
     confirmation = paragraph.draft.confirmation
+    # She has confirmed either that an earlier decision stands, or that the § does not decide the matter.
     is_confirmed = confirmation and (confirmation.upholds or DECIDES_NOTHING in confirmation.statement)
     if paragraph.ruling or is_confirmed:
         return []

@@ -32,10 +32,10 @@ def describe_missing_quorum(
     place = paragraph.place
     day = facts.day_of(place)
     former_ids = unseated.collect_former_ids(seats, day)
-    table = facts.table
+    table = facts.table  # who served at each §; a substitute serves in a vacant seat only if there are seats enough
     if 2 * unseated.count_lawfully_serving(table, place, former_ids) <= facts.seats:
-        # The registered number of seats may have changed since the meeting. Recount with a seat for every attendee,
-        # so that a substitute who was minuted as serving in a vacant seat still counts.
+        # The registered number of seats may have changed since the meeting. Rebuild the table with room for everybody,
+        # so that every substitute minuted as serving counts. The quorum is still measured against ``facts.seats``.
         table = replace(facts, seats=len(facts.attendees)).table
     serving = unseated.count_lawfully_serving(table, place, former_ids)
     if 2 * serving > facts.seats or not needs_quorum(facts, paragraph):

@@ -27,6 +27,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.minutes import queries as minutes
 
+_INVARIANT = "I3"  # the ruling in effect comes from the deciding body's latest § on the matter
+
 
 def list_unruled(session: Session) -> list[FindingCandidate]:
     """List the signed §§ that may decide on an application or a grant, and have no ruling. Read-only."""
@@ -49,7 +51,9 @@ def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[FindingC
 
 def _build_candidate(case: FundingCase, paragraph_id: int, sentence: str) -> FindingCandidate:
     """Use the same identity for §§ with and without a case, so that linking a § does not create a second finding."""
-    return FindingCandidate(FindingKind.LATER_PARAGRAPH, "I3", sentence, case.case_id, paragraph_id, "unruled")
+    return FindingCandidate(
+        FindingKind.LATER_PARAGRAPH, _INVARIANT, sentence, case.case_id, paragraph_id, source="unruled"
+    )
 
 
 def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[FindingCandidate]:
@@ -76,12 +80,12 @@ def _is_handled_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
         return True
     if unruled.has_applied_ruling(matter.session, signed.record_id) or lifecycle.has_later_ruling(matter, signed):
         return True
-    # Either a ruling from this § or a later one is in effect, or this is a text-only § that follows a decision.
-    # The check in ``legacy`` reports the latter.
-    return any(
-        effect.record_id >= signed.record_id or (signed.text_only and not effect.ruling.verdict.postpones)
-        for effect in matter.list_effects()
-    )
+    for effect in matter.list_effects():
+        if effect.record_id >= signed.record_id:
+            return True  # a ruling from this § or a later one is in effect
+        if signed.text_only and not effect.ruling.verdict.postpones:
+            return True  # a text-only § after a decision is reported by ``services.legacy``
+    return False
 
 
 def _check_caseless(

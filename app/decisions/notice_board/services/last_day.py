@@ -51,20 +51,20 @@ def notify_all_registrars(session: Session) -> None:
 
 
 def _list_boards_to_notify(session: Session, version_id: int, period: domain.AppealPeriod) -> list[NoticeBoard]:
-    """List the notice boards whose registrar must be sent the period's current last day."""
-    if not period.by_members:
+    """List the notice boards whose registrar expects another last day than the period's, and must be notified."""
+    if not period.by_members:  # the period is not counted from the members' boards
         return []
-    notified_days: dict[int, date | None] = queries.map_notified_days(session, version_id)
+    expected_days: dict[int, date | None] = queries.map_notified_days(session, version_id)
     for posting in queries.list_version_postings(session, version_id):
-        if posting.broken_at:
+        if posting.broken_at:  # it was not shown for the whole time, and does not count
             continue
         if posting.taken_down_at:
-            notified_days.pop(posting.notice_board_id, None)
+            expected_days.pop(posting.notice_board_id, None)
         else:  # a registrar who was given no day counts three weeks from her own notice
-            notified_days.setdefault(posting.notice_board_id, posting.last_day)
+            expected_days.setdefault(posting.notice_board_id, posting.last_day)
     today = clock.today()
     board_ids = {
-        board_id for board_id, day in notified_days.items() if domain.must_notify_registrar(day, period.last_day, today)
+        board_id for board_id, day in expected_days.items() if domain.must_notify_registrar(day, period.last_day, today)
     }
     boards = organisation.list_notice_boards(session, today) if board_ids else []
     return [board for board in boards if board.id in board_ids and board.registrar_email]
