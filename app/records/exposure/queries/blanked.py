@@ -40,7 +40,8 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
         _is_about("circulation", list(_iter_attached_circulation_ids(session, rows))),
     )
     messages = session.execute(_select_recipients().where(_IS_BLANKED, is_wanted))
-    # A recipient is carried over to a revised summons with the same e-mail.
+    # Keep one receipt for each e-mail: the join repeats it if its recipient was carried over to a revised summons.
+    # A WITHHELD e-mail had no typed text and no file, so it disclosed nothing.
     receipts = {row.id: _build_receipt(row) for row in messages if row.clearance is not Clearance.WITHHELD}
     return list(receipts.values())
 

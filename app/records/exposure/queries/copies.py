@@ -72,8 +72,12 @@ def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> I
 
 
 def has_unreviewed_ground(session: Session, version: PublishedVersion, source: Passage) -> bool:
-    """Return whether the passage has a confidentiality mark that was not reviewed when these minutes were published."""
-    if source.kind is PassageKind.MASK:  # a mask in the same minutes takes effect when they are published again
+    """Return whether the passage has a mark in spite of which nobody has approved publishing a § of this meeting.
+
+    A ``ShownParagraph`` is such an approval. A masked passage counts only if it is in other minutes, since a mask in
+    these takes effect when they are published again.
+    """
+    if source.kind is PassageKind.MASK:
         return session.get_one(Masking, source.row_id).minutes_version_id != version.minutes_version_id
     statement = select(ShownParagraph.mark_table, ShownParagraph.mark_id).join(Paragraph)
     shown = session.execute(statement.where(Paragraph.meeting_id == version.minutes_version.meeting_id)).all()

@@ -47,16 +47,11 @@ class _Check:
 
     def iter_findings(self) -> Iterator[Finding]:
         session = self.session
-        grounds_by_file_id = secrecy.map_grounds(session, FileVersion)
-        files = select(FileVersion.id, FileVersion.sha256).where(FileVersion.id.in_(grounds_by_file_id))
-        for file_id, sha256 in session.execute(files):
-            self.file_grounds.setdefault(sha256, set()).update(grounds_by_file_id[file_id])
+        grounds_by_file_id = self._load_file_grounds()
+        # The three ways of disclosure: published minutes, the public lists of grants, and e-mail.
         version_grounds = secrecy.map_grounds(session, PublishedVersion)
         listed_grounds = web.list_secret_listed_grounds(session)
-        rows = {kind: secrecy.map_grounds(session, kind) for kind in ("summons", "minutes_version", "extract")}
-        receipts = list_receipts(session, rows | {FileVersion.__tablename__: grounds_by_file_id})
-        # E-mail from 1.0.0 or earlier has no clearance.
-        old_receipts = [receipt for receipt in receipts if receipt.clearance is None and _needs_checking(receipt)]
+        old_receipts = self._list_old_receipts(grounds_by_file_id)
 
         # Building a topic is slow, so it is done only for the grounds of something that was sent or shown.
         suspect_grounds: set[Ground] = set()
@@ -71,13 +66,28 @@ class _Check:
         yield from self._iter_other_versions(version_grounds)
         yield from self._iter_other_files(old_receipts)
 
+    def _load_file_grounds(self) -> dict[int, list[Ground]]:
+        """Fill in ``file_grounds``, and return the same grounds by file id."""
+        grounds_by_file_id = secrecy.map_grounds(self.session, FileVersion)
+        files = select(FileVersion.id, FileVersion.sha256).where(FileVersion.id.in_(grounds_by_file_id))
+        for file_id, sha256 in self.session.execute(files):
+            self.file_grounds.setdefault(sha256, set()).update(grounds_by_file_id[file_id])
+        return grounds_by_file_id
+
+    def _list_old_receipts(self, grounds_by_file_id: dict[int, list[Ground]]) -> list[Receipt]:
+        """List the e-mails with a confidential document from 1.0.0 or earlier, known by their lack of a clearance."""
+        rows = {kind: secrecy.map_grounds(self.session, kind) for kind in ("summons", "minutes_version", "extract")}
+        receipts = list_receipts(self.session, rows | {FileVersion.__tablename__: grounds_by_file_id})
+        return [receipt for receipt in receipts if receipt.clearance is None and _needs_checking(receipt)]
+
     def _check_topic(self, topic: Topic, listed_grounds: dict[int, set[Ground]]) -> Finding | None:
+        """Return a finding if the topic was in published minutes, in the lists of grants, or in an old e-mail."""
         showings = web.list_showings(self.session, topic.paragraph)
         exposed = [
             showing.version for showing in showings if not showing.is_wholly_masked and showing.grounds & topic.grounds
         ]
         self.covered.update((version.id, ground) for version in exposed for ground in topic.grounds)
-        # If minutes show the § unmasked and do not inherit one of its grounds, a person has waived that ground.
+        # Minutes that show the § unmasked are confidential on all its grounds, except those that a person has waived.
         waived_grounds = {
             ground for showing in showings if not showing.has_masks for ground in topic.grounds - showing.grounds
         }
@@ -98,7 +108,7 @@ class _Check:
             message_ids=frozenset(receipt.message_id for receipt in receipts),
         )
 
-    def _list_unapproved_receipts(self, topic: Topic, grounds: frozenset[Ground]) -> list[Receipt]:
+    def _list_unapproved_receipts(self, topic: Topic, unwaived_grounds: frozenset[Ground]) -> list[Receipt]:
         """List the e-mails that disclosed the topic without approval, and mark the topic's files as covered."""
         session = self.session
         files = select(FileVersion.sha256).where(FileVersion.id.in_(topic.rows["file_version"]))
@@ -114,7 +124,8 @@ class _Check:
         paragraph_id = topic.paragraph.id if topic.paragraph else None
         unapproved = []
         for receipt in receipts:
-            if topic.grounds and not self._disclosed_any(receipt, grounds, checksums):
+            # A topic that was removed from the agenda has no grounds left, so none of its e-mails is skipped here.
+            if topic.grounds and not self._disclosed_any(receipt, unwaived_grounds, checksums):
                 continue
             if not reasons.has_approval(session, receipt, topic.grounds, checksums, paragraph_id):
                 unapproved.append(receipt)

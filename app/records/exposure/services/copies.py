@@ -37,6 +37,7 @@ def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
     """Return the ids of the published minutes and e-mails that repeat the rows' text, for the page that sets a mark."""
     passages = [passage for passage in iter_passages_of(session, rows) if passage.kind is PassageKind.SENTENCE]
     published = copies.map_published_copies(session, passages)
+    # These also include the annex titles that the minutes list, which are then sought in the e-mail too.
     sources = [copy.source for version_copies in published.values() for copy in version_copies]
     linked_ids = rows.get("published_version", ())
     return {
@@ -53,6 +54,7 @@ def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[Publi
         marked = [copy for copy in version_copies if copies.has_unreviewed_ground(session, version, copy.source)]
         if marked:
             review = publishing.load_masking_review(session, version.minutes_version.meeting_id)
+            # The reviewer may have approved these very words when masking the minutes.
             if unapproved := [copy for copy in marked if not review.lets_stand(copy.path, copy.text)]:
                 unreviewed[version] = unapproved
     return unreviewed
@@ -113,9 +115,9 @@ def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Ite
         # A file that is confidential itself is reported by ``queries.findings``.
         if receipt is None or copy.sha256 in confidential_files or _is_permitted(session, receipt, copy):
             continue
-        for ground in secret_text.list_marks(session, copy.source)[:1]:
-            if not reasons.is_before_ground(session, receipt, ground):
-                message_ids_by_ground.setdefault(ground, set()).add(copy.message_id)
+        marks = secret_text.list_marks(session, copy.source)  # a copy is reported once, under its first mark
+        if marks and not reasons.is_before_ground(session, receipt, marks[0]):
+            message_ids_by_ground.setdefault(marks[0], set()).add(copy.message_id)
     for ground, ids in message_ids_by_ground.items():
         number = find_case_number(session, ground.table, ground.row_id)
         reference = f"Text med sekretess ur ärende {number}" if number else "Text med sekretess"
@@ -126,6 +128,7 @@ def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy) -> bool:
     """Return whether the e-mail was approved, is about the confidential matter itself, or is an automatic notice."""
     if receipt.clearance is Clearance.APPROVED or secrecy.list_grounds_of(session, *receipt.subject):
         return True
-    if copy.sha256:
+    if copy.sha256:  # the copy is in an attachment
         return bool(screening.list_copy_approvals(session, copy.sha256))
-    return receipt.subject[0] != "office_message"
+    subject_type, _ = receipt.subject
+    return subject_type != "office_message"  # e-mail that the office wrote itself; the rest counts as automatic
