@@ -1,4 +1,8 @@
-"""Queries about initiatives and their owners, in a deterministic order."""
+"""Queries about initiatives (insatser), and about who may see them.
+
+An initiative has no list of people of its own. Its *owner's side* is the collaborators on the applications of its
+current owner, the organisation that runs it. An own project has no application, and so no such people.
+"""
 
 from collections.abc import Mapping, Sequence
 from datetime import date
@@ -45,7 +49,8 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
 def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
     """List initiatives, unfinished first; only the actor's own unless ``everything``.
 
-    An own project that is not described is listed while it has money, as its name may be left from a draft.
+    An own project is created as soon as a budget names it, perhaps only in a draft. Until the office has described it,
+    it is therefore listed only if it has money budgeted or booked last year or later.
     """
     today = clock.today()
     is_over = Initiative.application_id.is_(None) & Initiative.case_id.is_not(None) & (Initiative.ends_on < today)
@@ -71,7 +76,7 @@ def list_with_extensions(session: Session, *where: ColumnElement[bool]) -> Seque
 
 
 def list_standing(session: Session, year: int) -> Sequence[Initiative]:
-    """List the unfinished initiatives whose decision is a year's budget."""
+    """List a year's unfinished standing initiatives: those that each year's budget funds, without an application."""
     return list_with_extensions(session, Initiative.budgeted_from <= year, Initiative.state.not_in(FINISHED_STATES))
 
 
@@ -104,9 +109,10 @@ def select_signed_applications() -> Subquery:
 
 
 def _select_owner_side_applications() -> Subquery:
-    """Build a subquery of the current owner's applications, whose writers are its side.
+    """Build a subquery of the signed applications whose collaborators make up each initiative's owner's side.
 
-    Other short changes only borrow the people, so that one who leaves is removed only once.
+    They are the last change of owner, if any, and the full applications after it. Other changes (those with a
+    ``TOPIC``) only reuse these people. They are left out, so that a person who leaves need be removed only once.
     """
     signed = select_signed_applications()
     taken_over = (
@@ -173,7 +179,7 @@ def select_own_ids(condition: ColumnElement[bool]) -> Select[int]:
 def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
     """Return the ids of confidential initiatives whose text the actor may not read (rule O3).
 
-    It is open to the register's readers, and to the writers on the initiative's owner's side.
+    The text is closed to all but the register's readers and those on the owner's side who may write.
     """
     if actor.may(READ_REGISTER):
         return frozenset()

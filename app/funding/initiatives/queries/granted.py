@@ -90,12 +90,14 @@ def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dic
         for initiative_id, keys in ids.items()
     }
     for initiative in initiatives:
-        is_ended_team = initiative.budgeted_from and initiative.state in FINISHED_STATES
-        if is_ended_team and not any(day.final for day in days[initiative.id]):
+        # A standing initiative (funded by each year's budget) may have no final report agreed. Once it has finished,
+        # a final report replaces its last one.
+        is_finished_standing = initiative.budgeted_from and initiative.state in FINISHED_STATES
+        if is_finished_standing and not any(day.final for day in days[initiative.id]):
             ends_on = initiative.agreed_ends_on or initiative.ends_on
             due_on = ends_on + timedelta(days=get_charter(session).final_report_days)
             days[initiative.id][-1:] = [ReportDayRow(due_on, final=True)]
-        if initiative.agreed_ends_on:
+        if initiative.agreed_ends_on:  # set only if it was ended early, on ``ends_on``
             days[initiative.id] = _bring_final_report_forward(
                 days[initiative.id], initiative.ends_on, initiative.agreed_ends_on
             )
@@ -130,8 +132,8 @@ def list_planned_payments(session: Session, initiative: Initiative) -> list[Plan
 def list_granted_lines(session: Session, initiative: Initiative) -> tuple[GrantedLine, ...]:
     """List the öre granted per cost and year, after all changes, cuts and carry-overs.
 
-    It is the budget that both parties have signed, less what revised decisions have cut; each year
-    adds up to what §§ have granted.
+    Start from the signed budgets, subtract the cuts made by revised decisions, and apply the money carried between
+    years. Each year's total then equals the amount that the board has granted.
     """
     agreements = list_signed_agreements(session, initiative)
     cuts: Counter[Line] = Counter()
@@ -143,9 +145,10 @@ def list_granted_lines(session: Session, initiative: Initiative) -> tuple[Grante
 
 
 def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
-    """Sum, by line, the office's budget moves that later agreements have absorbed.
+    """Sum, by budget line, the money that the office has moved between lines and that signed budgets already include.
 
-    They are those from before a change was begun, and what its budget has beyond its §.
+    The caller subtracts it, so that no move counts twice. Each signed change includes the moves made before it was
+    applied for (``change.moved``), and later ones: the difference between its signed budget and the board's decision.
     """
     moves: Counter[Line] = Counter()
     for extension in initiative.extensions:

@@ -57,8 +57,8 @@ def list_public_in_year(session: Session, year: int) -> list[Initiative]:
 def list_secret_names(session: Session) -> frozenset[str]:
     """Return the names that nothing public may print (rule O3).
 
-    They are those of the initiatives that are not open, of the applications that are secret, and of the grants that
-    the minutes mask.
+    They are the names of confidential applications and own projects, of grants whose names are masked in the minutes,
+    and of the initiatives that those belong to.
     """
 
     def load() -> frozenset[str]:
@@ -123,13 +123,17 @@ def list_names_with_case_ids(session: Session) -> list[tuple[int, str]]:
 
 
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:
-    """List the grant and initiative names of one case, or of all confidential cases."""
+    """List the names of the applications and initiatives in one case or, given None, in all confidential cases.
+
+    The statement is a UNION of applications and own projects. ``place`` is the row's id, used only for sorting.
+    """
     application, signed = models.Application, select_signed_applications()
-    first = aliased(application)
+    first = aliased(application)  # the application that the initiative began with
     secret = secrecy.select_provisions(Case)
     provision = func.coalesce(secret.c.provision, "").label("provision")
     is_wanted = Case.number == case_number if case_number else secret.c.id.is_not(None)
-    # An own project had its name before its case, and since when is not known.
+    # An own project had its name before it got a case, so it is selected like an imported grant: ``created_at`` is
+    # NULL, ``moved_in`` is true and ``extends_id`` is NULL.
     own_projects = (
         select(Initiative.name, Initiative.name, Case.number, provision, Case.opened_on)
         .add_columns(null(), true(), null(), Initiative.id, Initiative.former_names)
@@ -161,5 +165,5 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
 
 
 def _get_first_day(row: Any) -> date:
-    """Return the day when the name came into use. For one that is older than the row, that is not known."""
+    """Return the day when the name came into use. It is unknown (``date.min``) for an import or an extension."""
     return date.min if row.moved_in or row.extends_id else min(row.opened_on, clock.local_date(row.created_at))

@@ -1,4 +1,4 @@
-"""Queries about the summons to a group's meeting: its points, guests and recipients."""
+"""Queries about the summons to a group's meeting: its points (agenda items), guests and recipients."""
 
 from collections.abc import Sequence
 from datetime import date, timedelta
@@ -56,7 +56,7 @@ def find_summons(session: Session, meeting_id: int) -> GroupSending | None:
 
 
 def is_email_outdated(session: Session, message: OutboxMessage) -> bool:
-    """Whether a later sending or a move has overtaken an e-mail about a group's meeting."""
+    """Return whether something newer has been sent about the e-mail's meeting, or the meeting has changed day."""
     if message.subject_type != GroupSending.__tablename__:
         return False
     sending = session.get_one(GroupSending, message.subject_id)
@@ -71,6 +71,7 @@ def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:
 
 
 def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeting]:
+    """List the summoned meetings that are still to come, and the recent ones whose notes have yet to be sent."""
     return execute(session, _select_summoned(today=today, since=today - NOTES_TASK_TERM)).scalars().all()
 
 
@@ -87,4 +88,5 @@ def _may_need_sending(today: date, since: date) -> ColumnElement[bool]:
         exists().where(GroupPoint.meeting_id == GroupMeeting.id),
         ~HAS_NOTES,
     )
-    return and_(GroupMeeting.calendar_sequence > 0, or_(GroupMeeting.held_on >= today, lacks_notes))
+    is_summoned = GroupMeeting.calendar_sequence > 0
+    return and_(is_summoned, or_(GroupMeeting.held_on >= today, lacks_notes))
