@@ -1,4 +1,4 @@
-"""Records and removes the adjournments of a meeting. ``adjourning`` continues one on another day."""
+"""Records and removes adjournments. One to another day (``resumes_on``) is recorded by ``services.adjourning``."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def _validate_adjournment(session: Session, meeting: Meeting, minutes: Minutes, 
 
 
 def _to_break(row: Adjournment) -> Break:
-    return Break(0, 0, row.starts_at, row.ends_at)
+    return Break(id=0, place=0, starts_at=row.starts_at, ends_at=row.ends_at)  # only the times are needed here
 
 
 def _format_adjournment(row: Adjournment) -> str:
@@ -92,7 +92,7 @@ def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meetin
 
 
 def delete_adjournment(session: Session, meeting: Meeting, adjournment: Adjournment) -> None:
-    """Delete an adjournment. If it was to another day, the meeting gets back the last day that it had."""
+    """Delete an adjournment. If it was to another day, update the day on which the meeting ends."""
     session.delete(adjournment)
     session.flush()
     if adjournment.resumes_on:
@@ -100,7 +100,7 @@ def delete_adjournment(session: Session, meeting: Meeting, adjournment: Adjournm
 
 
 def follow_adjournments(session: Session, actor: Actor | None, meeting: Meeting, planned_ends_on: date | None) -> None:
-    """Give the meeting the day and time of its last resumption, or without one the last day that it had."""
+    """Make the meeting end on the day of its last resumption, or on ``planned_ends_on`` if there is none."""
     rows = writing.list_day_adjournments(session, [meeting.id])
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         meeting.ends_on = rows[-1].resumes_on if rows else planned_ends_on

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-(_PROPOSED,) = agenda.default_proposal(StandingPart.ATTESTERS, "")
+(_PROPOSED,) = agenda.default_proposal(StandingPart.ATTESTERS, "")  # the agenda's clause, before anybody is named
 
 
 def set_duties(
@@ -42,8 +42,9 @@ def set_duties(
 ) -> None:
     """Set the chair, the secretary and the attesters, by the ids of their roster rows.
 
-    The § where the attesters are elected names them, unless somebody has written another decision
-    there. Once they are settled, the lock warns of a change unless ``is_slip`` says that the record was wrong.
+    The attesters' names are written into the § that elects them, unless another decision has been typed there.
+    If any of these people is replaced after the meeting has moved on from that §, freezing the minutes gives a warning.
+    ``is_slip`` clears the warning: the secretary states that the change only corrects a clerical error.
 
     Raises:
         DomainError: on ``chair``, ``secretary`` or ``attesters`` (rule ATT: nobody signs twice).
@@ -92,7 +93,7 @@ def _check_duties(chair: Attendance | None, secretary: Attendance | None, attest
 
 
 def _comes_later(row: Attendance) -> bool:
-    """Return whether a person has an exception that makes them present at some §."""
+    """Return whether a person who is marked as absent arrives later, or attends some §§."""
     return any(c.kind in {ChangeKind.ARRIVED, ChangeKind.PRESENT} for c in row.changes)
 
 

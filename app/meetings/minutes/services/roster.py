@@ -35,6 +35,7 @@ _CHAIRING_CAPACITIES = (Capacity.CHAIR, Capacity.VICE_CHAIR)
 
 
 def seat_coming_substitutes(session: Session, meeting: Meeting, roster: Sequence[Attendance]) -> None:
+    """Let the substitutes who will attend, and who replace nobody, serve in their own member's vacant seats."""
     coming = {row.id for row in roster if row.capacity is Capacity.SUBSTITUTE and row.present and not row.replaces_id}
     if coming:
         seat_in_own_vacancies(session, meeting, coming)
@@ -115,16 +116,20 @@ def _build_member_attendance(seat: seat_queries.SeatRow) -> Attendance:
 
 def seats_differ(seats: Sequence[seat_queries.SeatRow], facts: MinutesFacts) -> bool:
     """Return whether the roster's members differ from the seats of the meeting's day."""
-    capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)} | _map_kept_capacities(
-        seats, facts
-    )
+    # Reversed, so that a person with two seats gets the first, which ranks highest.
+    capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
+    capacities_by_person |= _map_kept_capacities(seats, facts)
     return capacities_by_person != {
         p.person_id: p.capacity for p in facts.attendees if p.capacity not in NON_MEMBER_CAPACITIES
     }
 
 
 def _map_kept_capacities(seats: Sequence[seat_queries.SeatRow], facts: MinutesFacts) -> dict[int, Capacity]:
-    """Map the ledamöter to the roles that they came with, if this meeting's own election may have changed the seats."""
+    """Map the ledamöter to their present capacities in the roster, if this meeting has a signed election; else {}.
+
+    An election of chair or vice chair that is attested immediately can change the seats on the meeting's own day. The
+    roster must still show the capacities that people had at the opening.
+    """
     signed_clauses = [
         clause for paragraph in facts.paragraphs if paragraph.immediate_version for clause in paragraph.clauses
     ]
