@@ -1,6 +1,7 @@
 """Hooks through which the register and the meetings ask the areas above them, and the functions that ask.
 
-Those areas answer in the same transaction, by subscribing in their ``wiring.py``.
+Those areas subscribe in their ``wiring.py``, and run in the caller's transaction. An ``int`` argument is a case's id
+unless the hook says otherwise. The hooks concern the register's pages, links to decisions, agendas, and secrecy marks.
 """
 
 from __future__ import annotations
@@ -23,48 +24,46 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] = Hook()
-"""Called when a board's decision has come back to its case, in the same transaction."""
+"""Called when a signed § has been registered in its case."""
 
 case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook()
-"""Answers with what other packages show a person on the case's page."""
+"""Returns a package's panel of links for the case's page."""
 
-# Ask for the ids of the cases that keep a meeting's own records, and of those in which something
-# has come in that the office has yet to register.
 meeting_cases: Hook[[], Select[int]] = Hook()
+"""Selects the ids of the cases that hold a meeting's own records."""
+
 unregistered_cases: QuestionHook[[], Select[int | None]] = QuestionHook()
+"""Selects the ids of the cases with an incoming document that the office has yet to register."""
 
 waiting_post: QuestionHook[[Session, Actor], int] = QuestionHook()
-"""Answers with how many messages wait for a person in Inkommet."""
+"""Returns the number of messages that wait for the user in the inbox (Inkommet)."""
 
 case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook()
-"""Answers with what open cases wait for, by their ids."""
+"""Returns the deadlines of open cases, by case id."""
 
 matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook()
-"""Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""
+"""Returns a package's panel of links for the sidebar of the case's agenda item or §."""
 
 
 decisions_published: Hook[[Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]] = Hook()
-"""Answers with where everybody reads the decisions that are published, of those asked for."""
+"""Maps each of the decisions that is published to the URL of its public page."""
 
 decisions_read: Hook[[Session, Actor, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]] = Hook()
-"""Answers with where somebody reads decisions in the minutes, of those that she may read there."""
+"""Maps each of the decisions to its URL in the minutes, if the user may read them."""
 
 
 matters_waiting: Hook[[Session], tuple[domain.AgendaMatter, ...]] = Hook()
-"""Answers with the cases that are ready for the board and stand on no agenda, the oldest first."""
+"""Returns the cases that are ready for the board and are on no agenda, the oldest first."""
 
 matter_called: Hook[[Session, Actor, int, int], bool] = Hook()
-"""Puts a waiting case (its id) on the agenda of a meeting (its id) as whoever has it would do.
-
-Answers whether the case was waiting there.
-"""
+"""Gets a case id and a meeting id. The package in which the case waits puts it on that agenda, and returns True."""
 
 
 treatment_changed: Hook[[Session, Actor | None, int], None] = Hook()
-"""Called when a case (its id) may have come onto or left an agenda, or got another day."""
+"""Called when a case may have been added to or removed from an agenda, or its meeting may have changed day."""
 
 matter_of_case: Hook[[Session, int], RuledMatter | None] = Hook()
-"""Answers with the application, budget or document that a case (its id) is about."""
+"""Returns the application, budget or document that the case is about, if the package has it."""
 
 
 def find_matter(session: Session, case_id: int | None) -> RuledMatter | None:
@@ -72,7 +71,7 @@ def find_matter(session: Session, case_id: int | None) -> RuledMatter | None:
 
 
 funding_cases: QuestionHook[[Session], list[FundingCase]] = QuestionHook()
-"""Answers with the cases of applications and imported grants, the oldest first."""
+"""Returns the cases of applications and imported grants, the oldest first."""
 
 
 def list_funding_cases(session: Session) -> list[FundingCase]:
@@ -84,19 +83,19 @@ def find_funding_case(session: Session, case_id: int) -> FundingCase | None:
 
 
 signed_copies: QuestionHook[[Session, Sequence[int]], Mapping[int, FileVersion]] = QuestionHook()
-"""Answers with the documents that have the signatures in, by the registered file (its id)."""
+"""Maps the ids of registered files to their copies that include the signatures."""
 
 recusal_hints: Hook[[Session, Collection[int]], Mapping[int, Sequence[domain.RecusalHint]]] = Hook()
-"""Answers with who may be recused in some cases and why, by case id (rules K12, K13)."""
+"""Returns the people who may be recused in the cases, with the reasons, by case id (rules K12, K13)."""
 
 published_minutes: QuestionHook[[Session, Case], list[str]] = QuestionHook()
-"""Answers with the titles of the minutes on the web that tell of a case."""
+"""Returns the titles of the published minutes that mention the case."""
 
 unpublish_minutes: Hook[[Session, Actor, Case], None] = Hook()
-"""Takes those minutes off the web, since the case has been marked (rule O3)."""
+"""Unpublishes the minutes that mention the case, since it has been marked as confidential (rule O3)."""
 
 keep_minutes_published: Hook[[Session, Actor, Case], None] = Hook()
-"""Called when the office has seen those minutes named, and has chosen to leave them on the web."""
+"""Called when the office marks the case as confidential, but chooses to keep the minutes that mention it published."""
 
 
 def map_decision_urls(
@@ -108,16 +107,14 @@ def map_decision_urls(
     """
     if not cited:
         return {}
-    with_record = [
-        decision for decision in cited if decision.record_id
-    ]  # what was decided before Klubba is not published
+    # A decision from before Klubba has no record, and is not published.
+    with_record = [decision for decision in cited if decision.record_id]
     published = decisions_published(session, with_record) if with_record else []
     answers = [*published, *decisions_read(session, actor, cited)]
     return {decision: url for answer in answers for decision, url in answer.items()}
 
 
 def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, FileVersion]:
-    """Map the ids of registered files to their copies that include the signatures."""
     return dict(signed_copies(session, file_ids)) if file_ids else {}
 
 
@@ -139,7 +136,7 @@ def list_recusal_hints(session: Session, case_id: int) -> tuple[domain.RecusalHi
 
 
 def map_recusal_hints(session: Session, case_ids: Collection[int]) -> dict[int, tuple[domain.RecusalHint, ...]]:
-    """Return one hint for each person, by case id. A recorded recusal comes before a suspected one."""
+    """Return one hint for each person, by case id. A recorded recusal replaces a suspected one."""
     answers = list(recusal_hints(session, case_ids)) if case_ids else []
     hints_by_case = {}
     for case_id in case_ids:
