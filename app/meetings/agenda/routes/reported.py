@@ -1,4 +1,4 @@
-"""The page where a record is reported to the board, and where that is taken back."""
+"""The page that queues a record in the register for the board's information (*anmälan*), and takes that back."""
 
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,8 @@
 """Link an agenda item that the office has typed or pasted to its application or group report.
 
 The item keeps its position and its text. If Klubba has already generated an item for the same matter on this agenda,
-that item is merged into it.
+that item is merged into it. An item's ``ruling`` is the proposed decision, which it gets when its application is put on
+the agenda.
 """
 
 from sqlalchemy.orm import Session
@@ -26,7 +27,7 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
         DomainError: ``agenda.already_linked``, ``meeting.agenda_closed``, or an error from ``matter_called``.
     """
     item = _lock_item(session, meeting, item_id)
-    if item.ruling and item.case_id == case_id:
+    if item.ruling and item.case_id == case_id:  # already linked, and it has its proposal
         return item
     if item.case_id not in {None, case_id}:
         raise DomainError("agenda.already_linked")
@@ -37,6 +38,7 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
             _merge(session, actor, item, other)
             return item
     if case_id in collect_ready_case_ids(session):
+        # Ask the package that owns the application to put it on this agenda, which fills in the linked item.
         register_hooks.matter_called(session, actor, case_id, meeting.id)
     return item
 
@@ -69,6 +71,7 @@ def link_report(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
 def _lock_item(session: Session, meeting: Meeting, item_id: int) -> AgendaItem:
     queries.lock_meeting(session, meeting.id)
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    # A standing item, such as the opening, cannot be linked to anything. It is refused with the same error.
     if item.standing is not StandingPart.NONE:
         raise DomainError("agenda.already_linked")
     return item

@@ -91,6 +91,7 @@ def match_substitute_at(table: PresenceTable, place: int, attendance_id: int) ->
     """Return a free substitute and an absent regular from the same organisation. One of them is the given attendee."""
     replaced = [service.replaces for service in table.serving(place)]
     for regular in table.attendees:
+        # ``seated`` means that the person holds an ordinary seat, whether present or not.
         if not regular.seated or regular in replaced or is_attending(regular, place):
             continue
         member_id = regular.member_organisation_id

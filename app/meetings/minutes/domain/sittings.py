@@ -1,7 +1,8 @@
 """The wording and checks for minutes of a meeting that is adjourned to another day. Pure.
 
 Each ``DayBreak`` ends one *sitting* at ``starts_on`` and ``starts_at``, and begins the next at ``resumes_on`` and
-``ends_at``. Its ``place`` is the position of the first § of the new day.
+``ends_at``. Its ``place`` is the position of the first § of the new day. ``facts.called_off`` is a ``DayBreak``
+after which the meeting never resumed. It is not among ``facts.day_breaks``.
 """
 
 from collections.abc import Container, Iterable, Iterator, Mapping

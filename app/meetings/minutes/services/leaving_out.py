@@ -45,7 +45,8 @@ def _describe_taken_off(item: ItemRow) -> str:
     name = f"Ärende {item.label} i kallelsen"
     if item.case_number:
         name += f", dnr {item.case_number},"
-    # ``settled`` is a sentence on the decision or withdrawal that removed the item, or "".
+    # ``settled`` is a sentence on the decision or withdrawal that removed the item, or "". ``is_taken_off`` means that
+    # its application was only taken off the agenda, and is neither decided nor withdrawn.
     reason = item.settled if item.settled and not item.is_taken_off else "Det togs från dagordningen före sammanträdet."
     return f"{name} behandlas inte. {reason}"
 

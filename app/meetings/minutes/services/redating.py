@@ -1,4 +1,7 @@
-"""Correcting the day of a meeting that has been opened."""
+"""Correcting the day of a meeting that has been opened.
+
+``facts.day_breaks`` are its adjournments to another day, and ``facts.called_off`` is one after which it never resumed.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
-    """Return why the meeting's day cannot be corrected, or None."""
+    """Return why the day cannot be corrected: the minutes are not being written, or a § is locked on its own."""
     if obstacle := taking_back.find_state_obstacle(meeting):
         return obstacle
     return DomainError("redating.immediate") if queries.list_immediate_versions(session, meeting.id) else None

@@ -129,7 +129,8 @@ class _SectionComparer:
         old = [line for index in old_indexes if (line := versions.printed[index])]
         new = [versions.returned[index] for index in new_indexes]
 
-        # The identity uses the keys from before rebasing, so that it depends only on the file.
+        # Rewordings made in Klubba since the download are merged into ``printed`` and ``returned``. The edit's identity
+        # uses the keys of the lines without them, so that it depends only on the file.
         old_keys = [versions.section.keys[index] for index in old_indexes]
         new_keys = [versions.keys.of(versions.file_lines[index]) for index in new_indexes]
         identity = " ".join([*old_keys, ">", *new_keys])
