@@ -3,6 +3,7 @@
 Its URL holds all state, so a refused form keeps the file: ``fil`` (stored files) or ``meddelande`` (in Inkommet),
 ``punkt`` or ``paragraf`` (where it is decided), and ``insats`` (the granted application that it continues).
 With ``rattar`` or ``kompletterar`` (an application), the page corrects or completes one that is already registered.
+An ``Origin`` is the agenda item or § that ``punkt`` or ``paragraf`` names.
 """
 
 from dataclasses import replace

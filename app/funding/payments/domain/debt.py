@@ -146,7 +146,8 @@ def _share_among_claims(amounts: Mapping[Key, int], claims: Sequence[OpenClaim])
 
 def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
     """Refuse a repayment on the wrong line: one that pays off a claim but leaves the debt on another line."""
-    if debt.account.claimed_costs:  # the line of a claim from 1.0.0 is a guess, which follows the repayment
+    # Release 1.0.0 refused costs with claims that name no line. Their line is guessed, so a repayment cannot be wrong.
+    if debt.account.claimed_costs:
         return
     after = debt.account.with_repaid(amounts)
     still_claimed = max(debt.claimed - sum(amounts.values()), 0)

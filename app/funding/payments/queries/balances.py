@@ -3,6 +3,9 @@
 An account is not stored. It is summed from the agreements, the office's entries, the payments and the reports.
 The office may "move" money between lines, or "release" it to the funding budget. A "change" is a later application that
 alters the grant. Its increases count once its agreement is signed, but its "cuts" count as soon as they are decided.
+
+The office refuses costs when it reviews a report. Release 1.0.0 did that with a repayment claim instead. The costs that
+such claims disallow are the "claimed costs", and they count until a review replaces them.
 """
 
 from collections import Counter, defaultdict
@@ -58,6 +61,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     parts, has_claimed_costs = _add_payments(session, initiative, sums)
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
 
+    # Reported costs are otherwise loaded only if the report is final or a cost is refused.
     needs_costs = has_claimed_costs or bool(initiative.budgeted_from)
     costs = acceptance.load_reported_costs(session, initiative, always=needs_costs)
     claimed: list[ClaimedCost] = []
@@ -112,6 +116,7 @@ def _add_payments(session: Session, initiative: Initiative, sums: _Sums) -> tupl
 
 def _build_lines(initiative: Initiative, sums: _Sums, costs: ReportedCosts) -> list[LineAccount]:
     """Build the lines that have any amount, oldest year first."""
+    # ``payments_missing`` means that the amounts paid before an import or upgrade have not been entered.
     last_unknown_year = clock.today().year if initiative.payments_missing else 0
     lines = []
     for key in sorted(sums, key=lambda key: key.year):
@@ -142,7 +147,7 @@ def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[Cla
 
 
 def _find_ceiling(initiative: Initiative, line: LineAccount) -> int | None:
-    if agreed := initiative.agreed_ends_on:
+    if agreed := initiative.agreed_ends_on:  # set only when the initiative was ended early
         return compute_ceiling(line, starts_on=initiative.starts_on, last_day=initiative.ends_on, agreed_ends_on=agreed)
     # Earlier releases ended an initiative without asking for its last day. Nothing is paid while that is missing.
     lacks_last_day = initiative.state is InitiativeState.ENDED and clock.today() < initiative.ends_on

@@ -46,6 +46,7 @@ def cite_budgets(session: Session, application: Application, years: Iterable[int
     for decision in list_budget_decisions(session, application.id):
         year = decision.lines[0].year
         if year not in by_year or clock.local_date(decision.written_at) <= day:
+            # ``reasons`` names the budget. The record id is 0, since no § in the application's case decided it.
             by_year[year] = Citation(application.id, decision.reasons, DecisionCited(0, decision.reasons))
     return list(dict.fromkeys(by_year.get(year, cite_latest(application)) for year in sorted(years)))
 
@@ -57,6 +58,7 @@ def map_citations(session: Session, payments: Iterable[Payment]) -> dict[int, li
     for payment in payments:
         cited = citations[payment.id] = []
         for grant in payment.grants:
+            # An imported grant that has become a standing initiative is decided by each year's budget.
             if grant.moved_in and payment.initiative.budgeted_from:
                 cited += cite_budgets(session, grant, (part.year for part in payment.parts), payment.made_on)
             else:
@@ -77,6 +79,7 @@ def _list_in_effect(payment: Payment, grant: Application, replaced: Sequence[_Re
     at_end_of_day = next((row.citation for row in history if row.replaced_on > day), cite_latest(grant))
     citations = list(dict.fromkeys([*replaced_that_day, at_end_of_day]))
     if len(citations) > 1 and payment.request:
+        # ``frozen`` holds the fields of the request's document; "beslutet" lists the decisions that it cites.
         approved = payment.request.frozen.get("beslutet", "").split("; ")
         return [citation for citation in citations if citation.decision_words in approved] or citations
     return citations

@@ -23,6 +23,7 @@ from app.kernel.core import clock
 def load_participants(session: Session, payment_request: PaymentRequest, person_id: int) -> RequestParticipants:
     """Load the facts about who has handled a request, for the state machine's guards."""
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
+    # An approver is unconfirmed while another person may be able to use her login, such as the one who issued it.
     unconfirmed = find_unconfirmed(session) if payment_request.state in domain.REVIEW_STEP else {}
     writers = _get_writer_ids(session, payment_request)
     owner_writers = writers & owner_side_ids
@@ -73,7 +74,7 @@ def list_next_approvers(session: Session, payment_request: PaymentRequest) -> li
 
 
 def list_void_confirmers(session: Session, payment: Payment) -> list[SeatRow]:
-    """List who can be the second person to confirm voiding a payment."""
+    """List who can confirm voiding a payment. That excludes the person who asked for it (``doubted_by_id``)."""
     owner_side_ids = initiatives.load_access(session, payment.initiative).owner_side
     return _list_eligible_approvers(
         session, lambda person_id: person_id not in {*owner_side_ids, payment.doubted_by_id}

@@ -34,7 +34,7 @@ def find_stored_brief(session: Session, case_id: int) -> FileVersion | None:
 
 
 def map_proposals(session: Session, application_ids: Collection[int]) -> dict[int, ApplicationDecision]:
-    """Return the present proposal of each application that has one."""
+    """Return each application's proposal for its current round. A round ends when the board tables or refers back."""
     proposal = aliased(ApplicationDecision)
     statement = (
         select(proposal)

@@ -49,6 +49,7 @@ def pass_on(session: Session, *, actor: Actor, application_id: int, body_id: int
         rounds.reopen_preparation(session, actor=actor, application_id=application_id)
     _drop_drafted_proposal(session, latest)
     planned = meeting_queries.list_meetings_since(session, [body_id], clock.today())
+    # Skip the meeting that took the last position, and any that already has its report (``file_version_id``).
     days = [meeting.held_on for meeting in planned if meeting is not latest.meeting and not meeting.file_version_id]
     (round_,) = rounds.assign_together(
         session,

@@ -47,7 +47,10 @@ class ReportedCosts:
 
 
 class ClaimedCost(NamedTuple):
-    """A cost that a repayment claim from 1.0.0 disallows. The claim names only the year, so the line is a guess."""
+    """A cost that was refused with a repayment claim, as release 1.0.0 did, and not in a statement.
+
+    The claim names only the year, so the line is a guess.
+    """
 
     line: Line
     ore: int

@@ -1,4 +1,9 @@
-"""Copy a corrected cost for a finished year to the later reports. Reports are cumulative, so they repeat that year."""
+"""Copy a corrected cost for a finished year to the later reports. Reports are cumulative, so they repeat that year.
+
+``schedule.rows`` has an initiative's reports by number, and ``schedule.sent`` the latest sent version of each.
+Given a version, ``schedule.map_corrections`` maps each of its corrected years to the version that corrects it, which is
+a newer version of an earlier report.
+"""
 
 from datetime import date
 

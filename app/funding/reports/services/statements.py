@@ -1,4 +1,8 @@
-"""Store the office's statement on a report: the amount that it refuses on each budget line, and the reason."""
+"""Store the office's statement on a report: the amount that it refuses on each budget line, and the reason.
+
+A ``Line`` is (name of the cost, year). Release 1.0.0 refused costs with a repayment claim instead of a statement.
+``review.claimed`` has the costs that such claims still disallow, and saving a statement replaces them.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +60,7 @@ def _keep_claimed_costs(actor: Actor, schedule: Schedule, review: Review) -> Non
     _, governing = find_governing(schedule) or (0, None)
     if governing and governing is not review.version:
         for cost in review.claimed:
-            if not cost.is_in_doubt:
+            if not cost.is_in_doubt:  # in doubt: nobody has said whether a later accepted report includes it
                 _add_row(actor, governing, cost.line, Refusal(cost.ore, describe_claim(cost)))
 
 

@@ -22,11 +22,12 @@ def list_ruling_cautions(
     matter = build_matter(application)
     if sentence := describe_unfunded_end(ruling, matter, lines):
         return [sentence]
-    change = application.form.change
+    change = application.form.change  # set if the application asks to alter an existing grant
     if change is None or ruling.kind not in GRANTING:
         return []
     current = find_in_force_in_chain(session, application)
-    if current is None or application in current.applications:  # once agreed, its baseline is out of date
+    # ``current`` is the grant under its signed agreements. If this change is among them, it has already been applied.
+    if current is None or application in current.applications:
         return []
     after = compute_grant_after(change, matter, ruling, lines)
     cautions = [_BELOW_PAID.format(**details) for details in current.list_shortfalls(change, after)]
