@@ -71,7 +71,7 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
 def _build_row(session: Session, actor: Actor, board: BoardElections, election: Election) -> Row:
     row = Row(f"election-{election.slug}", Topic.OFFICES, election.title)
     href = url_for("elections.enter", day=election.day, key=election.slug)
-    if election.is_entered is False:
+    if election.is_entered is False:  # declined; None means that it is unanswered
         return replace(
             row, state="Uppdragen ändras inte", mark="skipped", is_done=True, actions=[Action("Registrera valet", href)]
         )

@@ -1,4 +1,8 @@
-"""Pages for the office's own duties (deadlines that it sets for itself), with their tasks and their panel in a case."""
+"""Pages for the office's own duties (deadlines that it sets for itself), with their tasks and their panel in a case.
+
+A duty with a ``body_id`` goes to the board. Each numbered occurrence is then queued as a waiting matter, whose ``part``
+is that number. It is *unanswered* if its § is signed, but the office has yet to say whether that completed it.
+"""
 
 from __future__ import annotations
 

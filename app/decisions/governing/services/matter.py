@@ -1,7 +1,8 @@
 """Lets the board decide on a proposed version of a governing document (styrdokument).
 
 ``GoverningMatter`` implements ``Matter``, the interface through which the agenda and the minutes handle anything that
-the board rules on. When the § is signed, ``on_adopted`` turns the proposal into a version.
+the board rules on. When the § is signed, ``on_adopted`` turns the proposal into a version. A § that was signed as text
+alone has no ruling, and is *awaited* (``awaiting_record_id``) until two people have stated what it decided.
 """
 
 from __future__ import annotations
