@@ -52,6 +52,7 @@ def _list_undecided(session: Session, attachments: list[Attachment], *offered: F
 
 def hold(session: Session, message: OutboxMessage) -> bool:
     """Order the PDFs that a claimed message lacks, and put it back. False if it lacks none, or has waited."""
+    # A message is held only once, and never if an earlier attempt may have delivered it (``UNCERTAIN_NOTE``).
     if message.last_error in {AWAITING_PDF_NOTE, UNCERTAIN_NOTE}:
         return False
     for sha256 in _list_undecided(session, message.attachments, Form.LATE, Form.FAILED):
@@ -81,10 +82,11 @@ def choose_forms(session: Session, message: OutboxMessage) -> None:
     if all(get_form(attachment) is Form.KEPT for attachment in message.attachments):
         return
     offered = [(attachment, _get_offer(session, attachment)) for attachment in message.attachments]
+    # The bytes by which the attachments may grow when PDFs replace Word files.
     room = max(0, MAX_ATTACHED_BYTES - sum(offer.size for _, offer in offered))
     chosen = []
     for attachment, offer in offered:
-        if get_form(attachment) is Form.KEPT:
+        if get_form(attachment) is Form.KEPT:  # always sent as it is stored, such as an uploaded file
             chosen.append(attachment)
         elif offer.form is not Form.PDF:
             chosen.append(with_form(attachment, offer.form))

@@ -3,6 +3,8 @@
 Every fetched message has a permanent ``TakenMessage``, by which duplicates are recognised. A message that the server
 withholds, by failing to deliver it, gets a placeholder in the inbox and is retried. The placeholder is replaced when
 the whole message arrives.
+
+A UID is the IMAP server's number for a message. It is valid for one *pass*, that is, one numbering of one folder.
 """
 
 from datetime import timedelta

@@ -1,7 +1,8 @@
 """Retries the messages that the IMAP server has withheld, that is, failed to deliver.
 
 Retries run after new mail has been fetched, so they never delay it. ``seen`` is the mailbox cursor as the worker read
-it, and a ``deadline`` is a value of ``time.monotonic()``.
+it, and a ``deadline`` is a value of ``time.monotonic()``. ``changing(seen)`` opens a transaction with the cursor
+locked, and fails if the cursor has moved since then.
 """
 
 import time

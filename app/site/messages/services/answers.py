@@ -49,6 +49,8 @@ def load_for_answer(
         return Group(label, footer_reason, people, is_ticked)
 
     outsiders = office.list_outsiders(letter)
+    # ``proposal`` is Klubba's guess at how to register the e-mail, and ``unknown`` names the facts that it could not
+    # guess. Nobody is preselected unless the guess agrees with the record on whether the e-mail came in or went out.
     is_direction_certain = "direction" not in proposal.unknown and proposal.facts.direction is record.direction
     if office.has(letter.sender) and outsiders:
         likely = build_group("Meddelandets mottagare", outsiders, is_ticked=is_direction_certain)
