@@ -126,7 +126,7 @@ def _list_runs(sentence: str) -> list[tuple[str, ...]]:
     all_keys = list_keys(sentence)
     keys = tuple(filter(is_distinctive, all_keys))
     if len(keys) < _SHORTEST_RUN or (len(all_keys) == _SHORTEST_RUN and not sentence.istitle()):
-        return []  # such as "Intern kontroll"
+        return []  # too ordinary, as is a two-word heading such as "Intern kontroll" that is not a name
     length = min(len(keys), _RUN)
     return [keys[first : first + length] for first in range(len(keys) - length + 1)]
 
