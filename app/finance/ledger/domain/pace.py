@@ -148,6 +148,7 @@ class Pace:
             " ".join(self._iter_remarks()),
         )
         description = "En stapel för varje insats: det bokförda mot budgeten, och hur stor del av tiden som har gått."
+        # The numbers index a row's cells: the booked cost (1) fills the budget (0), and the elapsed time (3) is marked.
         return Chart(table, (1, 0), description, is_gauge=True, mark=3)
 
     def _build_row(self, initiative: InitiativePace) -> Row:

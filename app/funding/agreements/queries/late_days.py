@@ -25,7 +25,8 @@ def find_late_days(session: Session, application: Application, terms: Terms) -> 
     """Return the dates after the end. The final report is late only after the days that the settings allow for it.
 
     Report dates, and payment dates that a person has chosen, count only if the ruling has been revised, since the end
-    may then have moved.
+    may then have moved. The result is None if the end is unknown or no date is late. If late dates exist but none of
+    them counts, both tuples are empty.
     """
     change = application.form.change
     if change:

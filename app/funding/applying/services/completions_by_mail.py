@@ -146,6 +146,7 @@ def reopen_request(session: Session, *, actor: Actor, application_id: int, numbe
         raise DomainError("completion.cannot_reopen")
     for attachment in _list_emailed_files(session, completion):
         detaching.set_detached(session, actor, application_id=application_id, file_id=attachment.id, detached=True)
+    # ``before_number`` is the version that the request asks about, and ``answer_number`` the one that answered it.
     completion.before_number = db.require(completion.answer_number)
     completion.answer_number = completion.answered_at = completion.read_at = completion.is_answered_by_mail = None
     completion.answer_text = ""

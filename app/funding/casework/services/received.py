@@ -114,6 +114,7 @@ def _read_message(session: Session, message: emails.Message, arrived_at: datetim
         usable.append(emails.Attachment("Meddelandets text", saved_mail.encode_letter(text)))
     if not usable:
         raise DomainError("registering.nothing_usable")
+    # ``proposal`` has the suggested values for the e-mail's record, and ``unknown`` names those that are left empty.
     is_incoming = proposal.facts.direction is RecordDirection.IN and "direction" not in proposal.unknown
     is_dated = proposal.letter.received_at or proposal.letter.sent_at
     return Received(

@@ -69,7 +69,11 @@ def _create_draft(session: Session, actor: Actor, registration: Registration) ->
 
 
 def save_answers(session: Session, actor: Actor, application: Application, registration: Registration) -> None:
-    """Save each page of typed answers, and raise the errors of all pages together."""
+    """Save each page of typed answers, and raise the errors of all pages together.
+
+    A number that looks like a personnummer is refused, unless the office has explained in ``what_number`` what kind of
+    number it is. All such numbers are then passed in ``no_personal_numbers``, as confirmed not to be personnummer.
+    """
     faults = []
     for key, answers in registration.answers.items():
         row = queries.find_section_row(session, application.id, key)
@@ -118,11 +122,13 @@ def attach_files(
         session, actor, application, received, registration.file_numbers, registration.received_on
     )
     texts = {"files": [file.filename for file in chosen], "text": registration.answers}
+    # If the office has explained the numbers that look like personnummer, approve them in the file names and texts too.
     for place in (drafts.get_attachment_names_place(application.id), notifications.get_screening_place(application)):
         services.approve_false_positives(
             session, actor=actor, place=place, where="ansökan", texts=texts, reason=registration.what_number
         )
     for file in chosen:
+        # A confidential file can be attached only to an application that is confidential too.
         if secrecy.list_grounds(session, file) and not secrecy.list_grounds(session, application):
             raise DomainError("registering.marked", field="provision")
         drafts.check_new_file(session, application.id, file.filename)

@@ -42,7 +42,7 @@ def send_on(session: Session, actor: Actor, application: Application, routing: R
         set_case(session, actor=actor, meeting=meeting, paragraph_id=routing.paragraph_id, case_id=case_id)
     elif routing.item_id:
         link_matter(session, actor=actor, meeting=meeting, item_id=routing.item_id, case_id=case_id)
-    elif is_proposed:
+    elif is_proposed:  # the hook puts the application on the meeting's agenda, as a new item
         register_hooks.matter_called(session, actor, case_id, meeting.id)
 
 
@@ -88,7 +88,10 @@ def _end_preparation(session: Session, actor: Actor, application: Application, r
 
 
 def _propose_grant(session: Session, actor: Actor, application: Application, routing: Routing) -> bool:
-    """Propose a full grant and return True, unless the office, the group or the agenda item wants something else."""
+    """Propose a full grant and return True, unless the office, the group or the agenda item wants something else.
+
+    ``routing.writes_proposal`` means that the office has chosen to write another proposal itself.
+    """
     if routing.writes_proposal or (routing.position and routing.position.stance is not Stance.GRANT):
         return False
     ruling = draft_proposal(None, list_applied_lines(session, application.id))

@@ -65,6 +65,7 @@ def validate_returned_vat(
     """
     if not vat_ore:
         return
+    # A claim's amounts are what remains to repay. Its VAT exceeds the rate if a part was repaid without VAT.
     left_out = sum(max(claim.vat_ore - claim.ore * HIGHEST_VAT_PERCENT // 100, 0) for claim in claims)
     validate_vat(vat_ore, net_ore, extra_ore=left_out)
     paid_vat = sum_paid(payments).vat_ore

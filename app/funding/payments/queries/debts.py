@@ -2,6 +2,9 @@
 
 Computing an account is expensive. So the lists over all initiatives first narrow them down in SQL, with
 ``map_possibly_owing``, and compute the accounts of those only.
+
+Costs are disallowed when a report is reviewed. In release 1.0.0 a repayment claim could itself disallow costs. For such
+an "old claim", the office may have to say whether a report that was accepted later includes the same costs.
 """
 
 from sqlalchemy import Select, exists, extract, func, select, union_all
@@ -59,6 +62,7 @@ def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
 def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
     """List (initiative, report number) where the office must say whether the report includes an old claim's costs."""
     return [
+        # ``find_governing`` returns the number and the version of the latest accepted report.
         (initiative, db.require(acceptance.find_governing(get_schedule(session, initiative)))[0])
         for initiative in map_possibly_owing(session)
         if queries.get_account(session, initiative).undecided
@@ -118,7 +122,7 @@ def _select_possibly_owing() -> Statement:
     is_waived_final = ProgressReport.final & (ProgressReport.state == ReportState.WAIVED)
     ids = union_all(
         select(signed.c.initiative_id).where(signed.c.application_id.in_(revised)),  # a revised decision
-        select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),  # a claim from 1.0.0
+        select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),  # an old claim
         _select_running_with_disallowed_costs(),
         _select_paid_beyond_final_report(),
         select(ProgressReport.initiative_id).join(ReportVersion).join(CorrectedYear),  # a corrected report

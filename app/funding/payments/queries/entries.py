@@ -153,7 +153,8 @@ def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple
         if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID}:
             entries["betalning", payment.id] = payment
     for change in changes:
-        if not change.target or change.made_on > last_signed_day:  # a move stays once an agreement includes it
+        # A release has no target line, and can be voided. A move stays once a signed agreement includes it.
+        if not change.target or change.made_on > last_signed_day:
             entries["andring", change.id] = change
     for waiver in list_waivers(session, initiative):
         entries["eftergift", waiver.id] = waiver

@@ -59,6 +59,7 @@ def hand_over_project(session: Session, *, actor: Actor, project: Initiative, ow
     for key, answers in OwnAnswers(**project.own_answers).sections.items():
         imported_grants.merge_answers(session, actor.name, application, key, answers)
     if project.starts_on.year >= year:  # the grant replaces the project's whole period
+        # With ``NO_DAY`` as its first and last day, the project runs in no year.
         project.case, project.starts_on, project.ends_on = None, NO_DAY, NO_DAY
     return initiative
 
@@ -92,7 +93,7 @@ def set_granted(
         return
     session.add(
         ApplicationDecision(
-            moved_in=True,
+            moved_in=True,  # stored as an imported decision
             application_id=application.id,
             round=len(budget_decisions) + 2,  # the first round is the imported decision
             stage=Stage.DECISION,

@@ -53,7 +53,7 @@ def map_conflicts(session: Session, row: ImportRow) -> dict[str, str]:
 def _find_namesake(session: Session, row: ImportRow) -> Application | None:
     """Find an application of the same name for an overlapping period, unless it came in after the decision."""
     first, last = find_period(row)
-    for application in queries.list_standing_applications(session):
+    for application in queries.list_standing_applications(session):  # submitted here, not withdrawn or dismissed
         if comparison_key(application.name) != comparison_key(row["name"] or ""):
             continue
         overlaps = first <= (application.ends_on or date.max) and (application.starts_on or date.min) <= last
