@@ -42,7 +42,7 @@ def list_own_items(session: Session, meeting: Meeting) -> list[AgendaItem]:
 
 
 def _returns_with_its_case(session: Session, item: AgendaItem) -> bool:
-    if item.ruling:
+    if item.ruling:  # it proposes a ruling on an application or another matter, which has a case
         return True
     # An item from 0.2.0 or earlier proposes its ruling in words only.
     matter = register_hooks.find_matter(session, item.case_id) if item.kind is ItemKind.DECISION else None

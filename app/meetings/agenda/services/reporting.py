@@ -40,6 +40,7 @@ def report_record(
     if approves_title:
         set_record_public(session, actor, record, is_public=True)
     is_reported = any(matter.dropped_at is None for matter in lock_reports(session, [record.id]))
+    # If the record has been reported before, this returns that matter, even if it has been dropped.
     matter = waiting.enqueue_matter(
         session,
         actor=actor,

@@ -78,6 +78,7 @@ def list_notes(
     session: Session, facts: MinutesFacts, problems: Sequence[Problem], paragraphs: Sequence[ParagraphFacts]
 ) -> list[Note]:
     """List the notes on the first page and on the given §§, including answered ones."""
+    # A § with an ``immediate_version`` has been locked by itself, for immediate attestation.
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
     # A hint of jäv becomes a note only for a substitute who replaces a recused member, so other §§ need no hints.
     case_ids = {

@@ -125,11 +125,12 @@ def _call_off_last(session: Session, actor: Actor | None, meeting: Meeting, *, n
     adjournment = rows[-1]
     paragraphs = _list_paragraphs_after(session, adjournment)
     for paragraph in paragraphs:
-        if paragraph.outcome in RETURNS:  # a postponement could not be restored by undo_call_off
+        if paragraph.outcome in RETURNS:  # tabled or referred back, which undo_call_off could not restore
             raise DomainError("break.has_postponed", heading=paragraph.heading)
     if not nothing_decided and list_decided(queries.load_minutes(session, meeting.id), paragraphs[0].place):
         raise DomainError("break.has_decisions", field="nothing_decided")
     for paragraph in paragraphs:
+        # A § that was never dealt with is not attested immediately (``at_once``).
         access.get_editable_paragraph(session, meeting, paragraph.id).at_once = False
         if paragraph.outcome is not Outcome.WITHDRAWN:
             untreated.set_untreated(session, meeting, paragraph.id, is_untreated=True)

@@ -47,6 +47,7 @@ def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting)
     """
     access.require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
+    # A § that is untreated because the meeting never resumed after an adjournment stays untreated.
     paragraphs = [
         paragraph
         for paragraph in facts.paragraphs
@@ -67,4 +68,5 @@ def set_untreated(session: Session, meeting: Meeting, paragraph_id: int, *, is_u
     draft = paragraph.draft
     draft = draft.as_untreated() if is_untreated else draft.with_outcome(draft.outcome_before)
     store_decision(session, row, draft)
+    # ``from_proposal`` says that the decision is still the untouched proposal.
     row.from_proposal = draft.outcome is Outcome.NONE and row.texts == paragraph.proposal
