@@ -3,6 +3,9 @@
 One query fetches every signed att-sats that mentions "ordförande", and rättelser are applied to its text. If the clause
 was generated from a stored ``OfficeElection`` and is unchanged, that row says who was elected. Otherwise the names and
 days are parsed from the text, and the staff must confirm them.
+
+The staff answer each election by entering it among the board's seats or declining it. ``is_entered`` is then True or
+False, and None until then. An answer belongs to one wording of the clause, so a rättelse asks again.
 """
 
 from collections.abc import Iterator, Sequence

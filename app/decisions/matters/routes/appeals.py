@@ -1,4 +1,8 @@
-"""The office's pages and tasks for appealed decisions."""
+"""The office's pages and tasks for appealed decisions.
+
+When a court has annulled a decision, the matter is brought back to the board to be put right. That waiting matter is
+called the ``remedy``.
+"""
 
 from __future__ import annotations
 
@@ -89,6 +93,7 @@ def show(appeal_id: int) -> ViewResponse:
             _flash_remedy_status(remedy)
         return flash_and_redirect("Uppgifterna om överklagandet är sparade.", "appeals.show", appeal_id=appeal.id)
     paragraph = minutes.get_paragraph(session, appeal.paragraph_id) if appeal.paragraph_id else None
+    # The names of the people who are e-mailed if the court stays or annuls the decision.
     recipients = services.hold_recipients(session, appeal.case_id) if appeal.case_id else []
     return form.render(
         "decisions/matters/appeal.html",
