@@ -50,6 +50,7 @@ class Check:
 
     def _is_harmless(self, match: Match) -> bool:
         """Return whether a match is a standard phrase, or has only the names of the association and its people."""
+        # ``has_context`` means that the match stands between the same words as a masked passage does in the minutes.
         if match.has_context or match.passage.kind is PassageKind.NAME:
             return False
         if match.passage.field and self._is_standard[match.passage.text]:
@@ -101,7 +102,7 @@ def list_text_findings(
     the text is ``about`` a secret row, since its mark withholds the text.
     """
     matches = [match for text in iter_strings(data) for match in check.list_matches(text)]
-    if is_file:
+    if is_file:  # ENCLOSED sentences come from received files, and another file may just share their template
         matches = [match for match in matches if match.passage.kind is not PassageKind.ENCLOSED]
     if not matches or (about and secrecy.list_grounds(check.session, about)):
         return []

@@ -3,6 +3,9 @@
 A PDF's text layer is exact, so any other wording differs. OCR makes mistakes, so there a gap differs only if Tesseract
 is confident and no common misreading explains it. A gap may be neither the same nor different; the scan is then
 reported as partly compared.
+
+``gap.locked`` and ``gap.paper`` are the unmatched words of each side, and ``is_exact`` means a text layer. A word's
+``key`` is its spelling without case, accents and punctuation, and it ``is_sure`` if it was read with high confidence.
 """
 
 import re
@@ -43,6 +46,7 @@ def differs(gap: Gap) -> bool:
         added = [word for word in gap.paper if word.is_sure and word.page.is_legible and word.key not in locked_keys]
         return len(added) >= (1 if gap.is_exact else MIN_ADDED_OCR_WORDS)
     if gap.is_exact:
+        # ``gaps`` has removed all its words as expected mismatches, such as list labels and signatures.
         is_explained = gap.is_trimmed and not gap.locked and not gap.paper
         return not is_explained and not _is_spelled_alike(gap)
     is_legible = all(word.page.is_legible for word in (*gap.paper, *gap.neighbours))
