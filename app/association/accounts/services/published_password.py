@@ -22,6 +22,7 @@ _START_ANEW = "Ge ett riktigt förbund en tom databas och en tom mapp (docs/oper
 
 def is_session_refused(session: Session, login: queries.OpenSession) -> bool:
     """Say whether a session rests on the published password. It may date from before production or an upgrade."""
+    # ``opened_with`` is the identity provider that was used to log in, and None for a password.
     if not (settings().production and login.is_demonstration_login and login.opened_with is None):
         return False
     return has_published_password(queries.get_user(session, login.user_id))

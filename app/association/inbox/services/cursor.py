@@ -2,6 +2,8 @@
 
 A worker reads the cursor, talks to the server with no transaction open, and then writes. ``seen`` is the cursor as it
 was read. If another worker has moved it since, the write is abandoned.
+
+The position is ``last_uid`` within a pass. A pass reads one folder under one numbering of its messages (UIDs).
 """
 
 from collections.abc import Iterator

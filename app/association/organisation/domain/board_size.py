@@ -81,7 +81,7 @@ class BoardRegister:
         return BoardSize(seats, confirmation is not None, tuple(vacant[: seats - len(held)]))
 
     def list_confirmations(self) -> tuple[Confirmation, ...]:
-        """Return the confirmations. If there are none, a number saved in the settings by 1.0.0 counts as one."""
+        """Return the confirmations. Without any, ``board_seats``, the setting that 1.0.0 used for this, counts."""
         if self.confirmations or not (self.charter.board_seats and self.settings_saved_on):
             return self.confirmations
         return (Confirmation(self._find_period_start(self.settings_saved_on), self.charter.board_seats),)

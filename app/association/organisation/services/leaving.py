@@ -305,6 +305,7 @@ def _carry_out(session: Session, actor: Actor | None, departure: Departure) -> N
     gone_ids = departure_queries.list_ids_of_leavers(session)
     for handover in departure.handovers:
         duty = duties_by_key[handover.duty]
+        # A dated duty consists of meetings after the last day, so it is handed over at once.
         if handover.is_done or not (has_passed or duty.is_dated):
             continue
         if handover.successor_id in gone_ids:  # the successor has left too, since being chosen
@@ -335,7 +336,11 @@ def _revoke_access(session: Session, actor: Actor | None, departure: Departure) 
 def _hand_over_row(
     session: Session, actor: Actor | None, departure: Departure, handover: Handover, duty: Duty, row_id: int
 ) -> list[Any]:
-    """Give one row to the successor, if any. Return [row id, the leaver's part, the successor's earlier part]."""
+    """Give one row to the successor, if any. Return [row id, the leaver's part, the successor's earlier part].
+
+    A part is a person's role in the row, or None if she has none. The duty's ``slot`` reads and sets it. A successor
+    who already has a part keeps it, unless the leaver had the highest one (``top_part``).
+    """
     slot = db.require(duty.slot)
     part = slot.get(session, row_id, departure.person_id)
     slot.put(session, actor, row_id, departure.person_id, None)

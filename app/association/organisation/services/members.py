@@ -37,7 +37,7 @@ def add_member(
     )
     session.add(member)
     _record_audit(session, actor, member, "add_member", f"lade till medlemmen {name}")
-    # A board of the same name may or may not be the member's: then the office is asked.
+    # If a notice board already has the name, it may or may not be this member's, so the office is asked instead.
     board_names = {board.name.casefold() for board in queries.list_notice_boards(session)}
     if party_type in domain.PARTIES_WITH_BOARD and build_board_name(member).casefold() not in board_names:
         set_member_board(session, actor=actor, member_id=member.id)

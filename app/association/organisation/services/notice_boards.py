@@ -1,4 +1,7 @@
-"""Adds and edits notice boards: the association's own, and one for each member that announces its minutes."""
+"""Adds and edits notice boards: the association's own, and one for each member that announces its minutes.
+
+A ``digital`` board is one that Klubba itself shows on the web, so it cannot be a member's.
+"""
 
 from datetime import date
 

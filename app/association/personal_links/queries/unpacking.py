@@ -55,7 +55,7 @@ class _OutOfTimeError(Exception):
 
 
 def search(content: bytes, shapes: Collection[LinkShape], *, seconds: float) -> Search:
-    """Return the keys of the links in a file of any type. What cannot be unpacked is read as it is.
+    """Return the secret keys of the links in a file of any type. What cannot be unpacked is read as it is.
 
     ``seconds`` is processor time, so that a busy machine gives the same result.
     """
