@@ -65,6 +65,7 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
 def follow_setting(session: Session, application: Application, terms: Terms) -> tuple[PlannedReport, ...]:
     """Return a saved draft's reports, with the association's dates in place of the assumed ones."""
     rules = get_rules(session)
+    # ``reports_chosen`` is the flag that a person has saved the draft's dates. ``USUAL_RULES`` are the defaults.
     if terms.reports_chosen or rules == USUAL_RULES:
         return terms.reports
     # The draft does not say which rules generated its dates. So try the default dates, with first the default and then
@@ -82,7 +83,7 @@ def list_default_days(session: Session, application: Application, terms: Terms) 
     if terms.reports_chosen or rules.dates != USUAL_RULES.dates or application.form.reports is not Rhythm.HALF_YEAR:
         return []
     plan = build_plan(session, application, rules)
-    if not set(plan) <= set(terms.reports):  # edited before ``reports_chosen`` was stored
+    if not set(plan) <= set(terms.reports):  # a person has edited the dates, but an old draft lacks the flag
         return []
     current = in_force.find_in_force_in_chain(session, application) if application.form.change else None
     if current is None:

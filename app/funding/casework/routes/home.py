@@ -1,6 +1,7 @@
 """The heading, status and tabs that all pages of one grant share.
 
-The pages belong to packages that this one imports, so their templates call the builders as globals.
+The pages belong to packages that this one imports, and those cannot import it back. Their templates therefore call
+the builders as Jinja globals.
 """
 
 from __future__ import annotations
@@ -52,7 +53,8 @@ def build_application_home(
 ) -> GrantHome:
     """Build the header of an application that the user may read.
 
-    A change has its own title and case among the initiative's tabs, and its own status until it is signed.
+    An application to change a grant (it has ``extends_id``) gets the initiative's tabs, but keeps its own title and
+    case. It shows its own status until its agreement is signed.
     """
     initiative = find_readable_initiative(db.session(), application.extends_id or application.id, require_actor())
     is_signed = initiative is not None and application.id in initiative.application_ids

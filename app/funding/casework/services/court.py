@@ -14,6 +14,7 @@ def list_recipient_names(session: Session, case_id: int) -> list[str]:
 
 
 def on_hold_changed(session: Session, case_id: int, hold: Doubt | None) -> None:
+    """Queue the e-mail. ``hold`` is the court's stay or annulment, or None when that has been lifted."""
     application = queries.find_application_for_case(session, case_id)
     if application is None:
         return

@@ -19,5 +19,5 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     return [
         Exposure(f"Beslutet att bevilja {grant.name}", _READERS, None, "grants.index", {"ar": grant.decided_on.year})
         for grant in grants
-        if grant.name != UNNAMED
+        if grant.name != UNNAMED  # the name under which a confidential grant is listed
     ]

@@ -1,4 +1,4 @@
-"""Save reported figures and their breakdowns (categories such as age groups), and render reports as Word or Excel.
+"""Save reported figures and their breakdowns (such as reasons for ending), and render reports as Word or Excel.
 
 A Word report's table of contents gets its page numbers from a trial rendering; see ``paging``.
 """
@@ -75,13 +75,14 @@ def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownCh
     """
     others = {option.key: option for option in queries.list_breakdown_choices(session)}
     before = others.pop(choice.key, None)
-    if choice.key in domain.UNKNOWN:
+    if choice.key in domain.UNKNOWN:  # the built-in options "Okänd"
         raise DomainError("breakdown.unknown_stays")
     names = {option.name.casefold() for option in others.values() if option.listing is choice.listing}
     if choice.name.casefold() in names:
         raise DomainError("breakdown.twice", field="name")
     if choice.last_year and not choice.is_asked_in(choice.last_year):
         raise DomainError("breakdown.years", field="last_year")
+    # ``common`` is the standard class by which years are compared, so changing it would reclassify stored figures.
     if before and before.common is not choice.common and queries.is_breakdown_used(session, choice.key):
         raise DomainError("breakdown.used", field="common")
     if not before:

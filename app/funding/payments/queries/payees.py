@@ -1,4 +1,8 @@
-"""The parties that an initiative's money is paid to, and their known bank accounts (``giro``)."""
+"""The parties that an initiative's money is paid to, and their known bank accounts (``giro``).
+
+A request's ``account_holder`` is the office's correction, if the account belongs to another party than its ``payee``.
+``is_account_in_doubt`` marks a request from an earlier release, which named the owner as the payee of every invoice.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

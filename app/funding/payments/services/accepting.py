@@ -18,7 +18,11 @@ if TYPE_CHECKING:
 
 
 def take_over_claimed_costs(session: Session, actor: Actor, initiative: Initiative, years: Collection[int]) -> None:
-    """Log the office's review of these years, which replaces the costs that repayment claims from 1.0.0 disallow."""
+    """Log the office's review of these years' costs, and let it replace what old repayment claims say about them.
+
+    In release 1.0.0 the office disallowed costs in a repayment claim, not in the review of a report. Such costs count
+    until ``taken_over_on`` is set.
+    """
     queries.lock_initiative(session, initiative)
     for part in claimed_costs.list_not_taken_over(session, initiative):
         if part.year in years:

@@ -41,6 +41,6 @@ def _build_entry(row: meeting_queries.CalendarRow) -> CalendarEntry:
         note=", ".join(filter(None, (meeting.hours, meeting.place, matters))),
         tag=(mark, label),
         is_coming=is_coming,
-        is_finished=not is_coming and mark != "missing",
+        is_finished=not is_coming and mark != "missing",  # "missing": its report or its notes are lacking
         is_summoned=meeting.calendar_sequence > 0,
     )

@@ -2,7 +2,13 @@
 
 Reports are cumulative, so the latest accepted one, the "governing" report, gives the costs of all years. The exception
 is a year that has since been corrected in an earlier report. That correction then gives both the year's costs and the
-office's refusals.
+office's refusals. ``Schedule.map_corrections`` maps each such year to its correction: an accepted version of an
+earlier report that was sent after the given version.
+
+A ``Line`` is a budget line, as (the cost's name, year), so ``line[1]`` is its year.
+
+In release 1.0.0 the office disallowed costs in a repayment claim, by year only. Each such ``ClaimedCost`` has a guessed
+line, and counts until the office has answered for that year's costs in the review of a report.
 """
 
 from collections import Counter, defaultdict
@@ -31,7 +37,7 @@ from app.kernel.core.hooks import QuestionHook
 from app.kernel.text.swedish import format_day
 
 claimed_costs: QuestionHook[[Session, Initiative], Sequence[ClaimedCost]] = QuestionHook()
-"""Answered by ``payments`` with the costs that claims from 1.0.0 disallow and no review has replaced."""
+"""Answered by ``payments`` with the costs that old repayment claims disallow and no review has replaced."""
 
 settled_versions: QuestionHook[[Session, ReportVersion], bool] = QuestionHook()
 """Answered by ``payments``: whether the money is settled against this version of the final report."""
@@ -127,9 +133,13 @@ class Review:
 
 
 def load_review(session: Session, schedule: Schedule, number: int, *, to_accept: bool) -> Review | None:
-    """Load the questions on report ``number``: before it is accepted if ``to_accept``, or else to change the answers.
+    """Load the questions on report ``number``, or return None if the office has nothing to answer there.
 
-    Return None for the association's own project, for a report that a later one has replaced, and after the settlement.
+    With ``to_accept``, the office is about to accept the report's latest version. Without it, the office is changing
+    the answers that it gave on accepting, which is possible until the money is settled.
+
+    There are no questions on the association's own project, on an unsent report, or on a report before the governing
+    one unless it corrects a year.
     """
     governing_number, governing = find_governing(schedule) or (0, None)
     if schedule.initiative.is_own or number not in schedule.sent:
@@ -140,7 +150,7 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
             return None
         return _load_correction_review(session, schedule, schedule.sent[number], corrections)
     version = schedule.sent[number]
-    if not to_accept:  # only the governing report's answers can be changed
+    if not to_accept:  # a report after the governing one is not accepted, so it has no answers to change
         if governing is None or number != governing_number:
             return None
         version = governing

@@ -32,6 +32,7 @@ def list_conditions_in_effect(session: Session, application_ids: Collection[int]
     """
     is_change = Application.extends_id.in_(application_ids) & Application.declined_on.is_(None)
     is_of_grant = Application.id.in_(application_ids) | is_change
+    # A decision has a ``record_id`` while it is in effect: from the signing of its § until it is superseded.
     return _list_conditions(session, is_of_grant & ApplicationDecision.record_id.is_not(None))
 
 
@@ -41,6 +42,7 @@ def list_conditions_of(session: Session, decision_ids: Collection[int]) -> list[
 
 
 def _list_conditions(session: Session, where: ColumnElement[bool]) -> list[DecidedConditions]:
+    # ``CARRYING_RECORD`` is the record of the decision's §, also for a superseded decision.
     rows = session.execute(
         select(ApplicationDecision, RecordedDecision)
         .join(Application, Application.id == ApplicationDecision.application_id)
