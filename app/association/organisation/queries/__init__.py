@@ -37,7 +37,8 @@ class PageHead(NamedTuple):
     @property
     def hidden(self) -> frozenset[Feature]:
         stored = frozenset(map(Feature, self.hidden_features))
-        return stored | {Feature.SURVEYS} if Feature.YEAR in stored else stored  # 1.0.0 had one switch for both
+        # Hiding YEAR also hides the surveys, since settings saved by release 1.0.0 have only that switch for both.
+        return stored | {Feature.SURVEYS} if Feature.YEAR in stored else stored
 
     def uses(self, feature: str) -> bool:
         """Return whether a feature is turned on."""

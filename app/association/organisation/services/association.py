@@ -82,7 +82,8 @@ def set_up(
     user = create_first_login(session, facts=director, password=password)
     actor = Actor(user.id, user.person_id, director.name)
     _record_audit(session, actor, association, "set_up", f"skapade {facts.name}")
-    # Stored rather than the default, so that an upgrade opens no association's papers to links.
+    # A new association lets the summoned read a meeting's documents by a personal link, without logging in. The
+    # setting's default is off, so that an upgrade does not turn this on for an existing association.
     session.merge(models.Setting(name="papers_by_link", value=True, changed_at=clock.now()))
     if appeal_court:
         session.merge(models.Setting(name="appeal_court", value=appeal_court, changed_at=clock.now()))
@@ -128,7 +129,7 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     changes = list(settings.describe_changes(settings_queries.get_charter(session), charter))
     if not changes:
         return
-    follow_setting(session, charter)
+    follow_setting(session, charter)  # records a changed number of seats on the board
     overrides = domain.diff_from_defaults(charter)
     for row in settings_queries.list_stored_settings(session):
         if row.name not in overrides:

@@ -48,7 +48,7 @@ def mark_case(
         unpublish_minutes(session, actor, case)
     elif keep_published and actor:
         keep_minutes_published(session, actor, case)
-    readers.mark_set(session)
+    readers.mark_set(session)  # a hook: its subscribers recheck what is public
 
 
 def unmark_case(session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None) -> None:

@@ -50,6 +50,7 @@ class Filing:
         self, message: emails.Message, sha256: str, *, arrived_at: datetime | None = None, dropped_on: int | None = None
     ) -> None:
         session = db.session()
+        # ``proposal.letter`` is the message itself, or the original if the office has forwarded it.
         self.proposal = services.propose_record(session, message, arrived_at)
         self.kinship = find_kinship(session, sha256, message)
         self.bounced = bounces.find_bounced(session, message)
@@ -62,8 +63,10 @@ class Filing:
         self.deeds = list_deeds(session, require_actor(), self.proposal, sha256, likely_id)
         lead = _find_lead(session, self.kinship, self.deeds) or cited
         self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead, matches)
+        # ``proposal.unknown`` names the fields that the form leaves empty.
         values = asdict(self.proposal.facts) | dict.fromkeys(self.proposal.unknown) | {"case_id": self.case.case_id}
         if request.method != "POST":  # a submitted form without the field must not get a default deed
+            # A stated deed comes from a calendar reply and not from free text, so it is safe to preselect.
             values["deed"] = next((deed.key for deed in self.deeds if deed.is_stated), "")
         self.form = build_filing_form(values, self.case.among, {deed.key: deed.label for deed in self.deeds})
 
