@@ -83,7 +83,7 @@ def is_proposal(session: Session, annex: Annex) -> bool:
     statement = select(AgendaItem).join(GoverningDocument, GoverningDocument.case_id == AgendaItem.case_id)
     conditions = AgendaItem.id == annex.agenda_item_id, GoverningDocument.proposed_file_id == annex.file_version_id
     item = session.scalar(statement.where(*conditions))
-    return bool(item and item.ruling)
+    return bool(item and item.ruling)  # ``ruling`` is set if the item proposes a decision on the document
 
 
 def is_adopted_as_sent(session: Session, document: GoverningDocument, paragraph_id: int) -> bool:
@@ -122,6 +122,7 @@ def list_versions(session: Session, reader: Actor | None, documents: Sequence[Go
         first_days = {version: version.applies_from for version in versions if version.record_id not in court_statuses}
         periods = dict(zip(first_days, compute_periods(list(first_days.values()), document.repealed_on), strict=True))
         for version in reversed(versions):
+            # A file that may differ from the wording that the board adopted is shown only to readers of the register.
             is_withheld = document.has_other_wording(version) and not READ_REGISTER.allows(reader)
             is_readable = version.file.sha256 not in secret_files and not is_withheld
             rows.append(

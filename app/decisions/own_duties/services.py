@@ -3,6 +3,9 @@
 An occurrence of a duty for the board is queued for an agenda as a waiting matter, and ``_sync_queue`` updates that
 queue after every change. A signed § that adopts the duty's standing proposal completes the occurrence. After any other
 decision, the office is asked whether it did.
+
+Occurrences are numbered from 1, and a waiting matter has that number in ``part``. An occurrence's ``chain`` is the
+matter that was queued, followed by one more for each time that the board postponed it. The last is the current one.
 """
 
 from __future__ import annotations
@@ -100,6 +103,7 @@ def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts
         if due_on < clock.today() and facts.due_on >= open_days.get(number + 1, date.max):
             raise DomainError("own_duty.missed", field="due_on", day=due_on)
         is_renewed = not open_days and facts.due_on > due_on  # all was done, so a later day is a new occurrence
+        # The anchor is the occurrence that falls due on ``due_on``. The others' days are computed from it.
         duty.anchor_number = max(done.number for done in duty.completions) + 1 if is_renewed else number
         duty.due_on = facts.due_on
         duty.recurrence = facts.recurrence
@@ -218,7 +222,7 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
             origin=Origin(own_duty_id=duty.id, part=number),
         )
         matter.not_before = date(day.year, day.month, day.day)  # a plain date, not a MeetingDate
-        matter.told = f"Sista dag {format_day(due_days[number])}"
+        matter.told = f"Sista dag {format_day(due_days[number])}"  # the text on where the matter comes from
 
 
 def mark_decided(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
