@@ -47,7 +47,10 @@ class ExposureEmail(Base):
 
 
 class ListedApplication(Base):
-    """An application decided in 1.0.0 or earlier, which listed the decision publicly unless its case was marked."""
+    """An application that was decided in release 1.0.0 or earlier.
+
+    Those releases listed the decision on the public web unless the application's case was marked confidential.
+    """
 
     __tablename__ = "listed_application"
 

@@ -63,7 +63,7 @@ def map_published_copies(
 def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> Iterator[PublishedCopy]:
     """Yield the annex titles that the minutes list. These are matched exactly, so even a short title counts."""
     for annex in annexes:
-        if is_citation(annex.title):
+        if is_citation(annex.title):  # the title is only a record's number, and reveals nothing
             continue
         source = Passage(PassageKind.NAME, annex.title, Annex.__tablename__, annex.id)
         for path, text in minutes.iter_texts(version.data):
@@ -72,10 +72,10 @@ def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> I
 
 
 def has_unreviewed_ground(session: Session, version: PublishedVersion, source: Passage) -> bool:
-    """Return whether the passage has a mark in spite of which nobody has approved publishing a § of this meeting.
+    """Return whether any of the passage's confidentiality marks lacks an approval to publish from this meeting.
 
-    A ``ShownParagraph`` is such an approval. A masked passage counts only if it is in other minutes, since a mask in
-    these takes effect when they are published again.
+    A ``ShownParagraph`` records that a person chose to publish a § in spite of one mark. A masked passage counts only
+    if it was masked in other minutes, since a mask in these takes effect when they are published again.
     """
     if source.kind is PassageKind.MASK:
         return session.get_one(Masking, source.row_id).minutes_version_id != version.minutes_version_id
