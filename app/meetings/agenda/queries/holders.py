@@ -62,7 +62,7 @@ def _assume_occasion(meeting: Meeting, summons: Summons, recipient: Recipient) -
 
 def map_unnotified_recipients(session: Session, meeting: Meeting) -> dict[Recipient, Occasion]:
     """Map each recipient who needs a notice to their outdated occasion. Empty once the meeting's time has passed."""
-    is_unchanged = not meeting.calendar_sequence
+    is_unchanged = not meeting.calendar_sequence  # it counts the changes since the first summons
     if is_unchanged or meeting.hours.ends <= clock.now():
         return {}
     present = get_present_occasion(meeting)

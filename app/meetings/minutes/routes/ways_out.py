@@ -250,6 +250,7 @@ def call_off_resumption(day: date) -> ViewResponse:
             flash("Ta bort närvaro som gällde den inställda dagen. Avsluta och lås sedan som vanligt.", "info")
         return redirect_to("minutes.edit" if facts.writable else "meetings.workspace", day=day)
     stored = writing.find_called_off(db.session(), meeting.id)
+    # ``is_known`` means that people have already been notified of the call-off.
     needs_notice = day_break.resumes_on >= clock.today() and not (stored and stored.is_known)
     recipients = _list_recipients(meeting) if needs_notice else []
     return form.render(

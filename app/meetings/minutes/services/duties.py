@@ -123,6 +123,7 @@ def _write_attesters(
         clauses = list_typed_clauses(session, row)
         generated_clauses = {_PROPOSED, old_wording.clause}
         new_clauses = [new_wording.clause if text in generated_clauses else text for text in clauses]
+        # ``from_proposal`` means that nobody has edited the decision. A § that is locked by itself must not change.
         is_generated = row.from_proposal or generated_clauses.intersection(clauses)
         if is_generated and not frozen.has_immediate_version(session, row.id):
             new_clauses = new_clauses if new_wording.clause in new_clauses else [new_wording.clause]

@@ -83,7 +83,10 @@ def list_editable(paragraph: ParagraphFacts, decision: Decision, elections: Coll
 
 
 def with_typed_outcome(paragraph: ParagraphFacts, decision: Decision) -> Draft:
-    """Return the draft with the standard att-sats of a § that only takes note stored as typed text, for rewording."""
+    """Return the draft of the §'s decision, prepared so that its att-satser can be reworded.
+
+    A § that only takes note of something has a generated att-sats. The returned draft has it as typed text instead.
+    """
     draft = paragraph.draft
     if has_ruling(paragraph, decision):
         return draft
