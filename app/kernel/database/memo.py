@@ -16,6 +16,7 @@ def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
 
     A writable session calls it every time, because its own writes may have changed the result.
     """
+    # ``db`` gives each read-only session this dictionary when it creates the session.
     cache = session.info.get("remembered")
     if cache is None:
         return load()
