@@ -1,7 +1,7 @@
 """The heading, status and tabs that all pages of one grant share.
 
-The pages belong to packages that this one imports, and those cannot import it back. Their templates therefore call
-the builders as Jinja globals.
+Some of the pages belong to packages that this one imports, and those cannot import it back. Their templates therefore
+call ``build_initiative_home`` and ``find_case_home`` as Jinja globals.
 """
 
 from __future__ import annotations
