@@ -14,6 +14,7 @@ from app.kernel.text.swedish import format_day
 
 def _is_own_file(application: Application) -> bool:
     """Return whether the application is the applicant's own document, whoever uploaded it."""
+    # An application with a ``topic`` is a change to a grant, made on Klubba's own short form.
     return application.is_received_file or (application.form.start is FormPreset.FILE and not application.topic)
 
 
@@ -37,7 +38,7 @@ def list_annex_files(session: Session, application: Application) -> list[FileVer
         return []
     latest = submissions[0]
     if not _is_own_file(application):
-        return [latest.file_version]
+        return [latest.file_version]  # the document that Klubba made from the answers
     files = [attachment.file_version for attachment in queries.list_submitted_attachments(session, latest)]
     if sum(file.size for file in files) > MAX_ATTACHED_BYTES:
         return []

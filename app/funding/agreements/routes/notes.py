@@ -113,6 +113,7 @@ def _build_edit_link(label: str, application: Application, part: str) -> Answer:
 
 
 def _note_period(application: Application) -> Iterator[Note]:
+    # An application with a ``topic`` is a change to a grant that already exists.
     if application.topic or (application.starts_on and application.ends_on):
         return
     starts_on, ends_on = drafts.get_period(application)
@@ -190,6 +191,7 @@ def _find_payment_question(
 
 
 def _note_late_days(session: Session, application: Application, terms: Terms) -> Iterator[Note]:
+    # Skip a change to a grant that was imported from a file without the initiative that it changes.
     late = None if drafts.lacks_initiative(session, application) else find_late_days(session, application, terms)
     if late is None:
         return

@@ -67,6 +67,7 @@ class RegistrationForm(NumbersForm):
     meeting_id = SelectField("Sammanträde", coerce=coerce_id)
     writes_proposal = BooleanField("Skriv ett annat förslag på nästa sida")
 
+    # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
     keeps_no_wordings = "every version of the facts is kept as a submission"
     years: range  # those that have fields for amounts
     extends_id: int | None = None
@@ -147,7 +148,7 @@ class RegistrationForm(NumbersForm):
             call_id=self.call_id.data or None,
             late_reason=self.late_reason.data or "",
             provision=self.provision.data or "",
-            what_number=self.what_number.data or "",
+            what_number=self.what_number.data or "",  # explains a number that only looks like a personnummer
             sends_receipt=self.sends_receipt.data,
             is_known_to_groups={"right": True, "wrong": False}.get(self.group_saw.data),
         )

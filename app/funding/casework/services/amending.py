@@ -48,6 +48,7 @@ def amend(
         raise obstacle
     if version != application.submissions[-1].number:
         raise DomainError("registering.stale")
+    # An application to change a grant must keep its topic, which is either more money or only more time.
     if (change := application.form.change) and choose_topic(change.before, facts.answers) is not change.topic:
         raise DomainError("registering.other_topic")
     case = db.require(application.case)
@@ -73,6 +74,7 @@ def amend(
 def _correct(session: Session, actor: Actor, application: Application, facts: Registration) -> None:
     before = application.submissions[-1]
     request = queries.find_open_completion_request(session, application.id)
+    # The answers to an open request have been edited but not submitted, and would become part of the correction.
     if request and completions.list_changed_page_keys(session, application, request):
         raise DomainError("registering.unsent")
     save_answers(session, actor, application, facts)
@@ -85,12 +87,13 @@ def _correct(session: Session, actor: Actor, application: Application, facts: Re
     # A group has both the file and the office's notes, so only the office can tell which amount it went by.
     for round_ in list_rounds(session, application.id):
         has_met = round_.position or (round_.meets_on and round_.meets_on < clock.today())
+        # ``earlier_version`` is set if the group saw an older version, and so not the one that is corrected.
         if groups_knew_amount is None and has_met and not round_.earlier_version:
             raise DomainError("registering.group_saw", field="group_saw")
     correction = {"is_known_to_groups": bool(groups_knew_amount)}
     after = submissions.create_submission(session, actor=actor, application=application, correction=correction)
     if request:
-        request.before_number = after.number
+        request.before_number = after.number  # the applicant's answer will be compared with the corrected version
     record_audit(session, actor, application, "corrected", f"rättade uppgifterna, version {after.number}", **correction)
 
 

@@ -52,7 +52,7 @@ class ReportDayRow(NamedTuple):
 
 
 class _AgreedReports(NamedTuple):
-    restates: bool
+    restates: bool  # the agreement replaces all earlier ones
     signed_on: date | None
     days: list[ReportDayRow]
 
@@ -162,6 +162,7 @@ def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
 
 def get_last_signed_move_day(initiative: Initiative) -> date:
     """Return the last date whose budget moves have become part of an agreement."""
+    # An application with a ``topic`` is a change, whose signed budget includes the moves made until then.
     signed_times = (extension.added_at for extension in initiative.extensions if extension.application.topic)
     return max(map(clock.local_date, signed_times), default=date.min)
 

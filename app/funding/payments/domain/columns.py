@@ -10,7 +10,10 @@ _DEPEND_ON_EARLIER_PAYMENTS = {"paid", "free", "ore"}
 
 
 def sum_column(lines: Sequence[LineAccount | YearAccount | YearBalance], column: str) -> int | None:
-    """Return None while earlier payments are unknown, so that the page prints "Okänt" and not 0."""
+    """Sum the attribute ``column`` of the lines.
+
+    Return None if it depends on earlier payments that the office has yet to enter, so that the page prints "Okänt".
+    """
     if column in _DEPEND_ON_EARLIER_PAYMENTS and any(line.unknown for line in lines):
         return None
     return sum(getattr(line, column) or 0 for line in lines)

@@ -57,8 +57,10 @@ def _map_overspent_lines(session: Session, initiative: Initiative, year: int) ->
         return {}
     account = get_account(session, initiative)
     overspent = {}
+    # Without ``always``, the costs would be loaded only if the report is final or some cost is refused.
     for key, reported in load_reported_costs(session, initiative, always=True).reported.items():
         line = account.get_line(Key(*key))
+        # ``in_force`` is the line's granted amount, less what has been released to the funding budget.
         ore = compute_accepted(reported, line.disallowed) - max(line.in_force, 0)
         if line.key.year == year and ore > 0:
             overspent[line.key.text] = ore

@@ -18,7 +18,8 @@ def list_agreed_payments(session: Session, initiative: Initiative) -> list[Plann
     generated = map_imported_payments(session, initiative.first_application)
     agreements = grant_queries.list_signed_agreements(session, initiative) if generated else ()
     for agreement in agreements:
-        # A later agreement with a chosen plan makes all payments after its signing agreed.
+        # An agreement that ``restates`` replaces the earlier plan. If a person has saved its plan
+        # (``payments_chosen``), all payments after its signing count as agreed.
         if agreement.restates and agreement.payments_chosen and agreement.signed_on:
             generated = {day: ore for day, ore in generated.items() if day <= agreement.signed_on}
     return remove_generated_payments(grant_queries.list_planned_payments(session, initiative), generated)
@@ -26,7 +27,7 @@ def list_agreed_payments(session: Session, initiative: Initiative) -> list[Plann
 
 def has_agreed_plan(session: Session, initiative: Initiative) -> bool:
     """Return whether an agreed plan covers all the money of this year and later."""
-    if not initiative.first_application.moved_in:
+    if not initiative.first_application.moved_in:  # the grant is not imported
         return True
     agreed = list_agreed_payments(session, initiative)
     not_agreed = set(grant_queries.list_planned_payments(session, initiative)).difference(agreed)

@@ -132,7 +132,11 @@ def check_overdue_reports(session: Session, initiative: Initiative) -> list[Doma
 
 
 def check_costs_decided(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
-    """Return an error while nobody has said whether the latest report includes what an old claim disallows."""
+    """Return an error while it is unknown whether the latest accepted report includes some disallowed costs.
+
+    ``balances.undecided`` is their amount. They were disallowed by a repayment claim, and not in a report's review, so
+    the office must say whether the report includes them.
+    """
     if not balances.undecided:
         return []
     number, _ = db.require(acceptance.find_governing(reports.get_schedule(session, initiative)))
@@ -141,6 +145,7 @@ def check_costs_decided(session: Session, initiative: Initiative, balances: Acco
 
 def list_holds(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
     """List the errors that now block checking or approving any request (rule PAY)."""
+    # ``unknown`` means that the payments from before an import or an upgrade have not been entered.
     unknown = [DomainError("payment.earlier_unknown")] if balances.unknown else []
     return [
         *list_doubt_errors(session, initiative.application_ids),

@@ -1,6 +1,7 @@
 """Record which party a payment request's bank account belongs to.
 
-Earlier releases named the initiative's owner on every request, so the office is asked when an account may be another's.
+A request from an earlier release names the initiative's owner as its payee, even if it was another party's invoice.
+The upgrade sets ``is_account_in_doubt`` where that may be so, and the office is asked whose the account is.
 """
 
 from sqlalchemy.orm import Session

@@ -64,7 +64,7 @@ def group_summons(meeting_id: int) -> ViewResponse:
             form.general_errors.append("Välj bilagorna igen.")
     uploads = [file.file_version for file in summons_queries.list_point_files(session, meeting_id)]
     findings = recipients.list_findings(session, uploads)
-    if draft.newcomers:
+    if draft.newcomers:  # the recipients who have not been sent this version
         form.text_to_review = map_unreviewed(session, draft.text, about=meeting)
     return form.render(
         "funding/preparation/group_summons.html",
@@ -115,7 +115,7 @@ def _save(
     if action in _ROW_ACTIONS:
         _ROW_ACTIONS[action](session, actor=actor, meeting=meeting, row_id=coerce_id(row_id))
     if action == "remove_guest":
-        summoning.dismiss_former(session, meeting)
+        summoning.dismiss_former(session, meeting)  # sends the guest a cancellation, if the guest was summoned
 
 
 def _send(meeting: GroupMeeting, *, is_as_shown: bool) -> ViewResponse:

@@ -44,14 +44,14 @@ def save_plan(
     headings: Mapping[GroupPoint, str],
 ) -> None:
     occasion.validate()
-    if occasion.starts_at is None and meeting.calendar_sequence:
+    if occasion.starts_at is None and meeting.calendar_sequence:  # the sequence is 0 until a summons is sent
         raise DomainError("group.hours_missing", field="starts_at")
     texts = [(f"heading{point.id}", f"Punkt {point.position}", text, point.heading) for point, text in headings.items()]
     if editing.save(session, meeting, asdict(occasion), version=version, labels=_LABELS, texts=texts) is None:
         return
     for point, heading in headings.items():
         if heading != point.heading:
-            unlink_source(session, (point, "heading"))
+            unlink_source(session, (point, "heading"))  # so that erasing an earlier file spares the new heading
             point.heading = heading
     meeting.calendar_uid = meeting.calendar_uid or make_calendar_uid()
     _record_audit(session, actor, meeting, "plan", "ändrade i kallelsen")
@@ -94,7 +94,8 @@ def remove_point(session: Session, *, actor: Actor, meeting: GroupMeeting, row_i
         raise DomainError("group.point_has_note")
     file_ids = [file.file_version_id for file in point.files]
     points.remove(point)
-    unlink_source(session, (point, "heading"))  # SQLite gives its id to the next point
+    # Files that were written from the heading refer to the point by its id, which SQLite may give to the next point.
+    unlink_source(session, (point, "heading"))
     session.delete(point)
     _renumber(points)
     _record_audit(session, actor, meeting, "plan", f"tog bort punkt {point.position}")
