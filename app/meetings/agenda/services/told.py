@@ -1,4 +1,7 @@
-"""Store the time and place of a meeting that each channel of recipients was last notified of (ADR 74)."""
+"""Store the time and place of a meeting that each channel of recipients was last notified of (ADR 74).
+
+A channel is a pair: an audience, such as the applicants, and whether its recipients are notified by e-mail.
+"""
 
 from collections.abc import Iterable
 from dataclasses import asdict

@@ -25,7 +25,7 @@ from app.meetings.minutes.services import attendance, movements
 def tick_presence(day: date) -> ViewResponse:
     """Save the presence ticks that changed. The others are left alone, since another writer may have set them.
 
-    The ticks apply from the § in the field ``paragraph``. A form without it, as in 1.1.0, concerns the whole meeting.
+    The ticks apply from the § in the field ``paragraph``. Without that field, they apply to the whole meeting.
     The field ``from_start`` names one attendee whose tick applies from the first § instead.
     """
     meeting, facts = routes.load_writable_or_redirect(day)

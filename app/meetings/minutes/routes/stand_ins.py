@@ -96,6 +96,7 @@ def _build_return_url(meeting: Meeting, versions: list[MinutesVersion]) -> str:
 
 
 def _redirect_after_change(meeting: Meeting, versions: list[MinutesVersion], *, is_locked: bool) -> ViewResponse:
+    """``versions`` were locked before the change. ``is_locked`` is False if one of them could not be locked again."""
     if is_locked:
         flash("Bytet är sparat, och alla justerar den nya versionen." if versions else "Bytet är sparat.", "success")
         return routes.see_other(_build_return_url(meeting, versions))

@@ -47,6 +47,7 @@ def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: 
         return
     if case_id is not None and case_id not in map_case_choices(session, actor, former_id):
         raise DomainError("minutes.no_such_case", field="case_id")
+    # The agenda's proposal and a motion (yrkande) may each hold a ruling on the present case, and so tie the § to it.
     if paragraph.proposed_ruling:
         raise DomainError("minutes.case_is_proposed", field="case_id")
     if any(motion.ruling for motion in paragraph.deliberation.motions):
@@ -67,6 +68,7 @@ def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: Paragr
     There are two warnings. One is for text about money in a § that has a case, when the secretary has confirmed that
     the § does not decide that case. The other is for text that names a case which the § is not linked to.
     """
+    # Skip standing items such as the opening, a § that is already locked by itself, and one that has a ruling.
     if paragraph.standing not in OPEN_PARTS or paragraph.immediate_version or paragraph.ruling:
         return
     typed_clauses = compute_decision(facts, paragraph).own_words

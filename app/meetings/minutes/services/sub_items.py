@@ -39,6 +39,7 @@ def shares_paragraph(item: AgendaItem, parent: AgendaItem, secret_ids: Container
 
 
 def is_only_heading(item: AgendaItem, annexed_ids: Container[int | None]) -> bool:
+    """Return whether an item has no content, and is not a standing item (such as the opening) with standard text."""
     has_content = item.background or item.clauses or item.case_id or item.id in annexed_ids
     return item.standing is StandingPart.NONE and not has_content
 
@@ -71,6 +72,7 @@ def separate_sub_item(
     first_position = paragraph.agenda_position or 0
     earlier = [other for other in facts.paragraphs if first_position <= (other.agenda_position or -1) < item.position]
     after_id = (earlier or [paragraph])[-1].id
+    # If the shared § was handled behind closed doors, so was the new one.
     closed_doors = secrecy.Ground(secrecy.CLOSED_DOORS, shared.__tablename__, shared.id)
     is_closed = closed_doors in secrecy.list_grounds(session, shared)
     new_paragraph = add_paragraph(

@@ -3,7 +3,8 @@
 They show changes since the version that the signer last read, open comments, the secretary's confirmations about a
 decision in free text (such as that it does not decide its case), and unsaved text.
 
-A ``place`` is a §'s number, or ``review.FRONT`` for the front page.
+A ``place`` is a §'s number, or ``review.FRONT`` for the front page. A comment has an ``edit`` if it comes from an
+uploaded Word file.
 """
 
 from __future__ import annotations
