@@ -1,4 +1,7 @@
-"""Issues new personal links in place of those that were revoked because incoming mail quoted them."""
+"""Issues new personal links in place of those that were revoked because incoming mail quoted them.
+
+A revoked link is called "returned": ``queries.filter_returned`` keeps the keys that have been revoked.
+"""
 
 import re
 

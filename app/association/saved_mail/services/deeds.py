@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Post:
-    """An incoming e-mail. ``addresses`` are its sender and the recipients of Klubba's e-mail that it replies to."""
+    """An incoming e-mail. ``addresses`` has its sender and, if it replies to Klubba's e-mail, whom that went to."""
 
     letter: Message
     sha256: str  # of the message that is, or forwards, the letter
@@ -40,7 +40,7 @@ class Post:
 class Deed:
     """One offered action. ``run`` gets the new record, checks that it still applies, and returns a confirmation."""
 
-    key: str  # the form's value; it changes with the label and the help, so that a stale choice is refused
+    key: str  # the form's value; it identifies what was offered, so that a choice on an outdated page is refused
     label: str
     help: str
     case_id: int | None
@@ -53,9 +53,12 @@ offered: Hook[[Session, Actor, Post], list[Deed]] = Hook()
 
 
 def list_deeds(session: Session, actor: Actor, proposal: Proposal, sha256: str, case_id: int | None) -> list[Deed]:
+    """List the deeds for an e-mail. ``proposal`` is the record that Klubba suggests from the e-mail's headers."""
     letter = proposal.letter
     if letter.kind is Kind.BOUNCE:
+        # A half match is a sent e-mail that agrees with the bounce in its Message-ID or its recipient, but not in both.
         return [_offer_bounce(session, letter, bounced) for bounced in list_half_matches(session, letter)]
+    # ``unknown`` names the facts that the headers leave uncertain. A message with any is treated as incoming.
     is_from_office = proposal.facts.direction is not RecordDirection.IN and not proposal.unknown
     if is_from_office or letter.kind is Kind.AUTOMATIC:
         return []
