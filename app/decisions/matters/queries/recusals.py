@@ -67,6 +67,7 @@ def list_recusals(session: Session, case_ids: Collection[int | None], on: date |
 
 
 def _is_released(recusal: Recusal, release: RecusalRelease, on: date | None) -> bool:
+    """A release covers the recusals recorded up to ``recorded_through``. Without ``ceased_on``, they were mistakes."""
     is_same = (release.case_id, release.person_id) == (recusal.case_id, recusal.person_id)
     has_ceased = on is None or release.ceased_on is None or release.ceased_on <= on
     return is_same and recusal.recorded_on <= release.recorded_through and has_ceased

@@ -25,7 +25,7 @@ from app.meetings.minutes import services as minutes_services
 if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard
 
-INVARIANT = "I21"
+INVARIANT = "I21"  # the audit's name for the rule that every notice stays up through the last day to appeal
 
 
 def notify_registrars(session: Session, version_id: int) -> None:
