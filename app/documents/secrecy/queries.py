@@ -37,7 +37,10 @@ def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
 
 
 def list_findings(session: Session, checksums: Collection[str], *, place: str, where: str) -> list[SensitiveFinding]:
-    """List why any of the files is secret. Minutes and summonses name the § or the item, in place of ``where``."""
+    """List the reasons why any of the files is secret. A finding gets the identifier ``place`` and the label ``where``.
+
+    Minutes, extracts and summonses instead name the marked § or item that they print (``printed_marks``).
+    """
     if not checksums:
         return []
     printed: list[SensitiveFinding] = []

@@ -38,7 +38,7 @@ def _finish_comparison(lease: Lease) -> None:
     if not check.is_finished:
         raise RetryableError("signed_paper.unfinished")
     with _QUEUE.locked(lease) as (_, recheck):
-        confirmed_at_upload = recheck.differences
+        confirmed_at_upload = recheck.differences  # until the job is done, the row holds the upload's result
         store_comparison(recheck, check.comparison)
         recheck.state = JobState.DONE
         recheck.finished_at = clock.now()
