@@ -23,6 +23,7 @@ def sum_columns(row: int, columns: range) -> str:
 
 def _join_ranges(rows: Iterable[int], column: int) -> str:
     ranges = []
+    # Adjacent rows have the same difference between their number and their index in the sorted list.
     for _, pairs in groupby(enumerate(sorted(rows)), key=lambda pair: pair[1] - pair[0]):
         adjacent = [row for _, row in pairs]
         ranges.append(xl_range(adjacent[0], column, adjacent[-1], column))
