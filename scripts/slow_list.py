@@ -30,6 +30,7 @@ MAIN_PATH = (
 _TESTS_OF_TOOLS = {
     "test_check.py",
     "test_ci.py",
+    "test_full_run.py",
     "test_gates.py",
     "test_script_gates.py",
     "test_service_mutants.py",
