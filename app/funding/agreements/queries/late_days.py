@@ -47,7 +47,8 @@ def find_late_days(session: Session, application: Application, terms: Terms) -> 
 
     decision = ruling_queries.find_decision_in_effect(session, application.id)
     is_revised = bool(decision and decision.cause)  # only a revised decision has a cause
-    if change:  # skip the dates of a change's default plan, which are already agreed or give time to report
+    # A change's default dates are skipped: they are agreed already, or leave the owner time to write a report.
+    if change:
         rhythm = drafts.find_matching_rhythm(session, application, terms)
         defaults = drafts.build_terms_paid_by(session, application, rhythm)
         reports = [report for report in reports if report not in defaults.reports]

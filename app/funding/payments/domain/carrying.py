@@ -15,10 +15,11 @@ def compute_unused(
 ) -> dict[Key, int]:
     """Return the total that each line should carry over from a fully reported year, including ``carried`` so far.
 
-    A line's unused money is its budget (``in_force``) less its reported cost. A cost that the office has refused counts
-    as reported, so its money is not carried over, and the owner owes it. The year's total is reduced by overspent lines
-    and by advances that are ``claimed`` back. It never falls below the amount already carried, since the board may have
-    moved that on. The lines share the total in their order.
+    A line's unused money is its budget (``in_force``) less its reported cost, or less what is approved but not yet paid
+    if that is more. A cost that the office has refused counts as reported, so its money is not carried over, and the
+    owner owes it. The year's total is reduced by overspent lines, and by the part of the repayment claims (``claimed``)
+    that is not for refused costs. It never falls below the amount already carried, which the board may since have moved
+    to other lines. The lines share the total in their order.
     """
     lines = account.list_year_lines(year)
     unused = {}  # negative for an overspent line
@@ -47,7 +48,7 @@ def compute_carry_changes(account: Account, unused: Mapping[Key, int], carried: 
 
 
 def compute_following_advances(account: Account, changes: Mapping[Key, int], application_id: int) -> list[GrantedPart]:
-    """Return the parts that rebook paid advances to the year that their money has moved to.
+    """Return the amounts by line and decision that rebook paid advances to the year that their money has moved to.
 
     ``account`` includes the changes, and ``application_id`` is the extension.
     """

@@ -1,7 +1,7 @@
 """Read a grant's balance from the ledger, adjusted by its budget lines.
 
 The ledger sums by year, which misses two things that only show line by line: costs beyond a line's budget, which are
-not paid, and waivers whose debt has since been repaid or granted ("groundless" waivers).
+not paid, and "groundless" waivers, whose debt has since been repaid or covered by a larger grant.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -24,12 +24,12 @@ from app.kernel.database import db
 def read_balance(session: Session, initiative: Initiative, day: date = date.max) -> Balance:
     """Return a grant's balance now, or at the end of an earlier day."""
     entries = read_initiative(session, initiative, reports=True).history
-    ledger = Ledger.on(add_line_facts(session, entries, lambda _: True), None)
+    ledger = Ledger.on(add_line_facts(session, entries, lambda _: True), as_of=None)  # None means now
     return compute_balance(ledger, build_initiative_activity(initiative), day)
 
 
 def add_line_facts(session: Session, entries: Sequence[Entry], is_wanted: Callable[[Entry], bool]) -> list[Entry]:
-    """Return the entries, adjusted for overspent lines and groundless waivers.
+    """Return the entries with their overspent lines noted, followed by entries that reverse groundless waivers.
 
     That needs the grant's account, which is expensive to load. So only the current entries (``counts_on(None)``) that
     pass ``is_wanted`` are adjusted.

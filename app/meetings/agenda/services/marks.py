@@ -53,7 +53,8 @@ def _list_marks(session: Session, item: AgendaItem) -> list[_Mark]:
 def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> None:
     """Give an item and its annexes the marks that its matters or its case had on other agendas.
 
-    Call this whenever a matter returns to an agenda. An item that is not new inherits only from later items.
+    Call this whenever a matter returns to an agenda. An item that is not new has had the earlier items' marks,
+    and the office may have cleared them, so it inherits only from later items.
     """
     session.flush()
     matter_ids = [matter.id for matter in item_queries.list_matters_of_item(session, item.id)]
@@ -75,7 +76,10 @@ def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> 
 def _list_inherited_marks(
     session: Session, item: AgendaItem, matter_ids: Sequence[int], case_id: int | None, *, is_new: bool
 ) -> list[_Mark]:
-    """List the marks of other items about the same matters or case. An outdated item gives only its annexes' marks."""
+    """List the marks of other items about the same matters or case.
+
+    An item that a newer one has replaced, or that is decided and signed, is outdated and gives only its annexes' marks.
+    """
     others = list(earlier.list_for_matters(session, matter_ids))
     if case_id:
         others += earlier.list_for_case(session, case_id)
@@ -114,7 +118,8 @@ def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]
     for copy in open_copies:
         if not copy.secrecy:
             copy.secrecy = choose_mark_of_copy(session, item) if copy.case_id == item.case_id else provision
-    has_moved = item.ruling and any(copy.ruling for copy in open_copies)  # the copy has the marks already
+    # If a copy carries the proposed decision (``ruling``), the matter has moved there, and the copy has the marks.
+    has_moved = item.ruling and any(copy.ruling for copy in open_copies)
     if not has_moved:
         _save_marks_for_next_item(session, item)
     for annex in annexes:

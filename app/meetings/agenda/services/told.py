@@ -1,6 +1,8 @@
 """Store the time and place of a meeting that each channel of recipients was last notified of (ADR 74).
 
-A channel is a pair: an audience, such as the applicants, and whether its recipients are notified by e-mail.
+A channel is a pair: an audience, such as the applicants, and whether its recipients are notified by e-mail. A channel
+needs a notice when its time or place differs from the meeting's. Without a row, the applicants are assumed to know the
+present time and place, and the others those in the summons.
 """
 
 from collections.abc import Iterable
@@ -16,7 +18,10 @@ from app.meetings.agenda.queries.told import get_present_occasion
 
 
 def remember_known(session: Session, meeting: Meeting) -> None:
-    """Store each channel's information as it stands. Call this before a meeting is changed, cancelled or reinstated."""
+    """Store a row for every channel, with the time and place that it is known or assumed to have.
+
+    Call this before a meeting is changed, cancelled or reinstated, since the assumed values would change with it.
+    """
     last_notified = {recipient.channel: occasion for recipient, occasion in map_recipients(session, meeting).items()}
     session.execute(delete(ToldOccasion).filter_by(meeting_id=meeting.id))
     for channel, occasion in last_notified.items():
