@@ -131,12 +131,12 @@ def _find_passages(runs: Sequence[_Run], passages: Sequence[str]) -> list[list[_
     text = "".join(letter.run.text[letter.offset] for letter in letters)
     spans: list[tuple[int, int]] = []
     for passage in passages:
-        wanted = _IGNORED_CHARACTER.sub("", passage)
-        if not wanted:
+        compact_passage = _IGNORED_CHARACTER.sub("", passage)
+        if not compact_passage:
             continue
         candidates = [
             match.span()
-            for match in re.finditer(re.escape(wanted), text)
+            for match in re.finditer(re.escape(compact_passage), text)
             if match.span() not in spans and _is_whole_words(letters[match.start()], letters[match.end() - 1])
         ]
         later = [span for span in candidates if spans and span > spans[-1]]

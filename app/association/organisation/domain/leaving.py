@@ -30,7 +30,7 @@ OFFICES = frozenset({*_ASSOCIATION_WIDE_ROLES, Role.VICE_CHAIR})
 
 
 class Outcome(StrEnum):
-    """What happens to one kind of duty, such as open cases, when the person responsible leaves."""
+    """The choice for one kind of duty, such as open cases, when the person responsible resigns."""
 
     HAND_OVER = "hand_over"
     WAIT = "wait"  # there is no successor yet; the office gets a task to find one

@@ -22,7 +22,7 @@ R = TypeVar("R", bound=Base)
 
 
 class PageHead(NamedTuple):
-    """What every page shows of the association."""
+    """The association's facts that every page needs."""
 
     name: str
     organisation_number: str

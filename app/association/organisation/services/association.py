@@ -31,7 +31,7 @@ _record_audit = audit_log.Recorder("association")
 
 @dataclass(frozen=True, slots=True)
 class AssociationFacts:
-    """What is known about the legal person; addresses are lines of text."""
+    """The association's name, number and contact details. Addresses are lines of text."""
 
     name: str
     organisation_number: str
@@ -144,6 +144,6 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
 
 
 def get_association_name(session: Session) -> str:
-    """Return what the association is called, empty before it is set up."""
+    """Return the association's name, or an empty string before it is set up."""
     head = queries.find_page_head(session)
     return head.name if head else ""

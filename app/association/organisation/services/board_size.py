@@ -82,12 +82,13 @@ def follow_setting(session: Session, charter: Charter) -> None:
 def _store(session: Session, new: Confirmation) -> Confirmation:
     """Add a confirmation, and return the latest. A later one is kept only if the new one has lapsed by then."""
     register = settings_queries.get_board_register(session)
-    kept = [
+    confirmations = [
         each
         for each in register.list_confirmations()
         if each.valid_from < new.valid_from
         or (each.valid_from > new.valid_from and not _is_valid_on(register, new, each.valid_from))
     ]
+    confirmations.append(new)
     session.execute(delete(models.ConfirmedBoardSize))
-    session.add_all(models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in (*kept, new))
-    return max([*kept, new], key=lambda each: each.valid_from)
+    session.add_all(models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in confirmations)
+    return max(confirmations, key=lambda each: each.valid_from)

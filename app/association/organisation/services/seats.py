@@ -24,12 +24,12 @@ _record_audit = audit_log.Recorder("association")
 
 
 seat_used: Hook[[Session, models.Seat], bool] = Hook()
-"""Answers whether somebody has been called to a meeting, or been at it, by a seat."""
+"""Subscribers return whether the holder was summoned to a meeting, or attended one, through this seat."""
 
 
 @dataclass(frozen=True, slots=True)
 class SeatValues:
-    """What a seat says; ``body_id`` is None for the office, auditors and applicants."""
+    """A seat's editable fields. ``body_id`` is None for the office, auditors and applicants."""
 
     person_id: int
     role: Role

@@ -190,10 +190,10 @@ def import_filled_form(
         session, actor, application_id, [change.answer for change in reading.changes if not change.answer.is_disputed]
     )
     reason = "Svaret kan ha ändrats i Klubba efter att blanketten hämtades, och står kvar."
-    kept = [
+    dispute_notes = [
         ImportNote(change.answer.key, change.label, reason) for change in reading.changes if change.answer.is_disputed
     ]
-    return replace(reading, left=[*reading.left, *kept])
+    return replace(reading, left=[*reading.left, *dispute_notes])
 
 
 def _save(session: Session, actor: Actor, application_id: int, answers: Sequence[NewAnswer]) -> None:

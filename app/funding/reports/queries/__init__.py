@@ -522,7 +522,7 @@ def describe_unaccepted(all_schedules: Sequence[Schedule], year: int) -> str:
 
 
 def describe_late_starts(all_schedules: Sequence[Schedule], year: int) -> str:
-    """Return what to print beside a year's participants if its first months were reported outside Klubba."""
+    """Return the note on a year's participants if its first months were reported outside Klubba."""
     names_by_day: dict[date, list[str]] = {}
     for schedule in all_schedules:
         sent = _list_sent_for_year(schedule, year)
@@ -535,7 +535,7 @@ def describe_late_starts(all_schedules: Sequence[Schedule], year: int) -> str:
 
 
 def describe_reach(all_schedules: Sequence[Schedule], year: int, as_of: date | None) -> str:
-    """Return what to print beside a year's participants if some reports cover only part of the document's period."""
+    """Return the note on a year's participants if some reports cover only part of the document's period."""
     names_by_day: dict[date, list[str]] = {}
     for schedule in all_schedules:
         sent = _list_sent_for_year(schedule, year)

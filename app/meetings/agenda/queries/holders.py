@@ -44,7 +44,7 @@ def map_recipients(session: Session, meeting: Meeting) -> dict[Recipient, Occasi
 
 
 def _assume_occasion(meeting: Meeting, summons: Summons, recipient: Recipient) -> Occasion:
-    """Return what a recipient with no stored notice knows: the summons's time, or for an applicant the present one."""
+    """Return the occasion assumed without a stored notice: the summons's, or for an applicant the present one."""
     present = get_present_occasion(meeting)
     if recipient.audience is Audience.APPLICANTS:
         return present

@@ -102,8 +102,8 @@ def compute_audience(
 
 def drop_leavers(session: Session, audience: SummonsAudience) -> SummonsAudience:
     """Do not tell somebody who has left that she is no longer called."""
-    told = (row for row in audience.removed if not row.email or departure_queries.may_email(session, row.email))
-    return audience._replace(removed=tuple(told))
+    to_notify = (row for row in audience.removed if not row.email or departure_queries.may_email(session, row.email))
+    return audience._replace(removed=tuple(to_notify))
 
 
 def recipients_to_convenees(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
