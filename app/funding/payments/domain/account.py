@@ -422,12 +422,11 @@ def allocate_repayment(account: Account, amounts: Mapping[Key, int]) -> list[Gra
 
 def compute_set_off(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
     """Return the parts that set off these owed amounts against requestable money (rule BACK)."""
-    ore = sum(amounts.values())
     reversed_parts = allocate_repayment(account, amounts)
-    return [
-        *reversed_parts,
-        *allocate_to_grants(account.with_parts_paid(reversed_parts), spread_over_lines(account, ore)),
-    ]
+    # An overdraft limits what its year can be paid, so it is removed before the amount is spread.
+    cleared = account.with_parts_paid(reversed_parts)
+    new_parts = allocate_to_grants(cleared, spread_over_lines(cleared, sum(amounts.values())))
+    return [*reversed_parts, *new_parts]
 
 
 def compute_releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:

@@ -200,6 +200,19 @@ def test_a_waived_advance_does_not_follow_a_change_to_another_line():
     assert rules.compute_advance_rebooking(money, 2) == [GrantedPart(STAFF, 1, -40), GrantedPart(RENT, 1, 40)]
 
 
+def test_a_set_off_fills_the_year_of_an_overdraft_before_the_next():
+    lines = [
+        LineAccount(STAFF, 740, paid=800, used=240),
+        LineAccount(RENT, 160, used=160),
+        LineAccount(NEXT, 800, used=800),
+    ]
+    money = Account(lines, {(1, 2017): 900, (1, 2018): 800}, [GrantedPart(STAFF, 1, 800)])
+
+    parts = rules.compute_set_off(money, {STAFF: 560})
+
+    assert parts == [GrantedPart(STAFF, 1, -560), GrantedPart(RENT, 1, 160), GrantedPart(NEXT, 1, 400)]
+
+
 def test_a_claim_is_derived_from_the_final_report_only_while_a_debt_is_unclaimed():
     owing = account(paid=800, used=750)
 
