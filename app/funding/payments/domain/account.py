@@ -559,7 +559,11 @@ def compute_advance_rebooking(account: Account, application_id: int) -> list[Gra
     """Return the paid parts to rebook from lines that a decision lowered to those it raised, within a year first."""
     targets = [key for raising_id, key in account.raised if raising_id == application_id]
     room = [min(account.raised[application_id, key], account.get_line(key).free) for key in targets]
-    overdrawn = {line.key: min(-line.free - line.waived_overdraft, line.paid) for line in account.lines}
+    overdrawn = {}
+    for line in account.lines:
+        # An overdraft that was waived before the decision stays. A waiver of other debt does not hold the advance back.
+        before_decision = replace(line, agreed=line.agreed + account.lowered.get((application_id, line.key), 0))
+        overdrawn[line.key] = min(-line.free - before_decision.waived_overdraft, line.paid)
     parts = []
     for reversed_part in allocate_repayment(account, overdrawn):
         year_targets = [(index, room[index]) for index, key in enumerate(targets) if key.year == reversed_part.key.year]

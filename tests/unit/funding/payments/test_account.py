@@ -200,6 +200,19 @@ def test_a_waived_advance_does_not_follow_a_change_to_another_line():
     assert rules.compute_advance_rebooking(money, 2) == [GrantedPart(STAFF, 1, -40), GrantedPart(RENT, 1, 40)]
 
 
+def test_an_advance_follows_a_change_although_a_disallowed_cost_on_its_line_is_waived():
+    rent = LineAccount(RENT, 120, paid=200, reported=120, disallowed=120, accepted_for_year=0, waived=120)
+    money = Account(
+        [rent, LineAccount(NEXT, 580)],
+        {(1, 2017): 120, (1, 2018): 500, (2, 2018): 80},
+        [GrantedPart(RENT, 1, 200)],
+        raised={(2, NEXT): 80},
+        lowered={(2, RENT): 80},
+    )
+
+    assert rules.compute_advance_rebooking(money, 2) == [GrantedPart(RENT, 1, -80), GrantedPart(NEXT, 2, 80)]
+
+
 def test_a_set_off_fills_the_year_of_an_overdraft_before_the_next():
     lines = [
         LineAccount(STAFF, 740, paid=800, used=240),
