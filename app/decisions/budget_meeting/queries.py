@@ -14,9 +14,9 @@ from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_weekday
-from app.meetings.agenda.domain.telling import Audience, Recipient
+from app.meetings.agenda.domain.change_notices import Audience, Recipient
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.told import get_announced_time
+from app.meetings.agenda.queries.occasions import get_announced_time
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries.writing import find_adjournment_of
@@ -58,7 +58,7 @@ def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Recipie
     }
 
 
-def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
+def list_notice_recipients(session: Session, meeting: Meeting) -> list[Recipient]:
     return list(map_holders(session, meeting).values())
 
 

@@ -19,7 +19,7 @@ from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard
-    from app.meetings.agenda.domain.telling import Channel, Resumption
+    from app.meetings.agenda.domain.change_notices import Channel, Resumption
     from app.meetings.agenda.models import Meeting
 
 PROPOSAL_PATH = "/anslagstavla/budget/{day}"
@@ -59,7 +59,7 @@ def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> 
             _request_posting(session, actor, meeting, board, occasion)
 
 
-def on_told(session: Session, actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
+def on_change_notice(session: Session, actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
     """Renew the announcements of a meeting whose time or place has changed since the summons."""
     occasion = queries.get_announced_occasion(session, meeting)
     for board, holder in queries.map_holders(session, meeting).items() if occasion else ():

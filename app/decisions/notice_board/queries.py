@@ -25,7 +25,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import sensitive
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.telling import REMOTE_PLACE
+from app.meetings.agenda.domain.change_notices import REMOTE_PLACE
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 

@@ -26,10 +26,10 @@ from app.funding.applying.services import attachments, board_day, completions_by
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
-from app.meetings.agenda.queries.holders import other_recipients
+from app.meetings.agenda.queries.notice_recipients import other_recipients
 from app.meetings.agenda.queries.sent import withdrawn_cases
+from app.meetings.agenda.services.change_notices import others_notified
 from app.meetings.agenda.services.resumption import resumption_changed
-from app.meetings.agenda.services.telling import others_notified
 
 
 def init_app(app: Flask) -> None:
@@ -42,8 +42,8 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations, worker.SWEEP_INTERVAL))
     register_hooks.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
     register_hooks.matter_called.subscribe(declines.put_decline_on_agenda)
-    other_recipients.subscribe(board_day.list_holders)
-    others_notified.subscribe(board_day.on_told)
+    other_recipients.subscribe(board_day.list_notice_recipients)
+    others_notified.subscribe(board_day.on_change_notice)
     withdrawn_cases.provide(queries.map_withdrawn_cases)
     resumption_changed.subscribe(board_day.on_resumption)
     exposures.subscribe(detaching.list_exposures)

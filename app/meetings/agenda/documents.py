@@ -16,14 +16,14 @@ from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
-from app.meetings.agenda.domain.telling import Audience
+from app.meetings.agenda.domain.change_notices import Audience
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convened, Convenee
+from app.meetings.agenda.queries.occasions import get_present_occasion, map_last_notified
 from app.meetings.agenda.queries.sent import find_sent_context_json, format_time_and_place
-from app.meetings.agenda.queries.told import get_present_occasion, map_last_notified
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Association

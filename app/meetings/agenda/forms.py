@@ -426,7 +426,7 @@ class ReinstateForm(forms.Form):
     tell = forms.TellField()
 
 
-class TellForm(forms.ConfirmForm):
+class ChangeNoticeForm(forms.ConfirmForm):
     """Its version is that of the time and place that the page showed."""
 
     late_accepted = BooleanField(_LATE_NOTICE)

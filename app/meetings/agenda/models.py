@@ -24,11 +24,11 @@ from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason, is_close
+from app.meetings.agenda.domain.change_notices import Audience, Occasion
 from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.not_held import NotHeldCause, describe_cause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, parse_references
-from app.meetings.agenda.domain.telling import Audience, Occasion
 
 
 def _default_day_from_held_on(context: DefaultExecutionContext) -> date:
@@ -125,7 +125,7 @@ class FormerMeetingDay(Base):
     was_shared: Mapped[bool]  # a summons has the URL, so no other meeting may take it
 
 
-class ToldOccasion(Base):
+class NotifiedOccasion(Base):
     """What some of those who hold a meeting's day were last told. Without a row, the summons says it (ADR 74)."""
 
     __tablename__ = "told_occasion"

@@ -18,10 +18,10 @@ from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templating import Email, OwnLines, format_body, render_email, render_text
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
-from app.meetings.agenda.domain.telling import Occasion, name_change
+from app.meetings.agenda.domain.change_notices import Occasion, name_change
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.queries.told import get_present_occasion
+from app.meetings.agenda.queries.occasions import get_present_occasion
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

@@ -30,6 +30,7 @@ from app.meetings.agenda.queries.reported import map_notes
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
+    change_notices,
     headings,
     offers,
     outside,
@@ -38,7 +39,6 @@ from app.meetings.agenda.routes import (  # add pages
     reported,
     summons,
     tasks,
-    telling,
     withdrawing,
     workspace,
 )

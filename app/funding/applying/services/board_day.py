@@ -12,14 +12,14 @@ from app.funding.applying import queries
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import render_email
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.telling import Audience, Channel, Recipient, Resumption
+from app.meetings.agenda.domain.change_notices import Audience, Channel, Recipient, Resumption
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
     from app.meetings.agenda.models import Meeting
 
 
-def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
+def list_notice_recipients(session: Session, meeting: Meeting) -> list[Recipient]:
     """List the applicants, for the page on which the office chooses whom to notify of the change."""
     return [
         Recipient(
@@ -31,7 +31,7 @@ def list_holders(session: Session, meeting: Meeting) -> list[Recipient]:
     ]
 
 
-def on_told(session: Session, _actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
+def on_change_notice(session: Session, _actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
     """E-mail the applicants when the office has chosen to notify them."""
     audience, is_emailed = channel
     if audience != Audience.APPLICANTS or not is_emailed:

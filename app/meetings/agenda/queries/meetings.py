@@ -29,7 +29,7 @@ from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
-from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, Summons, ToldOccasion
+from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, NotifiedOccasion, Summons
 
 
 class MeetingRow(NamedTuple):
@@ -505,6 +505,6 @@ def list_meetings_to_summon(session: Session, until: date, today: date) -> list[
 def _select_meetings_to_summon(*, until: date, today: date) -> Statement:
     unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
     summoned = Meeting.state == domain.MeetingState.SUMMONED
-    was_told = Meeting.id.in_(select(ToldOccasion.meeting_id)) & (Meeting.held_on >= today)
+    was_told = Meeting.id.in_(select(NotifiedOccasion.meeting_id)) & (Meeting.held_on >= today)
     called_off = Meeting.state.in_(sorted(domain.UNSENT | {MeetingState.CANCELLED})) & was_told
     return _select_meeting_rows().where(or_(unsent, summoned, called_off))

@@ -22,7 +22,7 @@ from app.meetings.agenda.domain.changes import COLUMNS
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import find_annex_by_number, list_annexes, load_agenda
 from app.meetings.agenda.queries.meetings import AnnexRow, Convened, Convenee, ItemRow, Papers, SentPapers
-from app.meetings.agenda.queries.told import get_announced_time
+from app.meetings.agenda.queries.occasions import get_announced_time
 from app.meetings.agenda.queries.withdrawn import filter_readable, is_withdrawn
 
 _MAX_VERSION = 2**31 - 1  # a version that no sending reaches

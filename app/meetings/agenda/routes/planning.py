@@ -27,8 +27,8 @@ from app.meetings.agenda import domain, queries, routes, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason, agenda
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.domain.calendar import NEAR_FUTURE, group_entries
+from app.meetings.agenda.domain.change_notices import Audience, list_names
 from app.meetings.agenda.domain.headings import quote_headings
-from app.meetings.agenda.domain.telling import Audience, list_names
 from app.meetings.agenda.forms import (
     CancelForm,
     CarryForm,
@@ -42,18 +42,18 @@ from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.holders import map_recipients
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
+from app.meetings.agenda.queries.notice_recipients import map_recipients
+from app.meetings.agenda.routes.change_notices import NOTIFIED_MESSAGE, redirect_after_change
 from app.meetings.agenda.routes.parts import to_calendar_entry
 from app.meetings.agenda.routes.reported import list_record_rows
-from app.meetings.agenda.routes.telling import NOTIFIED_MESSAGE, redirect_after_change
 from app.meetings.agenda.services import (
     carrying,
+    change_notices,
     conveners,
     planning,
     restoring,
     summoning,
-    telling,
     vacant_offices,
     waiting,
 )
@@ -173,7 +173,7 @@ def _save_and_tell(session: Session, meeting: Meeting, form: MeetingForm) -> str
     planning.edit_meeting(session, actor=actor, meeting=meeting, **form.service_kwargs)
     if meeting.convener_id != former_convener_id:
         conveners.remember_choice(session, actor, meeting)
-    is_told = form.tell.data and telling.notify_recipients(
+    is_told = form.tell.data and change_notices.notify_recipients(
         session, actor=actor, meeting=meeting, late_accepted=form.late_accepted.data
     )
     return f"Ändringen är sparad. {NOTIFIED_MESSAGE}" if is_told else "Ändringen är sparad."
@@ -213,7 +213,7 @@ def _cancel_and_tell(session: Session, meeting: Meeting, form: CancelForm) -> No
         session, actor=require_actor(), meeting=meeting, link=link, **form.service_kwargs_except("tell")
     )
     if form.tell.data:
-        telling.notify_recipients(session, actor=require_actor(), meeting=meeting)
+        change_notices.notify_recipients(session, actor=require_actor(), meeting=meeting)
 
 
 @routes.pages.post(f"{_MEETING_PATH}/for-over")
@@ -240,7 +240,7 @@ def reinstate(day: date) -> ViewResponse:
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         removed_headings = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
-        is_told = ReinstateForm().tell.data and telling.notify_recipients(
+        is_told = ReinstateForm().tell.data and change_notices.notify_recipients(
             session, actor=require_actor(), meeting=meeting, late_accepted=True
         )
     message = f"Sammanträdet hålls. {NOTIFIED_MESSAGE}" if is_told else "Sammanträdet hålls."

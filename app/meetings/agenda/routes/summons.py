@@ -36,8 +36,8 @@ from app.meetings.agenda.queries.addresses import find_summoned_meeting
 from app.meetings.agenda.queries.agenda import list_annexes, load_agenda
 from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login, list_summons_findings
 from app.meetings.agenda.queries.meetings import RecipientRow
+from app.meetings.agenda.queries.occasions import get_announced_time
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
-from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts, summons_notes
 from app.meetings.agenda.routes.linking import list_link_notes
 from app.meetings.agenda.services import by_link, reminders, resending, summoning

@@ -17,13 +17,13 @@ from app.kernel.http import ui
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import UNSENT, MeetingState, journey, last_summons_day, replying
-from app.meetings.agenda.domain.telling import name_change
+from app.meetings.agenda.domain.change_notices import name_change
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
-from app.meetings.agenda.queries.holders import map_unnotified_recipients
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
+from app.meetings.agenda.queries.notice_recipients import map_unnotified_recipients
+from app.meetings.agenda.queries.occasions import get_present_occasion
 from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
-from app.meetings.agenda.queries.told import get_present_occasion
 from app.meetings.agenda.services.resending import list_unreached, map_bounced_emails, map_stopped_emails
 from app.meetings.agenda.services.revising import plan_revision
 
@@ -49,7 +49,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
         if row.state is MeetingState.SUMMONED and row.held_on < today:
             continue  # it goes on for several days
         if row.calendar_sequence:
-            tasks += _list_telling_tasks(session, queries.get_meeting(session, row.id), today)
+            tasks += _list_change_notice_tasks(session, queries.get_meeting(session, row.id), today)
         if row.state is MeetingState.CANCELLED or (row.state in UNSENT and row.held_on > until):
             continue
         text, due = (f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, summons_days))
@@ -67,7 +67,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
     return tasks
 
 
-def _list_telling_tasks(session: Session, meeting: Meeting, today: date) -> list[Task]:
+def _list_change_notice_tasks(session: Session, meeting: Meeting, today: date) -> list[Task]:
     untold = map_unnotified_recipients(session, meeting)
     if not untold:
         return []

@@ -23,14 +23,18 @@ from app.kernel.mail.statuses import UNDELIVERED_STATES
 from app.meetings.agenda import domain, policies, queries, services
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.domain.telling import list_names
+from app.meetings.agenda.domain.change_notices import list_names
 from app.meetings.agenda.forms import CarryForm, ReinstateForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import ItemRow, answers, sending
-from app.meetings.agenda.queries.holders import list_notified_of_cancellation, map_recipients, map_unnotified_recipients
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
+from app.meetings.agenda.queries.notice_recipients import (
+    list_notified_of_cancellation,
+    map_recipients,
+    map_unnotified_recipients,
+)
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
 from app.meetings.agenda.routes.summons import record_opened
 from app.meetings.agenda.services import by_link, carrying
@@ -192,10 +196,10 @@ def _list_missing(
         return panel_lacks
     facts = answers.add_answers(db.session(), whole.meeting.id, parts.build_agenda_facts(whole, summons_days))
     agenda_lacks = parts.add_fix_links(whole.meeting, journey.check_before_meeting(facts))
-    return [*_list_untold_warnings(whole.meeting), *_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
+    return [*_list_unnotified_warnings(whole.meeting), *_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
 
 
-def _list_untold_warnings(meeting: Meeting) -> list[PanelLack]:
+def _list_unnotified_warnings(meeting: Meeting) -> list[PanelLack]:
     if not map_unnotified_recipients(db.session(), meeting):
         return []
     return [

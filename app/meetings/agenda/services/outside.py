@@ -20,7 +20,7 @@ from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind
 from app.meetings.agenda.domain.outside import OutsideSending
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.services import told
+from app.meetings.agenda.services import notified_occasions
 from app.meetings.agenda.services.agenda import begin_agenda, transition_meeting
 from app.meetings.agenda.services.replying import ask_again
 from app.meetings.agenda.services.summoning import freeze_item_numbers, summons_sent
@@ -74,7 +74,7 @@ def record_outside_summons(
     )
     freeze_item_numbers(session, context)
     summons = _store_outside_summons(session, actor, meeting, outside, newest, file)
-    told.on_summoned(session, meeting)
+    notified_occasions.on_summoned(session, meeting)
     ask_again(session, meeting)
     summons_sent(session, actor, meeting)
     return summons

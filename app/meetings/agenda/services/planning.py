@@ -24,7 +24,7 @@ from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, Wa
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.queries.meetings import find_last_planned_meeting
 from app.meetings.agenda.queries.replies import list_reply_entities
-from app.meetings.agenda.services import conveners, inviting, marks, told
+from app.meetings.agenda.services import conveners, inviting, marks, notified_occasions
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
     can_restore_ruling_item,
@@ -160,7 +160,7 @@ def edit_meeting(
     changed = {name: new_value for name, new_value in columns.items() if new_value != getattr(meeting, name)}
     if not changed:
         return meeting
-    told.remember_known(session, meeting)
+    notified_occasions.store_before_change(session, meeting)
     audit_details: dict[str, object] = {"after": {name: editing.format_value(changed[name]) for name in changed}}
     if moved_by:
         is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
@@ -267,7 +267,7 @@ def revive_meeting(
     queries.lock_meeting(session, meeting.id)
     require_no_overlap(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
     if not meeting.not_held_cause:  # nobody was told of that
-        told.remember_known(session, meeting)
+        notified_occasions.store_before_change(session, meeting)
     moved_item_ids = {
         item.id
         for item in agenda.list_item_entities(session, meeting.id)

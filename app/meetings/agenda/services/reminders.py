@@ -26,9 +26,9 @@ from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.models import Meeting, Reply, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import Convenee
+from app.meetings.agenda.queries.occasions import get_announced_time
 from app.meetings.agenda.queries.replies import list_reply_entities, list_upcoming_replies
 from app.meetings.agenda.queries.sent import format_time_and_place
-from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.replying import build_reply_url, seal_token
 from app.meetings.agenda.services.summoning import MEETING_PATH

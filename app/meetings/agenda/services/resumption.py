@@ -14,7 +14,7 @@ from app.kernel.database import audit_log
 from app.kernel.mail.templating import queue_rendered, render_email
 from app.kernel.text.swedish import format_time, pluralize
 from app.meetings.agenda.domain import SummonsKind, format_day_with_weekday
-from app.meetings.agenda.domain.telling import Resumption
+from app.meetings.agenda.domain.change_notices import Resumption
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import address_event, build_resumed_event
 from app.meetings.agenda.queries import sending

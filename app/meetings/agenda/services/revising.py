@@ -9,8 +9,8 @@ from app.association.organisation.queries import settings as settings_queries
 from app.meetings.agenda import documents, queries
 from app.meetings.agenda.domain import changes, last_summons_day
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries.occasions import get_present_occasion
 from app.meetings.agenda.queries.sent import is_moved
-from app.meetings.agenda.queries.told import get_present_occasion
 
 
 class Revision(NamedTuple):

@@ -36,16 +36,16 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
+from app.meetings.agenda.domain.change_notices import Audience
 from app.meetings.agenda.domain.journey import map_annex_names_by_sha256
-from app.meetings.agenda.domain.telling import Audience
 from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.by_link import list_summons_findings
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.queries.told import get_announced_time
-from app.meetings.agenda.services import by_link, carrying, told
+from app.meetings.agenda.queries.occasions import get_announced_time
+from app.meetings.agenda.services import by_link, carrying, notified_occasions
 from app.meetings.agenda.services.agenda import begin_agenda, syncing_previous_minutes, transition_meeting
 from app.meetings.agenda.services.replying import ReplyUrlBuilder, request_replies
 
@@ -214,7 +214,7 @@ def send_summons(
     for person in audience.removed:  # so that the meeting leaves their calendars
         if person.email:
             notifications.queue_summons(session, meeting=meeting, mailing=cancellation, person=person, summons=summons)
-    told.on_summoned(session, meeting)
+    notified_occasions.on_summoned(session, meeting)
     summons_sent(session, actor, meeting)
     return summons
 
@@ -487,7 +487,7 @@ def cancel_meeting(
     if not reason.strip():
         raise DomainError("meeting.no_reason", field="reason")
     queries.lock_meeting(session, meeting.id)
-    told.remember_known(session, meeting)
+    notified_occasions.store_before_change(session, meeting)
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         transition_meeting(
             session,
@@ -514,7 +514,7 @@ def cancel_meeting(
     _send_to_recipients(
         session, meeting, cancellation, build_summons_email(session, meeting, kind, link, previous_summons), people
     )
-    told.mark_notified(session, meeting, [(Audience.SUMMONED, True), (Audience.NOTICE_BOARDS, True)])
+    notified_occasions.mark_notified(session, meeting, [(Audience.SUMMONED, True), (Audience.NOTICE_BOARDS, True)])
     summons_sent(session, actor, meeting)
 
 

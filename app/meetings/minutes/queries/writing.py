@@ -134,7 +134,7 @@ def list_day_adjournments(session: Session, meeting_ids: Collection[int]) -> Seq
     return session.scalars(statement.order_by(row.resumes_on)).all() if meeting_ids else ()
 
 
-def list_untold_resumptions(session: Session, today: date) -> Sequence[tuple[date, models.Adjournment]]:
+def list_unannounced_resumptions(session: Session, today: date) -> Sequence[tuple[date, models.Adjournment]]:
     """List the meeting's day and the adjournment, where people have not been told of it or that it is called off."""
     row = models.Adjournment
     statement = (

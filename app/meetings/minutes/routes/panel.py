@@ -150,7 +150,7 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
         _build_writing_task(day, attestation_dates(ended_on, charter)) for day, ended_on in unfinished_days.items()
     ]
     if is_office and unfinished_days:
-        tasks += [_build_resumption_task(*untold, today) for untold in writing.list_untold_resumptions(session, today)]
+        tasks += [_build_resumption_task(*row, today) for row in writing.list_unannounced_resumptions(session, today)]
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
         subject = f"protokollet från den {ui.long_date(row.held_on)}"

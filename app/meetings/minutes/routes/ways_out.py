@@ -20,11 +20,11 @@ from app.kernel.http import ui
 from app.kernel.http.authz import requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.domain.change_notices import Audience, Recipient, list_names
 from app.meetings.agenda.domain.headings import quote_headings
-from app.meetings.agenda.domain.telling import Audience, Recipient, list_names
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.holders import other_recipients
+from app.meetings.agenda.queries.notice_recipients import other_recipients
 from app.meetings.agenda.routes import get_authorized_meeting
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain import outcomes, sittings

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain.telling import Resumption
+from app.meetings.agenda.domain.change_notices import Resumption
 from app.meetings.agenda.services import resumption
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import sittings

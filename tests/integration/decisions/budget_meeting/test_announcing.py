@@ -11,7 +11,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
-from app.meetings.agenda.services import annexes, planning, summoning, telling
+from app.meetings.agenda.services import annexes, change_notices, planning, summoning
 from app.meetings.agenda.services.outside import record_outside_summons
 from app.meetings.minutes.services import adjourning, not_held
 from app.meetings.minutes.services.session import open_meeting
@@ -246,10 +246,10 @@ def test_a_board_without_an_address_is_renewed_when_the_office_has_told_it(desk,
     hours = {"held_on": meeting.held_on, "starts_at": time(9), "ends_at": time(12)}
     planning.edit_meeting(desk.session, **at, **hours, version=meeting.version_id, place="Folkets hus")
 
-    telling.notify_recipients(desk.session, **at)
+    change_notices.notify_recipients(desk.session, **at)
     assert list_posting_days(desk.session, meeting) == [today, None, None]
     services.register_posting(desk.session, **at, board_id=boards[1].id, posted_on=today)
-    telling.record_notified_by_hand(desk.session, **at)
+    change_notices.record_notified_by_hand(desk.session, **at)
 
     assert list_posting_days(desk.session, meeting) == [None, today, None]
     rows = queries.map_announcements_by_board(desk.session, meeting.id).values()

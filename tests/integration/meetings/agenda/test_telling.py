@@ -15,7 +15,7 @@ from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.queries.replies import list_upcoming_replies
 from app.meetings.agenda.routes.tasks import list_summons_tasks
-from app.meetings.agenda.services import agenda, outside, telling
+from app.meetings.agenda.services import agenda, change_notices, outside
 from app.meetings.agenda.services.replying import give_answer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services.session import open_meeting
@@ -246,7 +246,7 @@ def test_a_move_past_the_end_of_a_seat_takes_the_meeting_out_of_that_calendar(
     edit_meeting(db_session, world, summoned, held_on=date(2017, 4, 7))
     count = len(outbox())
 
-    telling.notify_recipients(db_session, actor=director, meeting=summoned)
+    change_notices.notify_recipients(db_session, actor=director, meeting=summoned)
 
     (removal,) = (email for email in outbox()[count:] if email.recipient == leaver.email)
     assert removal.calendar_method == "CANCEL"
@@ -260,9 +260,9 @@ def test_somebody_without_an_address_is_told_by_hand_and_that_is_registered_once
     edit_meeting(db_session, world, summoned, starts_at=time(10))
     count = len(outbox())
 
-    telling.notify_recipients(db_session, actor=director, meeting=summoned)
+    change_notices.notify_recipients(db_session, actor=director, meeting=summoned)
     for _ in range(2):
-        telling.record_notified_by_hand(db_session, actor=director, meeting=summoned)
+        change_notices.record_notified_by_hand(db_session, actor=director, meeting=summoned)
 
     notices = select(Record.counterpart).filter_by(content="Besked om att sammanträdet 2017-02-24 har ny tid")
     assert db_session.scalars(notices.order_by(Record.id)).all() == ["11 mottagare", "1 mottagare"]

@@ -23,7 +23,7 @@ from app.meetings.calendar.notifications import build_feed
 from app.meetings.minutes import documents, exchange
 from app.meetings.minutes.domain.outcomes import NEVER_REACHED_SENTENCE, course_sentences
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.queries.writing import list_day_adjournments, list_untold_resumptions
+from app.meetings.minutes.queries.writing import list_day_adjournments, list_unannounced_resumptions
 from app.meetings.minutes.services import adjourning, freezing, not_held, outcomes, redating, taking_back
 from app.meetings.minutes.services.adjournments import remove_adjournment
 from app.meetings.minutes.services.session import close_meeting
@@ -97,7 +97,7 @@ def test_called_are_told_once_or_a_task_is_due(sitting, db_session, world, clien
         "Styrelsens sammanträde återupptas fredag den 9 december 2016 kl. 12.00"
     }
     assert [message.recipient for message in messages].count(world.chair.person.email) == 1
-    assert list_untold_resumptions(db_session, cycle.HELD) == []
+    assert list_unannounced_resumptions(db_session, cycle.HELD) == []
 
 
 def test_the_new_day_is_added_moved_and_cancelled_in_a_calendar(sitting, world, outbox) -> None:

@@ -18,7 +18,7 @@ from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 from app.meetings.agenda.queries import agenda as agenda_queries
-from app.meetings.agenda.services import agenda, planning, restoring, summoning, telling, waiting
+from app.meetings.agenda.services import agenda, change_notices, planning, restoring, summoning, waiting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.services import attendance, decisions, not_held
 from app.meetings.minutes.services.duties import set_duties
@@ -177,7 +177,7 @@ def move_meeting(office, meeting, days, tell):
             office.session, version=row.version_id, held_on=day, **same, **office.about_meeting(meeting)
         )
         if tell:
-            telling.notify_recipients(office.session, late_accepted=True, **office.about_meeting(meeting))
+            change_notices.notify_recipients(office.session, late_accepted=True, **office.about_meeting(meeting))
         meeting.day = day
 
 

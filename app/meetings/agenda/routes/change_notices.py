@@ -8,13 +8,13 @@ from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.meetings.agenda import routes
-from app.meetings.agenda.domain.telling import list_names, name_change
-from app.meetings.agenda.forms import TellForm
+from app.meetings.agenda.domain.change_notices import list_names, name_change
+from app.meetings.agenda.forms import ChangeNoticeForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
-from app.meetings.agenda.queries.holders import map_unnotified_recipients
-from app.meetings.agenda.queries.told import get_present_occasion
-from app.meetings.agenda.services import telling
+from app.meetings.agenda.queries.notice_recipients import map_unnotified_recipients
+from app.meetings.agenda.queries.occasions import get_present_occasion
+from app.meetings.agenda.services import change_notices
 
 NOTIFIED_MESSAGE = "De som hade de tidigare uppgifterna får besked med e-post."
 
@@ -25,14 +25,14 @@ def tell(day: date) -> ViewResponse:
     """List the recipients with outdated information. A POST e-mails them, or records that the office notified them."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     present = get_present_occasion(meeting)
-    form = TellForm(version=editing.content_version(repr(present)))
+    form = ChangeNoticeForm(version=editing.content_version(repr(present)))
     if request.form.get("do") == "by_hand":
         if form.validate_on_submit() and form.run_service(
-            telling.record_notified_by_hand, actor=require_actor(), meeting=meeting
+            change_notices.record_notified_by_hand, actor=require_actor(), meeting=meeting
         ):
             flash("Det är registrerat att du har meddelat dem.", "success")
             return redirect_after_change(meeting)
-    elif form.run_on_submit(telling.notify_recipients, meeting=meeting):
+    elif form.run_on_submit(change_notices.notify_recipients, meeting=meeting):
         flash(NOTIFIED_MESSAGE, "success")
         return redirect_after_change(meeting)
     unnotified = map_unnotified_recipients(db.session(), meeting)
@@ -45,7 +45,7 @@ def tell(day: date) -> ViewResponse:
         change=name_change(last_notified, present) if last_notified else "",
         names=list_names(unnotified, is_emailed=True),
         by_hand=list_names(unnotified, is_emailed=False),
-        is_late=telling.is_short_notice(db.session(), meeting, unnotified),
+        is_late=change_notices.is_short_notice(db.session(), meeting, unnotified),
     )
 
 
@@ -54,6 +54,6 @@ def redirect_after_change(meeting: Meeting) -> ViewResponse:
     unnotified = map_unnotified_recipients(db.session(), meeting)
     if unnotified:
         flash("Alla har inte fått besked om ändringen. Meddela dem i dag.", "warning")
-    if telling.is_short_notice(db.session(), meeting, unnotified):
+    if change_notices.is_short_notice(db.session(), meeting, unnotified):
         flash("Det är kortare tid till den nya dagen än arbetsordningen kräver för en kallelse.", "warning")
     return redirect_to("meetings.workspace", day=meeting.day)

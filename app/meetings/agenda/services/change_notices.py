@@ -19,12 +19,12 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, db
 from app.meetings.agenda import domain, notifications, queries
 from app.meetings.agenda.domain import MeetingState, SummonsKind
-from app.meetings.agenda.domain.telling import Audience, Channel, Occasion, Recipient, name_change
+from app.meetings.agenda.domain.change_notices import Audience, Channel, Occasion, Recipient, name_change
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.holders import map_unnotified_recipients
-from app.meetings.agenda.queries.told import get_present_occasion
-from app.meetings.agenda.services import by_link, replying, summoning, told
+from app.meetings.agenda.queries.notice_recipients import map_unnotified_recipients
+from app.meetings.agenda.queries.occasions import get_present_occasion
+from app.meetings.agenda.services import by_link, notified_occasions, replying, summoning
 
 others_notified: Hook[[Session, Actor | None, Meeting, Channel], None] = Hook()
 """Called for each channel outside the summons that must be notified of the change. The subscriber sends the e-mail."""
@@ -79,7 +79,7 @@ def _notify_and_record(
 ) -> None:
     """Notify each channel of the change, and record the notice in the register and the audit log."""
     last_notified_by_channel = {recipient.channel: last_notified for recipient, last_notified in unnotified.items()}
-    told.mark_notified(session, meeting, last_notified_by_channel)
+    notified_occasions.mark_notified(session, meeting, last_notified_by_channel)
     for (audience, is_emailed), last_notified in last_notified_by_channel.items():
         if audience is not Audience.SUMMONED:
             others_notified(session, actor, meeting, (audience, is_emailed))

@@ -11,19 +11,19 @@ from dataclasses import asdict
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.meetings.agenda.domain.telling import Audience, Channel, Occasion
-from app.meetings.agenda.models import Meeting, ToldOccasion
-from app.meetings.agenda.queries.holders import map_recipients
-from app.meetings.agenda.queries.told import get_present_occasion
+from app.meetings.agenda.domain.change_notices import Audience, Channel, Occasion
+from app.meetings.agenda.models import Meeting, NotifiedOccasion
+from app.meetings.agenda.queries.notice_recipients import map_recipients
+from app.meetings.agenda.queries.occasions import get_present_occasion
 
 
-def remember_known(session: Session, meeting: Meeting) -> None:
+def store_before_change(session: Session, meeting: Meeting) -> None:
     """Store a row for every channel, with the time and place that it is known or assumed to have.
 
     Call this before a meeting is changed, cancelled or reinstated, since the assumed values would change with it.
     """
     last_notified = {recipient.channel: occasion for recipient, occasion in map_recipients(session, meeting).items()}
-    session.execute(delete(ToldOccasion).filter_by(meeting_id=meeting.id))
+    session.execute(delete(NotifiedOccasion).filter_by(meeting_id=meeting.id))
     for channel, occasion in last_notified.items():
         _store(session, meeting, channel, occasion)
 
@@ -33,7 +33,9 @@ def mark_notified(session: Session, meeting: Meeting, channels: Iterable[Channel
     for audience, is_emailed in channels:
         if audience is Audience.APPLICANTS:
             # No row means up to date, which is also right for people who apply later and see the day in Klubba.
-            statement = delete(ToldOccasion).filter_by(meeting_id=meeting.id, audience=audience, is_emailed=is_emailed)
+            statement = delete(NotifiedOccasion).filter_by(
+                meeting_id=meeting.id, audience=audience, is_emailed=is_emailed
+            )
             session.execute(statement)
         else:
             _store(session, meeting, (audience, is_emailed), get_present_occasion(meeting))
@@ -42,11 +44,13 @@ def mark_notified(session: Session, meeting: Meeting, channels: Iterable[Channel
 def on_summoned(session: Session, meeting: Meeting) -> None:
     """Delete the stored notices that a new summons replaces. Applicants get no summons, so theirs stay."""
     session.execute(
-        delete(ToldOccasion).where(ToldOccasion.meeting_id == meeting.id, ToldOccasion.audience != Audience.APPLICANTS)
+        delete(NotifiedOccasion).where(
+            NotifiedOccasion.meeting_id == meeting.id, NotifiedOccasion.audience != Audience.APPLICANTS
+        )
     )
 
 
 def _store(session: Session, meeting: Meeting, channel: Channel, occasion: Occasion) -> None:
     audience, is_emailed = channel
-    session.merge(ToldOccasion(meeting_id=meeting.id, audience=audience, is_emailed=is_emailed, **asdict(occasion)))
+    session.merge(NotifiedOccasion(meeting_id=meeting.id, audience=audience, is_emailed=is_emailed, **asdict(occasion)))
     session.flush()

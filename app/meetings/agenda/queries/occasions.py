@@ -6,8 +6,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.meetings.agenda.domain import MeetingState, format_day_with_weekday
-from app.meetings.agenda.domain.telling import Audience, Channel, Occasion
-from app.meetings.agenda.models import Meeting, ToldOccasion
+from app.meetings.agenda.domain.change_notices import Audience, Channel, Occasion
+from app.meetings.agenda.models import Meeting, NotifiedOccasion
 
 
 def get_present_occasion(meeting: Meeting) -> Occasion:
@@ -25,7 +25,7 @@ def map_last_notified(session: Session, meeting: Meeting) -> dict[Channel, Occas
     """Map each channel that has a stored notice to the occasion in that notice."""
     if not meeting.calendar_sequence:  # nothing has changed since the first summons
         return {}
-    rows = session.scalars(select(ToldOccasion).filter_by(meeting_id=meeting.id))
+    rows = session.scalars(select(NotifiedOccasion).filter_by(meeting_id=meeting.id))
     return {(row.audience, row.is_emailed): row.occasion for row in rows}
 
 

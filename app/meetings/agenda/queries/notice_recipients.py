@@ -10,10 +10,10 @@ from app.association.accounts.models import Person
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
-from app.meetings.agenda.domain.telling import Audience, Occasion, Recipient
+from app.meetings.agenda.domain.change_notices import Audience, Occasion, Recipient
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.told import get_present_occasion, map_last_notified
+from app.meetings.agenda.queries.occasions import get_present_occasion, map_last_notified
 
 other_recipients: Hook[[Session, Meeting], list[Recipient]] = Hook()
 """Subscribers return the recipients who know a meeting's day without being summoned, such as applicants."""
