@@ -54,12 +54,12 @@ def call(call_id: int) -> ViewResponse:
     """Show one call with its applications and audit log."""
     session = db.session()
     shown_call = call_queries.get_call(session, call_id)
-    untold = notices.map_untold(session, call_id)
+    unnotified = notices.map_unnotified_changes(session, call_id)
     movable = () if shown_call.is_called_off else queries.list_movable_applications(session, call_id)
     return render_template(
         "funding/calls/call.html",
-        untold=notices.describe_holders(session, untold) if untold else None,
-        untold_version=notices.compute_untold_version(session, call_id) if untold else 0,
+        unnotified=notices.describe_affected_people(session, unnotified) if unnotified else None,
+        unnotified_version=notices.compute_unnotified_version(session, call_id) if unnotified else 0,
         move_form=MoveForm.with_choices(movable) if movable else None,
         **_build_call_row(shown_call),
         applications=queries.list_call_applications(session, call_id),
@@ -120,15 +120,15 @@ def call_edit(call_id: int) -> ViewResponse:
             if email_count:
                 message += " De som berörs av ändringen får e-post."
             return flash_and_redirect(message, "applications.call", call_id=call_id)
-    holders = notices.describe_holders(db.session(), notices.list_holding_applications(db.session(), call_id))
-    return form.render("funding/calls/call_form.html", call=edited_call, holders=holders)
+    affected = notices.describe_affected_people(db.session(), notices.list_affected_applications(db.session(), call_id))
+    return form.render("funding/calls/call_form.html", call=edited_call, affected=affected)
 
 
 @pages.post(f"{_ONE}/meddela")
 @requires(MANAGE_CALLS)
 def call_tell(call_id: int) -> ViewResponse:
     """Tell those who go by the earlier terms, or record that it is not needed."""
-    if VersionForm(version=notices.compute_untold_version(db.session(), call_id)).is_stale():
+    if VersionForm(version=notices.compute_unnotified_version(db.session(), call_id)).is_stale():
         return redirect_to("applications.call", call_id=call_id)
     tell = request.form.get("do") != "waive"
     with db.transaction() as session:
@@ -170,7 +170,7 @@ def call_unpublish(call_id: int) -> ViewResponse:
     with db.transaction() as session:
         services.unpublish_call(session, actor=require_actor(), call_id=call_id)
     message = "Utlysningen visas inte längre."
-    if notices.list_holding_applications(db.session(), call_id):
+    if notices.list_affected_applications(db.session(), call_id):
         message += (
             " Påbörjade och inskickade ansökningar gäller fortfarande. Under Ändra utlysningen kan du ställa in den."
         )

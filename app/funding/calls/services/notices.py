@@ -31,7 +31,7 @@ from app.kernel.text.swedish import format_day, join_words, pluralize
 
 
 @dataclass(frozen=True, slots=True)
-class Holders:
+class AffectedPeople:
     """The people whom a change to a call affects, as they are shown to the office."""
 
     summary: str
@@ -39,7 +39,7 @@ class Holders:
     by_hand: list[str]  # they have no address, so the office must contact them
 
 
-def describe_holders(session: Session, applications: Iterable[Application]) -> Holders:
+def describe_affected_people(session: Session, applications: Iterable[Application]) -> AffectedPeople:
     """Count and name the contacts of these applications, and the members that have given an opinion on them."""
     drafts = 0
     sent = 0
@@ -61,14 +61,14 @@ def describe_holders(session: Session, applications: Iterable[Application]) -> H
         (sent, "en inskickad ansökan", "inskickade ansökningar"),
         (len(members), "en medlem som har yttrat sig", "medlemmar som har yttrat sig"),
     )
-    return Holders(
+    return AffectedPeople(
         summary=join_words(pluralize(count, singular, plural) for count, singular, plural in counts if count),
         emailed=list(dict.fromkeys(person.name for person in people if person.email)),
         by_hand=list(dict.fromkeys(person.name for person in people if not person.email)),
     )
 
 
-def list_holding_applications(session: Session, call_id: int) -> list[Application]:
+def list_affected_applications(session: Session, call_id: int) -> list[Application]:
     """List the applications that a change to the call can still affect."""
     return [row for row in queries.list_call_applications(session, call_id) if row.state in ONGOING]
 
@@ -76,14 +76,14 @@ def list_holding_applications(session: Session, call_id: int) -> list[Applicatio
 def keep_earlier_terms(session: Session, call: Call, before: CallTerms) -> None:
     """Store the terms from before a change for each application that it concerns."""
     today = clock.today()
-    for application in list_holding_applications(session, call.id):
+    for application in list_affected_applications(session, call.id):
         if compare_with_call(application, before, today):
             earlier = EarlierCall(application=application, changed_on=today, **asdict(before))
             # A draft that is too late both before and after the change needs no notice.
             earlier.is_settled = _has_lapsed(application, before, today) and _has_lapsed(application, call.terms, today)
             session.add(earlier)
     session.flush()
-    unnotified = map_untold(session, call.id)
+    unnotified = map_unnotified_changes(session, call.id)
     for earlier in _list_unsettled(session, call.id):
         earlier.is_settled = earlier.application not in unnotified  # the change was undone before a notice was sent
 
@@ -98,7 +98,7 @@ def _list_unsettled(session: Session, call_id: int | None) -> list[EarlierCall]:
     return [row for row in queries.list_unsettled(session) if call_id in {None, row.application.call_id}]
 
 
-def map_untold(session: Session, call_id: int | None = None) -> dict[Application, CallChanges]:
+def map_unnotified_changes(session: Session, call_id: int | None = None) -> dict[Application, CallChanges]:
     """Map the applications of one call, or of all, to the changes that their people have not been notified of."""
     changes: dict[Application, CallChanges] = {}
     for earlier in _list_unsettled(session, call_id):
@@ -107,7 +107,7 @@ def map_untold(session: Session, call_id: int | None = None) -> dict[Application
     return {application: news for application, news in changes.items() if news}
 
 
-def compute_untold_version(session: Session, call_id: int) -> int:
+def compute_unnotified_version(session: Session, call_id: int) -> int:
     """Return a checksum of the unsettled changes, so that a page that has missed a later change is refused."""
     return editing.content_version([row.id for row in _list_unsettled(session, call_id)])
 
@@ -115,7 +115,7 @@ def compute_untold_version(session: Session, call_id: int) -> int:
 def settle_notices(session: Session, *, actor: Actor, call_id: int, tell: bool) -> int:
     """Send the outstanding notices if ``tell``, or else record that none is needed. Return the number of e-mails."""
     call = get_call(session, call_id)
-    unnotified = map_untold(session, call_id)
+    unnotified = map_unnotified_changes(session, call_id)
     for earlier in _list_unsettled(session, call_id):
         earlier.is_settled = True
     if not unnotified:

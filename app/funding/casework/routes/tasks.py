@@ -16,7 +16,7 @@ from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
 from app.funding.applying.queries import list_awaiting_own_signature, list_own_drafts
-from app.funding.calls.services.notices import map_untold
+from app.funding.calls.services.notices import map_unnotified_changes
 from app.funding.casework.queries import after_decision
 from app.funding.casework.queries.tasks import (
     WaitingRow,
@@ -61,7 +61,7 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
 
 
 def _list_changed_call_tasks(session: Session, today: date) -> list[Task]:
-    calls = dict.fromkeys(application.call for application in map_untold(session) if application.call)
+    calls = dict.fromkeys(application.call for application in map_unnotified_changes(session) if application.call)
     return [
         Task(
             text=f"Meddela de sökande att utlysningen {call.title} är {'inställd' if call.is_called_off else 'ändrad'}",
