@@ -162,7 +162,11 @@ class FilingForm(RecordFactsForm):
 
     @classmethod
     def proposing(
-        cls, values: Mapping[str, Any], cases: Sequence[CaseChoice], among: Collection[int], deeds: Mapping[str, str]
+        cls,
+        values: Mapping[str, Any],
+        cases: Sequence[CaseChoice],
+        among: Collection[int],
+        follow_ups: Mapping[str, str],
     ) -> Self:
         """With cases to choose ``among``, none is chosen, and they stand first."""
         form = cls(data={**values, "case_id": _UNCHOSEN} if among else values)
@@ -170,7 +174,7 @@ class FilingForm(RecordFactsForm):
         question = {str(_UNCHOSEN): "Välj ärende", **likely} if among else {}
         form.case_id.choices = question | _group_cases([case for case in cases if case.id not in among], "Nytt ärende")
         form.case_id.flags.optional = False
-        form.deed.choices = {"": "Nej, bara diarieför", **deeds}
+        form.deed.choices = {"": "Nej, bara diarieför", **follow_ups}
         return form
 
     def validate_case_id(self, field: SelectField) -> None:

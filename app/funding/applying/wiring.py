@@ -7,7 +7,7 @@ from app.association.personal_links.services import link_kinds
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail
-from app.association.saved_mail.services import deeds
+from app.association.saved_mail.services import follow_ups
 from app.funding.applying import queries
 from app.funding.applying.domain import checks
 from app.funding.applying.domain import completions as completion_rules
@@ -49,5 +49,5 @@ def init_app(app: Flask) -> None:
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
-    deeds.offered.subscribe(completions_by_mail.list_deeds)
+    follow_ups.offered.subscribe(completions_by_mail.list_follow_ups)
     exposures.subscribe(completions_by_mail.list_exposures)

@@ -7,7 +7,7 @@ from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register.services import hooks as register_hooks
-from app.association.saved_mail.services import deeds
+from app.association.saved_mail.services import follow_ups
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain
@@ -69,5 +69,5 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(recipients.list_link_kinds)
     calendar_entries.subscribe(calendar.list_meetings)
     feed_events.subscribe(invitations.list_feed_events)
-    deeds.offered.subscribe(replies_by_mail.list_deeds)
+    follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     outdated.subscribe(summons_queries.is_email_outdated)

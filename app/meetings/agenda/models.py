@@ -126,7 +126,7 @@ class FormerMeetingDay(Base):
 
 
 class NotifiedOccasion(Base):
-    """What some of those who hold a meeting's day were last told. Without a row, the summons says it (ADR 74)."""
+    """The time and place that a group of recipients was last notified of. Without a row, the summons says (ADR 74)."""
 
     __tablename__ = "told_occasion"
     __table_args__ = (enum_check("audience", Audience),)

@@ -12,7 +12,7 @@ from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import awaited, urgently_awaited
 from app.association.saved_mail import services as saved_mail
-from app.association.saved_mail.services import deeds
+from app.association.saved_mail.services import follow_ups
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
 from app.documents.secret_text.queries.files import printed_marks
@@ -82,7 +82,7 @@ def init_app(app: Flask) -> None:
     addressed_at.subscribe(find_stopped_summons_url)
     outdated.subscribe(is_email_outdated)
     written_anew.provide(is_summons)
-    deeds.offered.subscribe(replies_by_mail.list_deeds)
+    follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     exposures.subscribe(list_exposures)
     saved_mail.destinations.subscribe(attachments.list_items)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

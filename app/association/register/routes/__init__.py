@@ -252,9 +252,9 @@ def _store_and_register(
     return record
 
 
-def build_filing_form(values: Mapping[str, Any], among: Sequence[int], deeds: Mapping[str, str]) -> FilingForm:
+def build_filing_form(values: Mapping[str, Any], among: Sequence[int], follow_ups: Mapping[str, str]) -> FilingForm:
     """Return the form for a record that another page proposes. Its ``case_id`` is None for a new case."""
-    return FilingForm.proposing(values, queries.list_case_choices(db.session()), among, deeds)
+    return FilingForm.proposing(values, queries.list_case_choices(db.session()), among, follow_ups)
 
 
 @pages.route(f"{_RECORD}/ratta", methods=GET_POST)

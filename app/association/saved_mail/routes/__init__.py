@@ -10,8 +10,8 @@ from app.association.personal_links.services.checking import read_message_ahead,
 from app.association.register import queries as register
 from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
 from app.association.saved_mail import queries, services
-from app.association.saved_mail.routes.filing import Filing, choose_deed, redirect_to_answer
-from app.association.saved_mail.services.deeds import Deed, list_deeds
+from app.association.saved_mail.routes.filing import Filing, choose_follow_up, redirect_to_answer
+from app.association.saved_mail.services.follow_ups import FollowUp, list_follow_ups
 from app.documents.files import services as files
 from app.documents.files.domain import KINDS_BY_EXTENSION, format_size, get_extension
 from app.kernel.core.errors import DomainError, NotFound
@@ -116,7 +116,7 @@ def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     context = _describe(original)
     return render_template(
         "association/saved_mail/show.html",
-        deeds=_list_deeds(original, context["message"], case_id) if may_keep else [],
+        follow_ups=_list_follow_ups(original, context["message"], case_id) if may_keep else [],
         record=record,
         provision=secrecy.find_provision(session, record),
         attachments=attachments,
@@ -128,9 +128,11 @@ def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     )
 
 
-def _list_deeds(original: FileVersion, message: emails.Message, case_id: int) -> list[Deed]:
+def _list_follow_ups(original: FileVersion, message: emails.Message, case_id: int) -> list[FollowUp]:
     session = db.session()
-    return list_deeds(session, require_actor(), services.propose_record(session, message), original.sha256, case_id)
+    return list_follow_ups(
+        session, require_actor(), services.propose_record(session, message), original.sha256, case_id
+    )
 
 
 @pages.post(f"{_FILE}/registrera-svar")
@@ -142,9 +144,11 @@ def record_answer(case_id: int, serial: int, file_version_id: int) -> ViewRespon
     original = register.get_record_file(db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id)
     if form.validate_on_submit():
         with form.catch_domain_errors():
-            deeds = _list_deeds(original, services.read_leniently(files.read_content(original)), case_id)
+            follow_ups = _list_follow_ups(original, services.read_leniently(files.read_content(original)), case_id)
             with db.transaction() as session:
-                sentence = choose_deed(deeds, request.form.get("deed", "")).run(session, require_actor(), record)
+                sentence = choose_follow_up(follow_ups, request.form.get("deed", "")).run(
+                    session, require_actor(), record
+                )
             flash(sentence, "success")
     form.flash_errors()
     return redirect_to("saved_mail.show", case_id=case_id, serial=serial, file_version_id=file_version_id)

@@ -1,6 +1,6 @@
 """The form that registers an e-mail as a record, shared by uploaded messages and the inbox (Inkommet).
 
-It proposes the record's values and its case. It also offers deeds: follow-up actions for a message that answers
+It proposes the record's values and its case. It also offers follow-ups: actions for a message that answers
 something, such as recording a reply to a summons.
 """
 
@@ -23,7 +23,7 @@ from app.association.saved_mail.domain.cases import Candidate, CaseProposal, Lea
 from app.association.saved_mail.domain.proposals import Proposal
 from app.association.saved_mail.queries import list_name_matches
 from app.association.saved_mail.queries.kinship import Kinship, Tie, find_kinship
-from app.association.saved_mail.services.deeds import Deed, list_deeds
+from app.association.saved_mail.services.follow_ups import FollowUp, list_follow_ups
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -58,24 +58,26 @@ class Filing:
         named = list(map(_to_candidate, register.list_cases_in_text(session, subject)))
         matches = list_name_matches(session, subject)
         cited = _find_cited_case(session, self.proposal)
-        # The deeds depend on the case, and a deed can in turn suggest a case. So the case is proposed twice.
+        # The follow-ups depend on the case, and one can in turn suggest a case. So the case is proposed twice.
         likely_id = dropped_on or self.kinship.case_id or propose_case(subject, named, cited, matches).case_id
-        self.deeds = list_deeds(session, require_actor(), self.proposal, sha256, likely_id)
-        lead = _find_lead(session, self.kinship, self.deeds) or cited
+        self.follow_ups = list_follow_ups(session, require_actor(), self.proposal, sha256, likely_id)
+        lead = _find_lead(session, self.kinship, self.follow_ups) or cited
         self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead, matches)
         # ``proposal.unknown`` names the fields that the form leaves empty.
         values = asdict(self.proposal.facts) | dict.fromkeys(self.proposal.unknown) | {"case_id": self.case.case_id}
-        if request.method != "POST":  # a submitted form without the field must not get a default deed
-            # A stated deed comes from a calendar reply and not from free text, so it is safe to preselect.
-            values["deed"] = next((deed.key for deed in self.deeds if deed.is_stated), "")
-        self.form = build_filing_form(values, self.case.among, {deed.key: deed.label for deed in self.deeds})
+        if request.method != "POST":  # a submitted form without the field must not get a default follow-up
+            # A stated follow-up comes from a calendar reply and not from free text, so it is safe to preselect.
+            values["deed"] = next((follow_up.key for follow_up in self.follow_ups if follow_up.is_stated), "")
+        self.form = build_filing_form(
+            values, self.case.among, {follow_up.key: follow_up.label for follow_up in self.follow_ups}
+        )
 
     @property
-    def deed_helps(self) -> dict[str, str]:
-        return {deed.key: deed.help for deed in self.deeds if deed.help}
+    def follow_up_helps(self) -> dict[str, str]:
+        return {follow_up.key: follow_up.help for follow_up in self.follow_ups if follow_up.help}
 
     def register(self, service: Callable[..., Record], **arguments: Any) -> Record | None:
-        """If the form is submitted and valid, register the message and run the chosen deed in one transaction."""
+        """If the form is submitted and valid, register the message and run the chosen follow-up in one transaction."""
         if not self.form.validate_on_submit():
             return None
         outcome = self.form.run_for_result(self._register, service, arguments)
@@ -89,24 +91,24 @@ class Filing:
         self, session: Session, service: Callable[..., Record], arguments: dict[str, Any]
     ) -> tuple[Record, str]:
         form = self.form
-        deed = choose_deed(self.deeds, form.deed.data) if form.deed.data else None
+        follow_up = choose_follow_up(self.follow_ups, form.deed.data) if form.deed.data else None
         record = service(
             session,
             actor=require_actor(),
-            case_id=form.case_id.data or (deed.case_id if deed else None),
+            case_id=form.case_id.data or (follow_up.case_id if follow_up else None),
             facts=form.to_facts(),
             without_mark=form.without_mark.data,
             provision=form.provision.data or "",
             **arguments,
         )
         session.flush()
-        return record, deed.run(session, require_actor(), record) if deed else ""
+        return record, follow_up.run(session, require_actor(), record) if follow_up else ""
 
 
-def choose_deed(deeds: Sequence[Deed], key: str) -> Deed:
-    for deed in deeds:
-        if deed.key == key:
-            return deed
+def choose_follow_up(follow_ups: Sequence[FollowUp], key: str) -> FollowUp:
+    for follow_up in follow_ups:
+        if follow_up.key == key:
+            return follow_up
     raise DomainError("saved_mail.no_deed")
 
 
@@ -133,11 +135,13 @@ def _find_cited_case(session: Session, proposal: Proposal) -> Lead | None:
     return Lead(_to_candidate(cases[0]), "texten anger förbundets diarienummer") if len(cases) == 1 else None
 
 
-def _find_lead(session: Session, kinship: Kinship, deeds: Sequence[Deed]) -> Lead | None:
+def _find_lead(session: Session, kinship: Kinship, follow_ups: Sequence[FollowUp]) -> Lead | None:
     """Suggest the case of a related, registered message, or else that of the summons that the message answers."""
     if kinship.closest:
         return Lead(_to_candidate(kinship.closest.case), _REASON_BY_TIE[kinship.closest.tie])
-    for deed in deeds:
-        if deed.is_stated and deed.case_id:
-            return Lead(_to_candidate(register.get_case(session, deed.case_id)), "meddelandet är ett svar på kallelsen")
+    for follow_up in follow_ups:
+        if follow_up.is_stated and follow_up.case_id:
+            return Lead(
+                _to_candidate(register.get_case(session, follow_up.case_id)), "meddelandet är ett svar på kallelsen"
+            )
     return None

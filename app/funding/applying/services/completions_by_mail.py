@@ -3,7 +3,7 @@
 The e-mail's text and files become attachments of the application. They remain the files of the e-mail's record in the
 register, so marking it as confidential, moving it or erasing it affects them too.
 
-A ``Post`` is the incoming e-mail. A ``Deed`` is an action that the office can choose when it registers that e-mail.
+A ``FollowUp`` is an action that the office can choose when it registers an incoming e-mail.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import RecordDirection
 from app.association.register.services.readers import Exposure, Rows
 from app.association.saved_mail import services as saved_mail
-from app.association.saved_mail.services.deeds import Deed, Post
+from app.association.saved_mail.services.follow_ups import FollowUp, IncomingEmail
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PENDING, CompletionEvent
@@ -39,19 +39,19 @@ if TYPE_CHECKING:
 _HELP = "Texten och bilagorna läggs i ansökan, och sökanden får ett kvitto."
 
 
-def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
+def list_follow_ups(session: Session, actor: Actor, incoming: IncomingEmail) -> list[FollowUp]:
     """List the open requests that an e-mail may answer: that of its case, and those that were sent to its sender."""
-    deeds = []
+    follow_ups = []
     for completion in queries.list_open_completion_requests(session):
         application = completion.application
         addresses = {person.email.lower() for person in notifications.list_recipients(session, application)}
-        is_match = application.case_id == post.case_id or addresses.intersection(post.addresses)
+        is_match = application.case_id == incoming.case_id or addresses.intersection(incoming.addresses)
         if is_match and actor.may(READ_APPLICATION, application_queries.load_access(session, application)):
-            deeds += _offer(session, completion, post)
-    return deeds
+            follow_ups += _offer(session, completion, incoming)
+    return follow_ups
 
 
-def _offer(session: Session, completion: CompletionRequest, post: Post) -> list[Deed]:
+def _offer(session: Session, completion: CompletionRequest, incoming: IncomingEmail) -> list[FollowUp]:
     """List the ways to record the answer. If the form has unsent changes, the office must keep or discard them."""
     application = completion.application
     label = f"Kompletteringen av {application.name}"
@@ -62,19 +62,19 @@ def _offer(session: Session, completion: CompletionRequest, post: Post) -> list[
             "without": (f"{label}, utan ändringarna", f"{_HELP} Det som är ändrat men inte inskickat tas bort."),
         }
     return [
-        Deed(
+        FollowUp(
             key=f"completion:{completion.id}:{choice}",
             label=choice_label,
             help=help_text,
             case_id=application.case_id,
-            run=partial(_record_answer, completion, post, choice),
+            run=partial(_record_answer, completion, incoming, choice),
         )
         for choice, (choice_label, help_text) in choices.items()
     ]
 
 
 def _record_answer(
-    completion: CompletionRequest, post: Post, choice: str, session: Session, actor: Actor, record: Record
+    completion: CompletionRequest, incoming: IncomingEmail, choice: str, session: Session, actor: Actor, record: Record
 ) -> str:
     """Attach the e-mail to the application and close the request. Return the message to show the office."""
     application = application_queries.get_application_for_update(session, completion.application_id)
@@ -86,14 +86,14 @@ def _record_answer(
     if not keeps_changes:
         completions.restore_last_submission(session, actor=actor, completion=completion)
 
-    unusable_names = _attach_email(session, actor, application, record, post)
+    unusable_names = _attach_email(session, actor, application, record, incoming)
     if keeps_changes and completions.list_remaining_problems(session, application, completion):
         raise DomainError("completion.half_changed")
 
     text = f"Svaret kom med e-post den {format_day(record.dated)} och finns bland ansökans bilagor."
     submission = completions.close_with_answer(session, actor, completion, text)
     completion.is_answered_by_mail = True
-    arrived_at = post.letter.received_at
+    arrived_at = incoming.letter.received_at
     if arrived_at and arrived_at > completion.sent_at and clock.local_date(arrived_at) == record.dated:
         completion.answered_at = arrived_at
     content = f"Ansökan efter komplettering med e-post, version {submission.number}"
@@ -105,12 +105,14 @@ def _record_answer(
     return message
 
 
-def _attach_email(session: Session, actor: Actor, application: Application, record: Record, post: Post) -> list[str]:
+def _attach_email(
+    session: Session, actor: Actor, application: Application, record: Record, incoming: IncomingEmail
+) -> list[str]:
     """Attach the e-mail's text and files to the application. Return the names of the files that cannot be attached."""
-    original = next((link.file_version for link in record.files if link.file_version.sha256 == post.sha256), None)
+    original = next((link.file_version for link in record.files if link.file_version.sha256 == incoming.sha256), None)
     if original is None:
         raise DomainError("completion.nothing_to_attach")
-    usable, unusable = saved_mail.unpack_letter(session, actor, record, original, post.letter.text)
+    usable, unusable = saved_mail.unpack_letter(session, actor, record, original, incoming.letter.text)
     if not usable:
         raise DomainError("completion.nothing_to_attach")
     attached_ids = {row.file_version_id for row in application_queries.list_attachments(session, application.id)}

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.saved_mail.services.deeds import Deed, Post
+from app.association.saved_mail.services.follow_ups import FollowUp, IncomingEmail
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS
 from app.funding.preparation.queries import summonses as summons_queries
@@ -21,20 +21,22 @@ if TYPE_CHECKING:
     from app.association.register.models import Record
 
 
-def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
+def list_follow_ups(session: Session, actor: Actor, incoming: IncomingEmail) -> list[FollowUp]:
     """Offer "cannot come" and "will come" for the meeting whose case or calendar event the e-mail belongs to."""
-    event = post.letter.event
-    if not actor.may(KEEP_GROUPS) or not (event or post.case_id):
+    event = incoming.letter.event
+    if not actor.may(KEEP_GROUPS) or not (event or incoming.case_id):
         return []
-    deeds = []
+    follow_ups = []
     for meeting in summons_queries.list_summoned_meetings(session, clock.today()):
-        is_match = event.uid == meeting.calendar_uid if event else post.case_id == meeting.case_id
-        if is_match and (respondent := find_respondent(session, meeting, addresses=post.addresses)):
-            deeds += [_offer(post.letter, meeting, respondent, declines=declines) for declines in (True, False)]
-    return deeds
+        is_match = event.uid == meeting.calendar_uid if event else incoming.case_id == meeting.case_id
+        if is_match and (respondent := find_respondent(session, meeting, addresses=incoming.addresses)):
+            follow_ups += [
+                _offer(incoming.letter, meeting, respondent, declines=declines) for declines in (True, False)
+            ]
+    return follow_ups
 
 
-def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent, *, declines: bool) -> Deed:
+def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent, *, declines: bool) -> FollowUp:
     """Build one of the two choices. It is preselected if the member's own calendar sent that answer for this time."""
     seat = respondent.seat
     words = f"{seat.name} {'kan inte komma' if declines else 'kommer'}"
@@ -48,7 +50,7 @@ def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent
     matches_calendar = letter.event is not None and (letter.event.start, letter.event.answer) == (begins, answer)
     is_from_member = letter.sender.email.lower() == seat.email.lower()
     withdraws = respondent.has_declined and not declines  # never preselected: the regret may be the later answer
-    return Deed(
+    return FollowUp(
         key=f"group:{meeting.id}:{meeting.held_on}:{seat.person_id}:{answer.lower()}",
         label=f"{words} ({meeting.name} {meeting.held_on})",
         help="Det anmälda förhindret återkallas." if withdraws else "",

@@ -1,6 +1,6 @@
 """Let the office record an incoming e-mail from a summoned person as that person's reply to the summons.
 
-The page of an incoming e-mail (a ``Post``) shows the actions (``Deed``) that packages offer for it. This module offers
+The page of an incoming e-mail shows the actions (``FollowUp``) that packages offer for it. This module offers
 one action for each possible answer, and flags the one that a calendar program's reply states.
 """
 
@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.saved_mail.services.deeds import Deed, Post
+from app.association.saved_mail.services.follow_ups import FollowUp, IncomingEmail
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text import emails
@@ -28,31 +28,31 @@ if TYPE_CHECKING:
 _CALENDAR_ANSWERS = {emails.ACCEPTED: ReplyAnswer.ATTENDS, emails.DECLINED: ReplyAnswer.ABSENT}
 
 
-def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
+def list_follow_ups(session: Session, actor: Actor, incoming: IncomingEmail) -> list[FollowUp]:
     """Offer the answers for the meeting that the e-mail is about, or else for each that its sender is summoned to."""
     if not actor.may(PLAN_MEETINGS):
         return []
-    replies = list_open_replies_by_address(session, post.addresses, clock.today())
+    replies = list_open_replies_by_address(session, incoming.addresses, clock.today())
     invitations = [(queries.get_meeting(session, reply.meeting_id), reply) for reply in replies]
-    calendar_uid = post.letter.event.uid if post.letter.event else None
+    calendar_uid = incoming.letter.event.uid if incoming.letter.event else None
     invitations_in_thread = [
         (meeting, reply)
         for meeting, reply in invitations
-        if post.case_id == meeting.case_id or calendar_uid == meeting.calendar_uid
+        if incoming.case_id == meeting.case_id or calendar_uid == meeting.calendar_uid
     ]
-    deeds = []
+    follow_ups = []
     for meeting, reply in invitations_in_thread or invitations:
         for answer in (ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE):
-            deed = Deed(
+            follow_up = FollowUp(
                 key=f"reply:{reply.id}:{meeting.hours.begins.timestamp():.0f}:{answer}",
                 label=f"{reply.person.name} {ANSWER_WORDS[answer].lower()} ({meeting.body.name} {meeting.day.text})",
-                help=_build_help_text(post.letter, reply, answer),
+                help=_build_help_text(incoming.letter, reply, answer),
                 case_id=meeting.case_id,
                 run=partial(_record_reply, meeting, reply, answer),
-                is_stated=answer is _find_calendar_answer(post.letter, meeting, reply),
+                is_stated=answer is _find_calendar_answer(incoming.letter, meeting, reply),
             )
-            deeds.append(deed)
-    return deeds
+            follow_ups.append(follow_up)
+    return follow_ups
 
 
 def _build_help_text(letter: emails.Message, reply: Reply, answer: ReplyAnswer) -> str:

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import update
 
 from app.association.organisation.models import Seat
-from app.association.saved_mail.services.deeds import Post
+from app.association.saved_mail.services.follow_ups import IncomingEmail
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -387,8 +387,8 @@ def test_no_substitute_is_asked_if_the_meeting_moves_before_the_worker_has_its_l
 
 def test_an_emailed_reply_is_offered_to_the_office_with_what_is_recorded(db_session, world, director, say, clock):
     def list_help(actor, sent_at):
-        post = Post(Message(sent_at=sent_at), "", [world.chair.person.email], None)
-        return [deed.help for deed in replies_by_mail.list_deeds(db_session, actor, post)]
+        post = IncomingEmail(Message(sent_at=sent_at), "", [world.chair.person.email], None)
+        return [follow_up.help for follow_up in replies_by_mail.list_follow_ups(db_session, actor, post)]
 
     earlier = kernel_clock.now()
     clock.move(days=1)

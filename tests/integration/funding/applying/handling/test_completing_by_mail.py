@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from app.association.saved_mail.services.deeds import Post
+from app.association.saved_mail.services.follow_ups import IncomingEmail
 from app.funding.applications.domain import CompletionState
 from app.funding.applications.queries import list_attachments
 from app.funding.applying.services import attachments, completions, completions_by_mail
@@ -31,15 +31,15 @@ def record(db_session, office_actor, completion, clock):
     return saved_mail.register(db_session, office_actor, LETTER, completion.application.case_id)
 
 
-def list_deeds(session, actor, record):
-    post = Post(read_message(LETTER), record.files[0].file_version.sha256, (), record.case_id)
-    return completions_by_mail.list_deeds(session, actor, post)
+def list_follow_ups(session, actor, record):
+    post = IncomingEmail(read_message(LETTER), record.files[0].file_version.sha256, (), record.case_id)
+    return completions_by_mail.list_follow_ups(session, actor, post)
 
 
 def test_the_answer_counts_from_its_arrival_and_attaches_no_file_twice(db_session, office_actor, completion, record):
     file = record.files[1].file_version
     attachments.attach_from_record(db_session, office_actor, completion.application, record, file)
-    with_changes, _ = list_deeds(db_session, office_actor, record)
+    with_changes, _ = list_follow_ups(db_session, office_actor, record)
 
     with_changes.run(db_session, office_actor, record)
 
@@ -50,7 +50,7 @@ def test_the_answer_counts_from_its_arrival_and_attaches_no_file_twice(db_sessio
 
 def test_half_made_changes_are_not_submitted_with_the_answer(db_session, office_actor, completion, record, change):
     change(completion.application, men=None, women=None)
-    with_changes, _ = list_deeds(db_session, office_actor, record)
+    with_changes, _ = list_follow_ups(db_session, office_actor, record)
 
     with refused(db_session, "completion.half_changed"):
         with_changes.run(db_session, office_actor, record)
@@ -60,11 +60,11 @@ def test_an_answered_request_is_closed_until_it_is_reopened_with_time_to_answer(
     db_session, office_actor, completion, record, clock
 ):
     request = {"actor": office_actor, "application_id": completion.application_id, "number": 1}
-    (deed,) = list_deeds(db_session, office_actor, record)
-    deed.run(db_session, office_actor, record)
+    (follow_up,) = list_follow_ups(db_session, office_actor, record)
+    follow_up.run(db_session, office_actor, record)
 
     with refused(db_session, "completion.none_open"):
-        deed.run(db_session, office_actor, record)
+        follow_up.run(db_session, office_actor, record)
     with refused(db_session, "completion.none_open"):
         completions.move_due_date(db_session, **request, due_on=date(2017, 4, 3))
     clock.stop("2017-03-01T12:00")

@@ -1,7 +1,7 @@
-"""Lists deeds: follow-up actions that can be run when an incoming e-mail is registered.
+"""Lists follow-ups: actions that can be run when an incoming e-mail is registered.
 
-Examples are recording it as a reply to a summons, or as a bounce. A deed runs only when a user chooses it, since the
-sender of an e-mail can be forged.
+Examples are recording it as a reply to a summons, or as a bounce. A follow-up runs only when a user chooses it, since
+the sender of an e-mail can be forged.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Post:
+class IncomingEmail:
     """An incoming e-mail. ``addresses`` has its sender and, if it replies to Klubba's e-mail, whom that went to."""
 
     letter: Message
@@ -37,7 +37,7 @@ class Post:
 
 
 @dataclass(frozen=True, slots=True)
-class Deed:
+class FollowUp:
     """One offered action. ``run`` gets the new record, checks that it still applies, and returns a confirmation."""
 
     key: str  # the form's value; it identifies what was offered, so that a choice on an outdated page is refused
@@ -48,12 +48,14 @@ class Deed:
     is_stated: bool = False  # it comes from a calendar reply, not from free text, and is therefore preselected
 
 
-offered: Hook[[Session, Actor, Post], list[Deed]] = Hook()
-"""Subscribers return the deeds that their package offers for the e-mail. They must not write."""
+offered: Hook[[Session, Actor, IncomingEmail], list[FollowUp]] = Hook()
+"""Subscribers return the follow-ups that their package offers for the e-mail. They must not write."""
 
 
-def list_deeds(session: Session, actor: Actor, proposal: Proposal, sha256: str, case_id: int | None) -> list[Deed]:
-    """List the deeds for an e-mail. ``proposal`` is the record that Klubba suggests from the e-mail's headers."""
+def list_follow_ups(
+    session: Session, actor: Actor, proposal: Proposal, sha256: str, case_id: int | None
+) -> list[FollowUp]:
+    """List the follow-ups for an e-mail. ``proposal`` is the record that Klubba suggests from the e-mail's headers."""
     letter = proposal.letter
     if letter.kind is Kind.BOUNCE:
         # A half match is a sent e-mail that agrees with the bounce in its Message-ID or its recipient, but not in both.
@@ -64,10 +66,11 @@ def list_deeds(session: Session, actor: Actor, proposal: Proposal, sha256: str, 
         return []
     sender = letter.sender.email.lower() if proposal.facts.direction is RecordDirection.IN else ""
     addresses = {sender, *list_recipients_of_sent(session, letter.in_reply_to)} - {""}
-    return [deed for deeds in offered(session, actor, Post(letter, sha256, addresses, case_id)) for deed in deeds]
+    incoming = IncomingEmail(letter, sha256, addresses, case_id)
+    return [follow_up for follow_ups in offered(session, actor, incoming) for follow_up in follow_ups]
 
 
-def _offer_bounce(session: Session, bounce: Message, bounced: Bounced) -> Deed:
+def _offer_bounce(session: Session, bounce: Message, bounced: Bounced) -> FollowUp:
     sent = bounced.message
 
     def run(session: Session, actor: Actor, _record: Record) -> str:
@@ -75,7 +78,7 @@ def _offer_bounce(session: Session, bounce: Message, bounced: Bounced) -> Deed:
             return f"Utskicket till {sent.recipient} finns nu under E-post som inte kom fram."
         return "Returen var redan registrerad."
 
-    return Deed(
+    return FollowUp(
         key=f"bounce:{sent.id}",
         label=f"Retur av ”{sent.heading}”",
         help=f"Till {sent.recipient}, {sent.created_at.astimezone(clock.STOCKHOLM):%Y-%m-%d kl. %H.%M}.",
