@@ -449,24 +449,34 @@ def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
         yield DomainError("report.forecast", field="forecast", year=year, used=format_kronor(used_ore))
 
 
+def _project_remaining(sheet: Sheet) -> dict[tuple[str, int], int]:
+    """Return the öre that each (cost, year) has left once the report is accepted; negative if it is overspent.
+
+    Accepting a report computes the carry-over anew, so the present one is undone first.
+    """
+    remaining = {}
+    for name, line in sheet.lines.items():
+        budget = line.ore - sheet.carried.get((line.text, line.year), 0)
+        remaining[line.text, line.year] = budget - sheet.count(name)
+    for text, year in sorted(remaining):
+        if year in sheet.carrying_years and remaining[text, year] > 0 and (text, year + 1) in remaining:
+            remaining[text, year + 1] += remaining[text, year]
+            remaining[text, year] = 0
+    return remaining
+
+
 def sum_unused(sheet: Sheet) -> int:
     """Sum the öre that the budget lines have left. A line that is overspent takes nothing from the others."""
-    left = {(line.text, line.year): line.ore - sheet.count(name) for name, line in sheet.lines.items()}
-    for text, year in sorted(left):
-        if year in sheet.carrying_years and left[text, year] > 0 and (text, year + 1) in left:
-            left[text, year + 1] += left.pop((text, year))
-    return sum(ore for ore in left.values() if ore > 0)
+    return sum(ore for ore in _project_remaining(sheet).values() if ore > 0)
 
 
 def iter_money_warnings(sheet: Sheet) -> Iterator[str]:
     """Yield warnings for amounts above the grant, or below the previous report's."""
-    to_be_carried: dict[tuple[str, int], int] = {}
+    remaining = _project_remaining(sheet)
     for name, line in sheet.lines.items():
         previous_ore = sheet.used_before.get((line.text, line.year), 0)
-        carried = sheet.carried.get((line.text, line.year), 0)  # computed anew when this report is accepted
-        excess = sheet.count(name) - (line.ore - carried) - to_be_carried.get((line.text, line.year), 0)
-        if line.year in sheet.carrying_years:
-            to_be_carried[line.text, line.year + 1] = max(-excess, 0)
+        carried = sheet.carried.get((line.text, line.year), 0)
+        excess = -remaining[line.text, line.year]
         if excess > 0:
             yield f"{line.text} {line.year}: {format_kronor(excess)} mer än beviljat är använt."
             if line.year in sheet.years_moved_from:

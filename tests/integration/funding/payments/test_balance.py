@@ -345,3 +345,14 @@ def test_the_final_report_counts_carried_money_in_the_year_that_it_is_carried_to
     answers = final.answers | {name_used_field(*NEXT_STAFF): 25_000 * KR}
 
     assert sum_unused(replace(final, answers=answers)) == 5_000 * KR
+
+
+def test_a_final_report_that_raises_a_carried_year_has_that_much_less_unused(paid_grant):
+    grant = paid_grant(2017)
+    grant.change("time", ends_on="2018-05-31")
+    grant.report("2018-01-20", 50_000)
+    final = build_sheet(grant.session, get_schedule(grant.session, grant.initiative), 3)
+
+    used = {name_used_field(*STAFF): 54_000 * KR, name_used_field(*NEXT_STAFF): 25_000 * KR}
+
+    assert sum_unused(replace(final, answers=final.answers | used)) == 1_000 * KR
