@@ -1,4 +1,7 @@
-"""The demonstration's role switcher, and the helpers that fill in its published password and code when signing."""
+"""Lets visitors to the demonstration switch between its people, and sign minutes, without typing any credentials.
+
+Templates call the ``get_shown_*`` functions to fill in the published password and the current authenticator code.
+"""
 
 import flask
 from flask import Blueprint, Response, abort, request
@@ -25,8 +28,8 @@ def require_open_demonstration() -> None:
 
 def is_open() -> bool:
     """Return whether the page layout offers the demonstration's roles. Safe on the error page for a lost database."""
-    head = ui.association_of_page() if settings().is_trial else None
-    if head is None or not head.is_demonstration:
+    association = ui.association_of_page() if settings().is_trial else None
+    if association is None or not association.is_demonstration:
         return False  # known from the page's header, without a query
     try:
         return demonstration.is_open(db.session())

@@ -1,4 +1,4 @@
-"""Makes the C library give Argon2's memory back to the system after each password."""
+"""Makes the C library give back the large block of memory that Argon2 takes for each password hash."""
 
 import ctypes
 

@@ -26,6 +26,7 @@ SENTENCES = {
 # For these roles, the successor need not come from the same member organisation.
 _ASSOCIATION_WIDE_ROLES = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})
 
+# The open duties of a person who has had one of these roles go to the role's next holder, never to a substitute.
 OFFICES = frozenset({*_ASSOCIATION_WIDE_ROLES, Role.VICE_CHAIR})
 
 
@@ -61,7 +62,8 @@ class HeldSeat(Protocol):
 def find_successor_id(seat: HeldSeat, others: Sequence[HeldSeat], last_day: date) -> int | None:
     """Return the id of the person in ``others`` who takes over the seat's role, or None if that is ambiguous.
 
-    People who begin after ``last_day`` are preferred to those who already have the role.
+    ``last_day`` is that of the person who leaves. People who begin after it are preferred to those who already have
+    the role. No successor is proposed for an applicant.
     """
     if seat.role is Role.APPLICANT:
         return None

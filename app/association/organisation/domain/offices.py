@@ -66,12 +66,12 @@ def list_unbroken_seats(seats: Sequence[S], person_id: int, day: date, term_end:
 def split_seat(seat: SeatFacts, role: Role, period: Period) -> list[tuple[Role, Period]]:
     """Split a seat so that it has ``role`` during the period. It keeps its role before, and is a ledamot's after."""
     end = seat.valid_to or date.max
-    inner = Period(max(seat.valid_from, period.first_day), min(end, period.last_day))
-    if seat.role is role or inner.last_day < inner.first_day:
+    overlap = Period(max(seat.valid_from, period.first_day), min(end, period.last_day))
+    if seat.role is role or overlap.last_day < overlap.first_day:
         return [(seat.role, Period(seat.valid_from, end))]
-    parts = [(role, inner)]
-    if seat.valid_from < inner.first_day:
-        parts.insert(0, (seat.role, Period(seat.valid_from, inner.first_day - ONE_DAY)))
-    if inner.last_day < end:
-        parts.append((Role.REGULAR, Period(inner.last_day + ONE_DAY, end)))
+    parts = [(role, overlap)]
+    if seat.valid_from < overlap.first_day:
+        parts.insert(0, (seat.role, Period(seat.valid_from, overlap.first_day - ONE_DAY)))
+    if overlap.last_day < end:
+        parts.append((Role.REGULAR, Period(overlap.last_day + ONE_DAY, end)))
     return parts

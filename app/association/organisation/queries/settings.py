@@ -100,13 +100,16 @@ def _load_board_register(session: Session) -> BoardRegister:
     values = {row.name: row.value for row in rows["setting"] if row.name in domain.SETTING_NAMES}
     patterns = [BodyPattern(row.owner_id, row.number, row.name, row.id) for row in rows["pattern"]]
     patterns.sort(key=lambda pattern: (pattern.body_id, pattern.from_year))
+    memberships = [Membership(row.id, row.first_day or date.min, row.last_day or date.max) for row in rows["member"]]
+    sizes = sorted((row.first_day, row.number) for row in rows["size"])
+    # Version 1.0.0 stored the board's size as this setting, with no first day, so the day it was saved is needed.
     saved_at = next((row.changed_at for row in rows["setting"] if row.name == "board_seats"), None)
     return BoardRegister(
-        Charter(**values, paragraph_patterns=tuple(patterns)),
-        tuple(Membership(row.id, row.first_day or date.min, row.last_day or date.max) for row in rows["member"]),
-        tuple(Tenure(row.owner_id, row.id, row.first_day, row.last_day or date.max) for row in rows["seat"]),
-        tuple(Confirmation(*pair) for pair in sorted((row.first_day, row.number) for row in rows["size"])),
-        clock.local_date(saved_at) if saved_at else None,
+        charter=Charter(**values, paragraph_patterns=tuple(patterns)),
+        memberships=tuple(memberships),
+        tenures=tuple(Tenure(row.owner_id, row.id, row.first_day, row.last_day or date.max) for row in rows["seat"]),
+        confirmations=tuple(Confirmation(valid_from, seats) for valid_from, seats in sizes),
+        settings_saved_on=clock.local_date(saved_at) if saved_at else None,
     )
 
 

@@ -1,4 +1,4 @@
-"""Confirming the number of ordinary seats, and letting a substitute step in."""
+"""Views that confirm the board's number of seats, which decides the quorum, and give a vacated seat to a substitute."""
 
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.forms.board_size import BoardSizeForm, SteppingInForm
@@ -17,7 +17,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 def board_size() -> ViewResponse:
     today = clock.today()
     register = settings_queries.get_board_register(db.session())
-    confirmation = register.find_confirmation(today)
+    confirmation = register.find_confirmation(today)  # without one, the number is estimated from the registered seats
     first_day = confirmation.valid_from if confirmation else register.suggest_first_day(today)
     form = BoardSizeForm(data={"seats": register.count_seats(today).seats, "valid_from": first_day})
     if form.run_on_submit(confirm_board_seats):

@@ -17,9 +17,10 @@ def require_unique_name(
     code: str,
     row_id: int | None = None,
 ) -> None:
-    """Reject a new name that another row of the model has, ignoring case."""
+    """Raise the error ``code`` if another row has the name, ignoring case. ``row_id`` is the row being edited."""
     names = dict(session.execute(select(model.id, model.name)).all())
-    if names.pop(row_id or 0, None) != name:
+    current_name = names.pop(row_id or 0, None)  # None for a new row
+    if name != current_name:
         for other_name in names.values():
             if other_name.casefold() == name.casefold():
                 raise DomainError(code, field="name", name=other_name)

@@ -97,11 +97,12 @@ class OpenDuty(NamedTuple):
 
 def list_open_duties(session: Session, person_id: int, last_day: date) -> list[OpenDuty]:
     """List the duties that a person still has after her last day, each with links to its rows."""
-    return [
-        OpenDuty(duty, [duty.describe(row) for row in rows])
-        for duty in list_duties()
-        if (rows := fetch_open(session, duty, person_id, last_day))
-    ]
+    open_duties = []
+    for duty in list_duties():
+        rows = fetch_open(session, duty, person_id, last_day)
+        if rows:
+            open_duties.append(OpenDuty(duty, [duty.describe(row) for row in rows]))
+    return open_duties
 
 
 class Stranded(NamedTuple):
@@ -126,14 +127,15 @@ def _select_stranded(_kind_count: int, *, today: date) -> Statement:
     holder = union_all(*(_select_holders(duty, today) for duty in kinds)).subquery().c
 
     def has_outcome(outcome: Outcome) -> ColumnElement[bool]:
-        answer = exists().where(
+        """Whether this outcome was chosen for the duty, at a departure before the duty's day."""
+        handover = exists().where(
             Departure.person_id == holder.person_id,
             Departure.last_day < holder.held_on,
             Handover.departure_id == Departure.id,
             Handover.duty == holder.duty,
             Handover.outcome == outcome,
         )
-        return answer.correlate_except(Departure, Handover)
+        return handover.correlate_except(Departure, Handover)
 
     seats_end = select(func.max(func.coalesce(Seat.valid_to, _NO_END))).where(Seat.person_id == holder.person_id)
     has_lost_seat = holder.is_by_seat & (seats_end.correlate_except(Seat).scalar_subquery() < today)
@@ -144,7 +146,7 @@ def _select_stranded(_kind_count: int, *, today: date) -> Statement:
 
 
 def _select_holders(duty: Duty, today: date) -> Select[*tuple[Any, ...]]:
-    """Select the people who have this duty: once each, or once for each day if it is dated."""
+    """Select the people who have this duty: once for each day if it is dated, or else once with the day date.max."""
     row = duty.select_open(today).subquery().c
     holders = select(
         row.person_id,

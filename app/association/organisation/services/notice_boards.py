@@ -61,10 +61,10 @@ def edit_notice_board(
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
     board = queries.get_row(session, models.NoticeBoard, board_id)
     require_unique_name(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
-    if digital != board.digital and board_used(session, board_id):  # its notices would move
+    if digital != board.digital and board_used(session, board_id):  # past notices would appear on or leave the web
         raise DomainError("association.notice_board_used", field="digital")
-    changes_member = board.member_organisation_id not in {None, member_organisation_id}
-    if changes_member and board_used(session, board_id):
+    had_other_member = board.member_organisation_id not in {None, member_organisation_id}
+    if had_other_member and board_used(session, board_id):
         raise DomainError("association.board_member_fixed", field="member_organisation_id")
     if member_organisation_id is not None:
         _check_board_member(session, member_organisation_id, digital=digital, board_id=board_id, ended_on=ended_on)
@@ -77,15 +77,16 @@ def edit_notice_board(
 def _check_board_member(
     session: Session, member_id: int, *, digital: bool, board_id: int | None = None, ended_on: date | None = None
 ) -> None:
-    """Reject a notice board that cannot be this member's; it may have one open-ended board."""
-    member, field = (queries.get_row(session, models.MemberOrganisation, member_id), "member_organisation_id")
+    """Reject a board that cannot be this member's. A board with no last day must be a kommun's or region's only one."""
+    member = queries.get_row(session, models.MemberOrganisation, member_id)
+    field = "member_organisation_id"
     if digital:
         raise DomainError("association.board_member_digital", field=field)
     if ended_on is not None:
         return
     if member.party_type not in domain.PARTIES_WITH_BOARD:
         raise DomainError("association.board_member_kind", field=field)
-    for other in queries.list_notice_boards(session, date.max):
+    for other in queries.list_notice_boards(session, date.max):  # the boards with no last day
         if other.member_organisation_id == member_id and other.id != board_id:
             raise DomainError("association.board_member_taken", field=field, member=member.name, board=other.name)
 

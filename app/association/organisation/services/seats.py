@@ -1,4 +1,8 @@
-"""Adds, edits and removes seats, which give a person a role for a period."""
+"""Adds, edits and removes seats, which give a person a role for a period.
+
+A seat is either in a body, such as the board, or outside bodies: the office's staff, auditors and applicants. No change
+may leave the office without staff, since the office manages everybody's access.
+"""
 
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace
@@ -92,6 +96,7 @@ def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) 
 
 
 def _find_last_staffed_day(session: Session) -> date:
+    """Return the day until which the office, without a break, has staff who can log in."""
     today = clock.today()
     return seat_queries.find_last_staffed_day(seat_queries.list_governing_seats(session, today), today)
 
@@ -106,7 +111,7 @@ def _require_office_staff(session: Session, staffed_until: date, field: str | No
 
 
 def is_seat_used(session: Session, seat: models.Seat) -> bool:
-    """Return whether a seat was used at a meeting or, outside bodies, for any action."""
+    """Return whether a seat was used at a meeting. One outside bodies is also used if its holder has acted in it."""
     acted = seat.body_id is None and seat_queries.has_acted_during_seat(session, seat)
     return acted or any(seat_used(session, seat))
 

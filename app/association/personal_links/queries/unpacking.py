@@ -3,8 +3,8 @@
 The search is recursive. A zip archive, an old Office file or a PDF is split into its parts. Anything else is searched
 as text, and its encoded sections are decoded and searched in turn. Depth, size and time are limited.
 
-The ordinary e-mail parser is not enough: it rejects broken messages and keeps only the visible text, while a user can
-download the original and read every byte.
+A personal link lets anybody who has it act as its owner. The ordinary e-mail parser is not enough to find one: it
+rejects broken messages and keeps only the visible text, while a user can download the original and read every byte.
 """
 
 import binascii
@@ -82,7 +82,7 @@ class _Searcher:
         if digest in self._seen or content.startswith(_PICTURES):
             return
         self._seen.add(digest)
-        if content.startswith(b"PK\3\4"):
+        if content.startswith(b"PK\3\4"):  # a zip archive
             parts = _iter_archive(content)
         elif content.startswith(OLE_MAGIC):
             parts = old_office.iter_streams(content)
@@ -118,8 +118,8 @@ class _Searcher:
         for start in range(0, len(text), _CHUNK_SIZE):
             self._check_time()
             chunk = text[start : start + _CHUNK_SIZE + _OVERLAP]
-            is_within_attachment = len(chunk) > _CHUNK_SIZE and not _END_OF_BASE64.search(chunk)
-            if len(self.keys) < _MAX_KEYS and not is_within_attachment:
+            is_only_base64 = len(chunk) > _CHUNK_SIZE and not _END_OF_BASE64.search(chunk)  # searched once decoded
+            if len(self.keys) < _MAX_KEYS and not is_only_base64:
                 self.keys |= find_keys(chunk.replace(b"\r\n", b"\n"), self._shapes)
 
     def _check_time(self) -> None:
@@ -196,7 +196,7 @@ def _iter_encoded(content: bytes) -> Iterator[bytes]:
     if b"=\n" in text:  # quoted-printable whose header is missing, or that holds headers itself
         yield binascii.a2b_qp(text[:_MEGABYTE])
     yield from _iter_compressed_rtf(content)
-    if b"pkcs7-mime" in text:
+    if b"pkcs7-mime" in text:  # S/MIME, which the e-mail parser can unwrap
         with suppress(emails.UnreadableMessage):
             message = emails.read_message(content)
             yield message.full_text.encode()
@@ -214,7 +214,7 @@ def _iter_mime_parts(text: bytes) -> Iterator[bytes]:
 
 
 def _decode_base64(encoded: bytes) -> bytes:
-    """Decode up to the first sign that does not belong, also if the text is cut off."""
+    """Decode up to the first character that is not base64. The end is padded, so that truncated text decodes too."""
     end = _END_OF_BASE64.search(encoded)
     letters = encoded[: end.start() if end else None].translate(None, b" \t\r\n\v\f")
     return binascii.a2b_base64(letters + (b"A==" if len(letters) % 4 == 1 else b"=="))
