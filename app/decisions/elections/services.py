@@ -30,7 +30,8 @@ def enter_election(
     replaces_id: int | None = None,
 ) -> None:
     """Give the person the office, with the values that the staff have confirmed, and mark the election as entered."""
-    if _lock_unentered(session, election).is_being_corrected:
+    current = _reload_unentered(session, election)
+    if current.is_being_corrected:  # a pending rättelse may change the election's wording
         raise DomainError("elections.being_corrected")
     give_office(
         session,
@@ -46,10 +47,11 @@ def enter_election(
 
 def decline_election(session: Session, *, actor: Actor, election: Election) -> None:
     """Leave the seats as they are. The election can still be entered later."""
-    _save_answer(session, actor, _lock_unentered(session, election), is_entered=False)
+    _save_answer(session, actor, _reload_unentered(session, election), is_entered=False)
 
 
-def _lock_unentered(session: Session, election: Election) -> Election:
+def _reload_unentered(session: Session, election: Election) -> Election:
+    """Lock the meeting and read the election again. Refuse if it has been reworded or entered in the meantime."""
     agenda_queries.lock_meeting(session, election.meeting_id)
     current = queries.load_elections(session).find(election.slug)
     if current is None or current.is_entered:

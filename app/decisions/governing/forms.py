@@ -1,4 +1,4 @@
-"""Forms for a styrdokument and its versions."""
+"""Forms for a governing document (styrdokument). A version is proposed to the board, or entered as already decided."""
 
 from typing import Any
 
@@ -32,6 +32,8 @@ class ProposalForm(FileForm):
 
 
 class ReplacementForm(ProposalForm):
+    """Changes a pending proposal. The file is optional, since the proposal has one."""
+
     file = FileField("Ny fil", **_FILE_OPTIONS)
 
 
@@ -48,6 +50,8 @@ class _DocumentFields(forms.Form):
 
 
 class NewDocumentForm(_DocumentFields, DecidedForm):
+    """The first version's fields are optional, since the document may not have been adopted yet."""
+
     file = FileField("Fil", **_FILE_OPTIONS)
     reference = forms.LongTextField("Beslutat av", plain="list", limit=2000)
     decided_on = forms.DateField("Beslutsdatum")
@@ -60,6 +64,8 @@ class EditDocumentForm(_DocumentFields, forms.InlineConflictForm):
 
 
 class ReleaseForm(forms.ConfirmForm):
+    """Approves publishing a file in which screening has found sensitive data."""
+
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
     release_reason = forms.LongTextField(
         "Skäl för att ändå publicera", "Skriv vad prövningen ledde till.", plain="reason", limit=500

@@ -33,9 +33,9 @@ from app.meetings.minutes.queries import load_minutes
 class VersionRow:
     document: GoverningDocument
     version: GoverningVersion
-    period: Period | None
-    is_readable: bool
-    court_status: str  # if a court has annulled or stayed its §
+    period: Period | None  # when the version applies
+    is_readable: bool  # by the reader for whom the row was listed
+    court_status: str  # empty unless a court has annulled or stayed the § that adopted it
 
     @property
     def cited(self) -> DecisionCited | None:
@@ -58,8 +58,8 @@ def _select_documents() -> Statement:
 def list_documents(session: Session, reader: Actor | None, *conditions: ColumnElement[bool]) -> list[GoverningDocument]:
     """List the documents that the reader may see. Confidential ones require access to the register (rule O3)."""
     documents = list_all(session, *conditions)
-    ids = [] if READ_REGISTER.allows(reader) else [document.id for document in documents]
-    secret = secrecy.map_grounds(session, GoverningDocument, ids)
+    ids_to_check = [] if READ_REGISTER.allows(reader) else [document.id for document in documents]
+    secret = secrecy.map_grounds(session, GoverningDocument, ids_to_check)
     return [document for document in documents if document.id not in secret]
 
 
@@ -113,7 +113,7 @@ def list_versions(session: Session, reader: Actor | None, documents: Sequence[Go
     appeals = select(Appeal).where(Appeal.record_id.in_(select(GoverningVersion.record_id)))
     court_statuses = {
         appeal.record_id: appeal.course.status
-        for appeal in (session.scalars(appeals) if checksums else ())
+        for appeal in (session.scalars(appeals) if checksums else ())  # no query if there are no versions
         if classify_appeal(appeal.course) in {DoubtKind.ANNULLED, DoubtKind.STAYED}
     }
     rows = []

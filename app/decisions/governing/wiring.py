@@ -1,4 +1,4 @@
-"""Registers the styrdokument package with the application."""
+"""Registers the package for governing documents (styrdokument) with the application."""
 
 from flask import Flask
 
@@ -15,10 +15,11 @@ from app.meetings.agenda.services.annexes import annex_leaving
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
+    # A proposed version is a matter for the board, and reaches an agenda through the document's case.
     register_hooks.matter_of_case.subscribe(matter.find_governing_matter)
     register_hooks.matters_waiting.subscribe(matter.list_waiting_matters)
     register_hooks.case_panels.subscribe(routes.build_case_panel)
-    annex_leaving.subscribe(wording.refuse_removal)
-    exposures.subscribe(keeping.list_exposures)
-    outgoing_files.subscribe(queries.select_public_file_ids)
-    case_returned.subscribe(keeping.follow_replaced_proposal)
+    annex_leaving.subscribe(wording.refuse_removal)  # the proposed file must stay an annex of its agenda item
+    exposures.subscribe(keeping.list_exposures)  # where people outside the office can read a file
+    outgoing_files.subscribe(queries.select_public_file_ids)  # files to screen for sensitive data
+    case_returned.subscribe(keeping.follow_replaced_proposal)  # when a cancelled meeting is reinstated

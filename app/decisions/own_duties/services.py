@@ -111,8 +111,9 @@ def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts
     _set_details(session, duty, facts)
     moved = f" och flyttade sista dag från {due_on} till {facts.due_on}" if facts.due_on != due_on else ""
     _record_audit(session, actor, duty, "changed", f"ändrade uppgiften{renamed}{moved}")
-    for matter, *_ in queries.map_matters(session, duty).values():
-        if matter.waits:
+    for chain in queries.map_matters(session, duty).values():
+        matter = chain[0]
+        if matter.waits:  # not yet on an agenda
             matter.heading = queries.get_listed_heading(session, duty)
             matter.clauses = list(split_att_clauses(duty.proposal.splitlines()))
     _sync_queue(session, duty)
@@ -158,7 +159,7 @@ def mark_done(
 
 
 def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> date:
-    """Open an occurrence again, and return the last day that it had. It now follows the present schedule."""
+    """Open an occurrence again, and return the due day that it had. Its new one follows the current schedule."""
     _lock(session, duty)
     done = db.or_404(next((done for done in duty.completions if done.number == number), None))
     if done.paragraph_id and (chain := queries.map_matters(session, duty).get(number)):
@@ -172,9 +173,9 @@ def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> 
 def requeue(session: Session, *, actor: Actor, duty: OwnDuty, number: int | None = None) -> None:
     """Queue again the occurrences that were dropped, and occurrence ``number`` if its signed § did not complete it."""
     _lock(session, duty)
-    unanswered = map_unanswered(session, duty).keys() & {number}
-    for part, chain in queries.map_matters(session, duty).items():
-        if chain[-1].dropped_at or part in unanswered:
+    unanswered = map_unanswered(session, duty)
+    for chain_number, chain in queries.map_matters(session, duty).items():
+        if chain[-1].dropped_at or (chain_number == number and number in unanswered):
             _record_audit(session, actor, duty, "requeued", "angav att uppgiften ska till styrelsen igen")
             _allow_requeueing(chain)
     _sync_queue(session, duty)
@@ -188,7 +189,7 @@ def _allow_requeueing(chain: Sequence[WaitingMatter]) -> None:
 def queue_due_duties(session: Session) -> None:
     """Update the queue periodically, since time passes and meetings are planned, moved or cancelled."""
     for duty in queries.list_active(session):
-        if duty.body_id:
+        if duty.body_id:  # the duty is for the board
             _lock(session, duty)
             _sync_queue(session, duty)
 
@@ -199,6 +200,7 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
     today = clock.today()
     due_days = map_open_days(duty) if duty.body_id else {}
     meeting_days = [m.held_on for m in agenda_queries.list_meetings_ahead(session, today) if m.body_id == duty.body_id]
+    # The day of the meeting that each occurrence is meant for, or None if it is too early to queue it.
     agenda_days = {number: domain.choose_agenda_day(day, meeting_days, today) for number, day in due_days.items()}
     for number, chain in queries.map_matters(session, duty).items():
         was_postponed = len(chain) > 1  # by the board, so it stays in the queue however distant its due day

@@ -1,4 +1,4 @@
-"""Registers the own duties package with the application."""
+"""Registers the package for own duties, the deadlines that the office sets for itself, with the application."""
 
 from flask import Flask
 
@@ -14,10 +14,10 @@ from app.meetings.minutes.services import attested, attested_immediately
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    duties.subscribe(services.list_handovers)
-    own_duties.provide(queries.list_year)
+    duties.subscribe(services.list_handovers)  # to hand over when the person responsible resigns
+    own_duties.provide(queries.list_year)  # for the calendar
     case_panels.subscribe(routes.build_case_panel)
-    attested.subscribe(services.mark_decided)
+    attested.subscribe(services.mark_decided)  # a signed § can complete a duty
     attested_immediately.subscribe(services.mark_decided)
     todo.tasks.subscribe(routes.list_tasks)
     worker.periodic_tasks.subscribe(services.queue_due_duties)
