@@ -1,4 +1,4 @@
-"""The endpoints that confirm the value in a document's margin note, and that undo the confirmation."""
+"""Confirms a value that Klubba has assumed in a document and asks about in its margin, or undoes the confirmation."""
 
 from typing import cast
 
@@ -32,6 +32,7 @@ def take_back() -> ViewResponse:
 
 
 def _read_note() -> dict[str, str]:
+    """Read the note's document (such as "minutes:12"), its key there, and a hash of the value that the page showed."""
     return {name: request.form.get(name, "") for name in ("subject", "key", "digest")}
 
 

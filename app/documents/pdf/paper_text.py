@@ -29,8 +29,8 @@ _MAX_PAGES = 200
 _MAX_PIXELS = 60_000_000
 _LONGEST_SIDE = 2340  # pixels: A4 at 200 dpi
 _THREADS = 2
-_LAYER_CONFIDENCE = 90  # of a scanner's own reading
-_MIN_UPRIGHT_CONFIDENCE = 55
+_LAYER_CONFIDENCE = 90  # of 100, for the text layer that a scanner's own OCR has added
+_MIN_UPRIGHT_CONFIDENCE = 55  # with a lower mean, the page may be sideways or upside down
 _SKEWS = [step / 4 for step in range(-28, 29)]  # degrees
 _SOFT_HYPHEN = re.compile("[\x02\ufffe]")  # PDFium's hyphen at the end of a line
 
@@ -64,13 +64,15 @@ def read_pages(content: bytes, *, seconds: float) -> list[PaperPage]:
             lines = _recognise(image, deadline)
         except ocr.OcrError:
             return replace(page, is_interrupted=True)
-        return PaperPage(lines, is_interrupted=time.monotonic() >= deadline)  # no time was left to turn it upright
+        # Past the deadline, the check for a rotated page may have been cut short.
+        return PaperPage(lines, is_interrupted=time.monotonic() >= deadline)
 
     with ThreadPoolExecutor(_THREADS) as pool:
         return list(pool.map(read, range(len(pages))))
 
 
 def _read_text_layers(content: bytes) -> list[PaperPage]:
+    """Read each page without OCR. The text layer of a page that is mostly a picture is kept in case OCR fails."""
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
     from app.documents.pdf.scans import is_picture, is_scan  # noqa: PLC0415
@@ -92,7 +94,7 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
                 pages.append(PaperPage(None, is_exact=True))  # stands for the rest; marked exact, so OCR skips it
             return pages
     except PdfiumError:
-        return [PaperPage(None, is_exact=True)]
+        return [PaperPage(None, is_exact=True)]  # a broken file, which OCR cannot read either
 
 
 def _render_page(content: bytes, index: int) -> Image | None:
@@ -132,7 +134,7 @@ def _recognise(image: Image, deadline: float) -> list[Line]:
 
 
 def _remove_background(image: Image) -> Image:
-    """Remove shadows, grey paper and the grain of a scanner."""
+    """Remove shadows, grey paper and grain, by subtracting a blurred copy that has only the paper's brightness."""
     from PIL import ImageChops, ImageFilter, ImageOps  # noqa: PLC0415
 
     image = image.filter(ImageFilter.GaussianBlur(0.8))

@@ -21,7 +21,7 @@ _WORKBOOK = "xl/workbook.xml"
 _UNREADABLE = (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError, etree.XMLSyntaxError, KeyError, ValueError)
 _MAX_PART_BYTES = 20 * 1024**2
 _MAX_COLUMNS = 16384
-_A4 = "9"
+_A4 = "9"  # values of ``paperSize``
 _LETTER = "1"
 _SHORT_SIDE = 595  # points
 _LONG_SIDE = 842
@@ -53,6 +53,7 @@ def fit_sheets(content: bytes) -> bytes | None:
 
 
 def _map_fitted_parts(archive: zipfile.ZipFile) -> dict[str, bytes]:
+    """Map the path of each XML part that has to change to its new content."""
     workbook = parse_untrusted_xml(archive.read(_WORKBOOK))
     relations = parse_untrusted_xml(archive.read("xl/_rels/workbook.xml.rels"))
     paths = {link.get("Id"): normpath(join("/xl", link.get("Target", "")))[1:] for link in relations}
@@ -69,7 +70,8 @@ def _map_fitted_parts(archive: zipfile.ZipFile) -> dict[str, bytes]:
         if width <= _SHORT_SIDE - margins or _has_own_setup(sheet, names):
             continue
         is_legible = width * _MIN_SCALE <= _LONG_SIDE - margins
-        _set_up_page(sheet, is_portrait=width * _MIN_PORTRAIT_SCALE <= _SHORT_SIDE - margins, is_fitted=is_legible)
+        is_portrait = width * _MIN_PORTRAIT_SCALE <= _SHORT_SIDE - margins
+        _set_up_page(sheet, is_portrait=is_portrait, is_fitted=is_legible)
         changed[path] = etree.tostring(sheet, encoding="UTF-8")
         if not is_legible:
             _repeat_column(workbook, position, entry.get("name", ""), _find_first_column(sheet, widths))
@@ -128,7 +130,7 @@ def _map_used_widths(sheet: etree._Element) -> dict[int, float]:
     default_width = float("9" if defaults is None else defaults.get("defaultColWidth", "9"))
     widths = dict.fromkeys(range(1, last + 1), default_width * _POINTS_PER_CHARACTER)
     end = 0
-    for span in sheet.iterfind(f"{_S}cols/{_S}col"):
+    for span in sheet.iterfind(f"{_S}cols/{_S}col"):  # each sets the width of a range of columns
         start = max(end + 1, int(span.get("min", "1")))
         end = max(end, min(last, int(span.get("max", "0"))))
         width = 0 if _is_on(span, "hidden") else float(span.get("width", default_width)) * _POINTS_PER_CHARACTER

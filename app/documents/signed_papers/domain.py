@@ -1,4 +1,4 @@
-"""The outcomes of comparing a signed document's scan with its locked text, and their Swedish descriptions."""
+"""The outcomes of comparing a signed document's scan with the text that was locked for signing, and their wording."""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -16,8 +16,8 @@ class Difference:
     """Words that differ, with the words around them. Either side may be empty."""
 
     place: str  # "§ 54", or a heading
-    locked: str
-    paper: str
+    locked: str  # the words in the locked text
+    paper: str  # the words in the scan
     before: str = ""
     after: str = ""
 

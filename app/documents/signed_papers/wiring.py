@@ -1,4 +1,4 @@
-"""Registers the signed_papers package with the application."""
+"""Registers the package that compares scans of signed documents with the text that was locked for signing."""
 
 from flask import Flask
 
@@ -12,5 +12,5 @@ from app.kernel.jobs import worker
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
-    worker.long_jobs.subscribe(rechecks.run_next_recheck)
+    worker.long_jobs.subscribe(rechecks.run_next_recheck)  # finishes a comparison that an upload had no time for
     todo.tasks.subscribe(routes.list_tasks)

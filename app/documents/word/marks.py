@@ -23,7 +23,7 @@ from app.documents.word.ooxml import Element, Parts, find, find_text, qname
 from app.documents.word.vocabulary import Value
 from app.kernel.core import clock
 
-# Without characters that an eye, an ear or OCR takes for one another: 0 O D Q, 1 I L J, 2 Z, 5 S, 6 G, 8 B, N, U V W.
+# Without characters that are easily misread or misheard: 0 O D Q, 1 I L J, 2 Z, 5 S, 6 G, 8 B, N, U V W.
 CODE_ALPHABET = "ACEFHKMPRTXY3479"
 CODE_LABEL = "Kontrollkod"
 _CODE = re.compile(rf"{CODE_LABEL} ([{CODE_ALPHABET}]{{4}}-[{CODE_ALPHABET}]{{4}})</w:t>".encode())
@@ -108,9 +108,10 @@ def fill_placeholder(xml: bytes, mark: Mark) -> bytes:
 
 
 def add_placeholders(parts: Parts) -> Parts:
-    """Give every kind of page in every section a place for the mark.
+    """Add the placeholder for every kind of page (first, even, default) in every section of a template.
 
-    It stands above the header. Where a header reaches that far, or has floating objects, it begins the footer.
+    It goes in a frame above the header. If any header reaches that high or has floating objects, it becomes the
+    footer's first line instead.
     """
     [main] = parts.names_by_type("document.main+xml")
     body = ooxml.parse_part(parts.blobs[main])
@@ -179,7 +180,7 @@ def _add_part(blobs: dict[str, bytes], types: dict[str, str], main: str, side: s
 def _insert_placeholder(root: Element, side: str) -> None:
     frame = _FRAME if side == "header" else ""
     paragraph = _make_element(f'<w:p><w:pPr>{frame}{_LINE}<w:jc w:val="right"/></w:pPr>{_PLACEHOLDER}</w:p>')
-    # A frame hangs on the paragraph after it, so that one must not be a table or a line that may be left out.
+    # A frame is anchored to the next element, which must be a paragraph, and not one that an empty field may remove.
     is_anchored = bool(find(root, "./*[1][self::w:p]")) and "{{" not in ooxml.paragraph_text(root[0])
     if frame and not is_anchored:
         root.insert(0, _make_element(_ANCHOR))

@@ -28,11 +28,12 @@ def read_file(content: bytes, media_type: str) -> FileText | None:
     try:
         return _read(content, media_type)
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
-        return None if media_type in files.COPIED_TYPES else FileText(problem=_UNREADABLE)
+        has_pdf_copy = media_type in files.COPIED_TYPES
+        return None if has_pdf_copy else FileText(problem=_UNREADABLE)
 
 
 def has_all_words(content: bytes, *, of: bytes) -> bool:
-    """Return whether a Word file has every word and number in the body of another, and as many times."""
+    """Return whether the Word file ``content`` has every word and number in the body of ``of``, as many times."""
     return _count_words(of) <= _count_words(content)
 
 
@@ -58,7 +59,7 @@ def _read(content: bytes, media_type: str) -> FileText | None:
 
 
 def _read_office_file(content: bytes, media_type: str) -> FileText | None:
-    if is_long_document(content):
+    if is_long_document(content):  # too slow to parse while a page waits
         return None
     text = _read_word(content) if media_type == files.DOCX else _read_workbook(content)
     return None if text is None else replace(text, may_be_covered=may_cover_text(content))
@@ -74,7 +75,7 @@ def _read_word(content: bytes) -> FileText | None:
 
 def _read_workbook(content: bytes) -> FileText | None:
     sheets = [sheet for sheet in read_sheets(content) if not sheet.hidden]
-    if not all(sheet.is_calculated for sheet in sheets):
+    if not all(sheet.is_calculated for sheet in sheets):  # a formula has no saved value
         return None
     return collect(block for sheet in sheets for block in _iter_sheet(sheet))
 
@@ -86,7 +87,7 @@ def _read_plain_text(text: str) -> FileText:
 def _iter_document(document: word_reader.Document) -> Iterator[Block]:
     yield from _iter_word_blocks(document.body)
     for label, source in (("Fotnoter", document.notes), ("Sidhuvud och sidfot", document.margins)):
-        if blocks := dict.fromkeys(_iter_word_blocks(source)):
+        if blocks := dict.fromkeys(_iter_word_blocks(source)):  # without duplicates
             yield from (Block(label, is_remark=True), *blocks)
 
 
@@ -96,7 +97,7 @@ def _iter_word_blocks(blocks: Iterable[word_reader.Block], *, in_cell: bool = Fa
             rows = (tuple(_iter_word_cells(row)) for row in block.rows)
             if filled := tuple(row for row in rows if any(cell.blocks for cell in row)):
                 yield Block(rows=filled)
-        elif block.text.strip() or block.struck or block.label not in {"", "-"}:
+        elif block.text.strip() or block.struck or block.label not in {"", "-"}:  # skip an empty line or bullet
             yield Block(_format_paragraph(block), is_heading=block.heading and not in_cell)
 
 

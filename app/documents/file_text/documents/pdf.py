@@ -1,7 +1,8 @@
 """Read a PDF's words with their positions, and pass them to ``layout`` to be grouped into paragraphs and tables.
 
-Struck characters are left out, covered words are replaced with a marker, and raised or lowered characters are set
-apart, so that a footnote number does not join an amount. A scanned page becomes a placeholder for its OCR text.
+The result should be what a reader sees. Struck-through characters are left out, words hidden under a shape are replaced
+with a marker, and superscripts and subscripts are set apart, so that a footnote number does not join an amount.
+A scanned page becomes a placeholder for its OCR text.
 """
 
 import re
@@ -26,7 +27,7 @@ Box = tuple[float, float, float, float]  # left, bottom, right and top, as PDFiu
 
 _HYPHENS = "\x02\ufffe\u00ad"  # PDFium's stand-ins for a hyphen that ends a line
 _WORD = re.compile(rf"[^\s\x00{_HYPHENS}]+[{_HYPHENS}]?")
-_PLAIN = str.maketrans(dict.fromkeys(_HYPHENS, "-") | dict.fromkeys("\uf0b7\uf0a7", "•"))
+_PLAIN = str.maketrans(dict.fromkeys(_HYPHENS, "-") | dict.fromkeys("\uf0b7\uf0a7", "•"))  # symbol fonts' bullets
 _MAX_RULE_HEIGHT = 3  # points
 
 
@@ -66,7 +67,8 @@ def _iter_words(page: Any, text_page: Any, covered: set[int]) -> Iterator[Piece]
         return _to_piece(text_page.get_charbox(index, loose=True), rotation)._replace(text=text)
 
     for match in _WORD.finditer(read_characters(text_page)):
-        first, last = locate(match.start()), locate(match.end() - 1)
+        first = locate(match.start())
+        last = locate(match.end() - 1)
         tallest = last if last.height > first.height else first
         word = tallest._replace(left=first.left, right=max(first.right, last.right))
         is_on_page = word.height > 0 and word.overlaps(crop_box) and crop_box.top < word.middle < crop_box.bottom
@@ -77,7 +79,7 @@ def _iter_words(page: Any, text_page: Any, covered: set[int]) -> Iterator[Piece]
         if match.start() in covered:
             text = COVERED_MARK
         elif crossing or any(map(str.isdigit, text)):  # only these words need a look at each character
-            if previous and word.is_superscript_of(previous):
+            if previous and word.is_superscript_of(previous):  # measure it against the line that it is raised from
                 word = word._replace(top=previous.top, bottom=previous.bottom)
             characters = [locate(index, character) for index, character in enumerate(text, match.start())]
             unstruck = [character for character in characters if not any(map(character.is_struck_by, crossing))]

@@ -1,6 +1,7 @@
 """Load the confidential sentences from the database, and recognise those that are only standard phrases.
 
-``FIELDS`` lists the text columns that are confidential while their row is. Their tables belong to areas that this
+The package searches other texts for these sentences, to find confidential wording that has been copied. ``FIELDS``
+lists, by table, the text columns that are confidential while their row is. Those tables belong to areas that this
 package may not import, so they are looked up by name.
 """
 
@@ -24,14 +25,14 @@ from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4  # see ``is_recurring``
 _FIRST_CHARACTERS = 6000  # of a file; about two pages
-_SHORT_ANSWER = 4  # words; an application is full of addresses, job titles and names of costs
+_SHORT_ANSWER = 4  # words; an application's answers up to this length are skipped: addresses, job titles, costs
 
 
 class Fields(NamedTuple):
-    """A table's columns that are secret while their owner is: a row of ``kind``, with its id in the column ``key``."""
+    """A table's text columns. They are confidential while their owner is: the row itself, or its parent."""
 
-    kind: str
-    key: str
+    kind: str  # the owner's table
+    key: str  # the column with the owner's id
     columns: tuple[str, ...]
 
 
@@ -89,7 +90,7 @@ def iter_secret_passages(session: Session) -> Iterator[Passage]:
 
 
 def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> Iterator[Passage]:
-    """Yield the passages of some rows, given as ``secrecy.trace`` returns them, whether they are secret yet or not."""
+    """Yield the passages of some rows, given as ids by table name, whether they are confidential yet or not."""
     for table, fields in FIELDS.items():
         if ids := rows.get(fields.kind):
             for row in session.execute(_select_fields(table).where(_get_column(table, fields.key).in_(ids))).all():
@@ -142,7 +143,7 @@ def is_recurring(session: Session, passage: Passage) -> bool:
     table, name = passage.field.split(".")
     key = _get_column(table, FIELDS[table].key)
     text = cast(_get_column(table, name), Text)
-    as_json = json.dumps(passage.text)[1:-1]
+    as_json = json.dumps(passage.text)[1:-1]  # escaped as in a JSON column, without the quotes
     has_sentence = text.contains(passage.text, autoescape=True) | text.contains(as_json, autoescape=True)
     matter = _get_column(table, "case_id") if table == "record" else key  # an e-mail and its answers count as one
     statement = select(func.min(key)).where(has_sentence, ~secrecy.is_secret(key, passage.table), key != passage.row_id)

@@ -49,7 +49,7 @@ class CheckedScan:
     locked_sha256: str
     scan_sha256: str
     is_confirmed: bool = False
-    is_finished: bool = True
+    is_finished: bool = True  # False if the reading was interrupted, so that the worker has to finish it
 
     @property
     def key(self) -> str:
@@ -71,9 +71,9 @@ class CheckedScan:
 def compare_upload(
     upload: Upload | None, posted: Mapping[str, str], *, locked: FileVersion, stored: FileVersion | None = None
 ) -> CheckedScan | None:
-    """Compare an upload, or else ``stored``, with a locked file; None if there is neither.
+    """Compare an upload, or else the already ``stored`` scan, with a locked file. Return None if there is neither.
 
-    A view calls it through ``form.run_unlocked``.
+    ``posted`` is the submitted form. A view calls this through ``form.run_unlocked``, which releases the write lock.
     """
     if upload:
         filename = upload.filename or ""

@@ -22,7 +22,7 @@ from app.documents.signed_papers.services.locked_text import (
 )
 from app.documents.signed_papers.services.pages import E_SIGNING, Page, PaperWord
 
-_CONTEXT = 8  # words
+_CONTEXT = 8  # matching words that are kept on each side of a gap
 _EDGE = 2  # a gap within this many words of a page's top or bottom may continue in its header or footer
 _MIN_MISSING_PAGE = 40  # words
 _LIST_LABEL = re.compile(r"att|\d{1,2}|[a-z]|[ivx]+")
@@ -47,8 +47,8 @@ class Gap:
     blocks: list[Block]  # of its locked words, and of the word on each side
     before: Sequence[Pair]  # the nearest matching words, in reading order
     after: Sequence[Pair]
-    is_unverified: bool = False
-    is_trimmed: bool = False
+    is_unverified: bool = False  # a trimmed word could hide a real change
+    is_trimmed: bool = False  # some of its words have been removed
 
     @property
     def is_within_block(self) -> bool:
@@ -72,6 +72,7 @@ class Gap:
 
     @property
     def is_exact(self) -> bool:
+        """Whether the scanned words in and next to the gap come from a PDF's text layer, and not from OCR."""
         return all(word.page.is_exact for word in (*self.paper, *self.neighbours))
 
     def join_sides(self) -> tuple[str, str]:
@@ -216,7 +217,7 @@ def _drop_labels(gap: Gap) -> None:
     """Drop list labels, since word processors may number a list differently and OCR reads bullets as letters."""
     is_in_list = any(word.is_label for word in gap.locked) or gap.blocks[-1].has_bullet
     is_mid_paragraph = gap.is_within_block and gap.start > 0
-    if not is_in_list and (gap.is_exact or is_mid_paragraph):
+    if not is_in_list and (gap.is_exact or is_mid_paragraph):  # outside lists, only OCR at a paragraph's start adds one
         return
     kept = [word for word in gap.locked if not word.is_label]
     kept_keys = {word.key for word in kept}
@@ -248,7 +249,7 @@ def _drop_signatures(gap: Gap, locked: LockedText) -> None:
     if gap.locked or not gap.paper or not rows:
         return
     printed_keys = {word.key for word in locked.words if word.block.is_for_signing and word.block.row in rows}
-    extra_words = [word for word in gap.paper if word.is_sure and word.key not in printed_keys]
+    extra_words = [word for word in gap.paper if word.is_sure and word.key not in printed_keys]  # sure: legible
     names = {word.key for word in locked.words if word.text[:1].isupper()}
     is_place_and_day = all(word.key.isdecimal() or word.key in names for word in extra_words)
     if not gap.is_exact or is_place_and_day or E_SIGNING.search("".join(word.text for word in gap.paper)):

@@ -1,6 +1,7 @@
 """Prepare a scan's pages for comparison: separate their headers and footers, and put them in the locked text's order.
 
-A scan may have its pages in any order, and may hold several copies of the document, each with one signature.
+The locked text is the frozen version that was printed for signing. A scan may have its pages in any order, and may
+hold several copies of the document, each with one signature.
 """
 
 import re
@@ -65,10 +66,11 @@ class Page:
     def __init__(self, number: int, page: PaperPage, locked: LockedText, stamps: set[str]) -> None:
         self.number = number
         self.is_exact = page.is_exact  # read from a text layer, not by OCR
-        lines = [line for line in page.lines or () if line and _mask_numbers(line) not in stamps]
-        self.is_stamped = len(lines) < sum(map(bool, page.lines or ()))
-        start = self._count_margin_lines(lines, locked)
-        end = len(lines) - self._count_margin_lines(lines[start:][::-1], locked)
+        all_lines = [line for line in page.lines or () if line]
+        lines = [line for line in all_lines if _mask_numbers(line) not in stamps]  # see ``_find_stamps``
+        self.is_stamped = len(lines) < len(all_lines)
+        start = self._count_margin_lines(lines, locked)  # the header
+        end = len(lines) - self._count_margin_lines(lines[start:][::-1], locked)  # the footer, from the bottom up
         self.words = self._split_words(*lines[start:end])
         self.margin_words = self._split_words(*lines[:start], *lines[end:])
         confidences = [word.confidence for word in self.words if len(word.key) >= _MIN_LONG_WORD]
@@ -127,7 +129,8 @@ def is_signing_receipt(page: Page) -> bool:
     It must mention two of: signing, a means of identification, a reference. A §, a decision or an amount rules it out.
     """
     text = "".join(word.text for word in page.words)
-    return sum(bool(topic.search(text)) for topic in _RECEIPT_TOPICS) > 1 and not _DECISION_WORDING.search(text)
+    topics = [topic for topic in _RECEIPT_TOPICS if topic.search(text)]
+    return len(topics) > 1 and not _DECISION_WORDING.search(text)
 
 
 def _mask_numbers(line: Line) -> str:
