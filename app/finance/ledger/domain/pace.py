@@ -4,6 +4,10 @@
 two ways: its forecast for the year differs from its budget, or the share of the budget that is booked differs from the
 share of the time that has passed. The forecast is checked first. A difference is significant if it is at least 10 % of
 the row's budget and 0.5 % of all budgeted costs. An initiative that has already exceeded its budget is always listed.
+
+The figures come from an ``Outlook``, the year's table of budget, bookings and forecast. Its books reach to the day
+``booked_to``, and it is ``closed`` once that is 31 December. Its "unallocated" rows are funds for initiatives that the
+budget does not assign to any particular one.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -45,7 +49,8 @@ def count_elapsed(period: Period, booked_to: date) -> Elapsed:
     first = max(period[0], date(booked_to.year, 1, 1))
     last = min(period[1], date(booked_to.year, 12, 31))
     if last < first:
-        return Elapsed(int(period[1] < booked_to), 1)
+        is_over = period[1] < booked_to
+        return Elapsed(days=1 if is_over else 0, of=1)
     length = (last - first).days + 1
     return Elapsed(min(max((booked_to - first).days + 1, 0), length), length)
 
@@ -126,6 +131,7 @@ class Pace:
     def _count_elapsed(self, activity: Activity) -> Elapsed | None:
         if self.outlook.booked_to and activity in self.periods:
             return count_elapsed(self.periods[activity], self.outlook.booked_to)
+        # A funded initiative has no period until its agreement is signed. Any other is taken to run all year.
         return None if activity.is_funded else count_year_elapsed(self.outlook)
 
     @property
@@ -264,7 +270,8 @@ class Pace:
         ahead = booked - allowed * elapsed.days // elapsed.of
         if not self._is_significant(ahead, allowed):
             return None
-        share, time = _format_percent(compute_percent(booked, allowed)), _format_percent(compute_percent(*elapsed))
+        share = _format_percent(compute_percent(booked, allowed))
+        time = _format_percent(compute_percent(*elapsed))
         verb = "är redan" if ahead > 0 else "är bara"
         text = f"För {label} {verb} {share} av {against} bokfört, när {time} av tiden har gått."
         return Deviation(key, abs(ahead), text, is_worse=(ahead > 0) == is_cost)
@@ -281,8 +288,8 @@ class Pace:
         elapsed = None if outlook.closed else count_year_elapsed(outlook)
         if (by_forecast and by_forecast.is_worse) or elapsed is None or budget is None or budget <= 0:
             return by_forecast
-        booked, against = _sum_stage(rows, Stage.BOOKED), outlook.budget_name
-        by_time = self._check_time(key, label, booked, budget, elapsed, against=against, is_cost=is_cost)
+        booked = _sum_stage(rows, Stage.BOOKED)
+        by_time = self._check_time(key, label, booked, budget, elapsed, against=outlook.budget_name, is_cost=is_cost)
         return by_time if by_time and by_time.is_worse else by_forecast
 
     def _check_unallocated(self) -> Deviation | None:
@@ -314,7 +321,10 @@ class Pace:
     def _check_forecast(
         self, key: str, label: str, forecast: int | None, budget: int | None, *, is_cost: bool = True, against: str = ""
     ) -> Deviation | None:
-        if forecast is None or not self._is_significant(difference := forecast - (budget or 0), budget or 0):
+        if forecast is None:
+            return None
+        difference = forecast - (budget or 0)
+        if not self._is_significant(difference, budget or 0):
             return None
         expected, happened = ("väntas kosta", "kostade") if is_cost else ("väntas ge", "gav")
         verb = happened if self.outlook.closed else expected

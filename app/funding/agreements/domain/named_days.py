@@ -64,6 +64,7 @@ def find_yearly_days(texts: Iterable[str], *, not_before: date, ends_on: date) -
 
 
 def _read_day(parts: dict[str, str], not_before: date) -> date:
+    """Build a date from a pattern's named groups. Without ``day``, it is the month's first or last day."""
     month = MONTHS.index(parts["name"][:3].lower()) + 1 if "name" in parts else int(parts["month"])
 
     def in_year(year: int) -> date:

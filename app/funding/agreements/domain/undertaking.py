@@ -12,12 +12,12 @@ from app.kernel.text.swedish import format_day
 class Undertaking:
     """The facts in those sentences. ``blocks`` gives them as paragraphs ("stycke") for the Word template."""
 
-    initiative: str
-    ore: int  # the new total if it ``restates``, and the addition if it ``continues``
+    initiative: str  # its name
+    ore: int  # the new total if the agreement ``restates``, and the addition if it ``continues``
     starts_on: date | None = None
     ends_on: date | None = None
-    restates: bool = False  # it replaces the earlier agreements
-    continues: bool = False  # it adds to an earlier agreement
+    restates: bool = False  # the agreement replaces the initiative's earlier ones
+    continues: bool = False  # the agreement adds to an earlier one
     cancels: bool = False  # the initiative will not be carried out
 
     @property

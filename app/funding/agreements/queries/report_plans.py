@@ -37,7 +37,11 @@ def has_association_chosen(session: Session) -> bool:
 
 
 def build_plan(session: Session, application: Application, rules: ReportRules) -> tuple[PlannedReport, ...]:
-    """Plan the reports by these rules. A change to a grant keeps the dates that the parties have agreed on."""
+    """Plan the reports by these rules, at the frequency in ``form.reports``.
+
+    An ordinary application gets the default dates, except those that an agreement that it continues already covers.
+    An application to change a grant (``form.change``) keeps the dates that the parties have agreed on.
+    """
     form = application.form
     today = clock.today()
     if form.change is None:
@@ -51,7 +55,8 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
         return ()
     before = form.change.before
     reports = current.terms.reports
-    if current.applications[-1].moved_in:
+    is_imported = current.applications[-1].moved_in
+    if is_imported:
         # Nobody agreed on an imported grant's dates, so its coming progress reports are planned anew.
         *progress_reports, _ = domain.build_default_reports(before.starts_on, before.ends_on, form.reports, rules)
         generated = [report for report in reports if report.due_on > today and not report.final]
@@ -83,12 +88,13 @@ def list_default_days(session: Session, application: Application, terms: Terms) 
     if terms.reports_chosen or rules.dates != USUAL_RULES.dates or application.form.reports is not Rhythm.HALF_YEAR:
         return []
     plan = build_plan(session, application, rules)
-    if not set(plan) <= set(terms.reports):  # a person has edited the dates, but an old draft lacks the flag
+    if not set(plan) <= set(terms.reports):  # edited in a draft that was saved before ``reports_chosen`` existed
         return []
     current = in_force.find_in_force_in_chain(session, application) if application.form.change else None
     if current is None:
         return [report.due_on for report in plan]
-    agreed = () if current.applications[-1].moved_in else current.terms.reports
+    is_imported = current.applications[-1].moved_in
+    agreed = () if is_imported else current.terms.reports
     return [report.due_on for report in plan if report not in agreed and report.due_on > clock.today()]
 
 

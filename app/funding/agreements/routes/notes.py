@@ -2,7 +2,8 @@
 
 A note points out a default that nobody has confirmed, or something that looks wrong, and offers answers as buttons or
 links. Each ``_note_*`` function yields the notes on one subject. The Swedish words in ``within`` and ``part`` name
-sections of the agreement's page.
+sections of the agreement's page. A note's ``passages`` are the printed words to highlight. Its ``confirm_label`` is a
+button that dismisses it until its ``value`` changes, and with ``subject=ASSOCIATION`` does so for all agreements.
 """
 
 from __future__ import annotations
@@ -68,6 +69,7 @@ def list_letter_notes(session: Session, decision: ApplicationDecision, context: 
 
 
 def list_blocking_notes(open_points: Sequence[DomainError]) -> list[Note]:
+    """Turn each error that prevents sending the agreement into a note."""
     title = "Återstår innan överenskommelsen kan skickas"
     return [
         Note(f"open_point:{index}", NoteKind.BLOCKING, title, format_error(point), within=find_part(point.field) or "")
@@ -144,7 +146,7 @@ def _note_report_dates(
     days = report_plans.list_default_days(session, application, terms)
     if not days:
         return
-    # On a short grant, "only a final report" would be meant for that grant, but apply to the long ones too.
+    # The answer applies to all grants. So a short grant does not offer "only a final report", which suits only itself.
     is_short = all(report.final for report in terms.reports)
     answers = [
         _build_button(label, application, {"report_dates": DATES_BY_RHYTHM[rhythm], **back})

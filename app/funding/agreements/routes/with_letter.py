@@ -1,4 +1,4 @@
-"""The unsent decision letter, which the agreement's page offers to send in the same submission."""
+"""Finds a decision letter that is still unsent, so that the agreement's page can offer to send both together."""
 
 from dataclasses import dataclass
 
@@ -23,17 +23,21 @@ class UnsentLetter:
 
     @property
     def version(self) -> str:
+        """A checksum that shows whether the letter has changed since the page was loaded."""
         return str(editing.content_version([self.context, self.obstacle]))
 
 
 def find_unsent_letter(session: Session, application: Application) -> UnsentLetter | None:
     decision_and_paragraph = ruling_queries.find_decision_with_paragraph(session, application.id)
-    if decision_and_paragraph is None or ruling_queries.find_letter(session, decision_and_paragraph[0].id):
+    if decision_and_paragraph is None:
+        return None
+    decision, _ = decision_and_paragraph
+    if ruling_queries.find_letter(session, decision.id):  # already sent
         return None
     decision, context = letters.get_decision_and_letter(session, application)
     obstacles = [f"{note.title}." for note in list_letter_notes(session, decision, context)]
     findings = notifications.list_letter_findings(session, application, context)
-    if screening.list_unapproved_findings(session, findings):
+    if screening.list_unapproved_findings(session, findings):  # sensitive data that nobody has approved for sending
         obstacles.append("En uppgift i brevet behöver prövas.")
     is_secret = notifications.is_secret(session, application)
     by_email, on_paper = notifications.split_by_delivery(session, application, is_withheld=is_secret)

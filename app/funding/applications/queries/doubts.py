@@ -24,7 +24,7 @@ def list_doubts(session: Session, application_ids: Iterable[int]) -> list[Doubt]
 
     For a grant, pass all of its ``application_ids``: a doubt about one of its decisions stops all of its payments.
     """
-    if not may_have_doubts(session):
+    if not may_have_doubts(session):  # one cached query, which spares several for each application
         return []
     doubts = []
     for application in _list_with_changed_grants(session, application_ids):

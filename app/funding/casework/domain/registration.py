@@ -91,17 +91,17 @@ class GivenPosition:
 
 @dataclass(frozen=True, slots=True)
 class Routing:
-    """The application's next step, and the item or § that it belongs to."""
+    """The application's next step, with the details that the chosen destination needs."""
 
     destination: Destination
     position: GivenPosition | None = None
-    body_id: int | None = None
+    body_id: int | None = None  # the group that is to prepare it
     meets_on: date | None = None
-    meeting_only: bool = False
+    meeting_only: bool = False  # the group decides at its meeting, without written opinions
     meeting_id: int | None = None
-    writes_proposal: bool = False
-    item_id: int | None = None
-    paragraph_id: int | None = None
+    writes_proposal: bool = False  # the office writes its own proposal, instead of one to grant in full
+    item_id: int | None = None  # an existing agenda item to link it to
+    paragraph_id: int | None = None  # an existing § to link it to
 
 
 def choose_topic(before: Grant, answers: Content) -> Topic:
@@ -109,7 +109,8 @@ def choose_topic(before: Grant, answers: Content) -> Topic:
     after = compute_requested_grant(Change(Topic.MONEY, before), answers)
     if after.total > before.total:
         return Topic.MONEY
-    if set(after.texts) - set(before.texts):
+    new_cost_names = set(after.texts) - set(before.texts)
+    if new_cost_names:  # without more money this is a reallocation, which is registered from the initiative
         raise DomainError("registering.new_cost", field="new_cost")
     if after.ends_on > before.ends_on:
         return Topic.TIME

@@ -1,4 +1,4 @@
-"""The heading, status and tabs that all pages of one grant share.
+"""The header (a grant's "home") with heading, status and tabs, which all pages of one grant share.
 
 Some of the pages belong to packages that this one imports, and those cannot import it back. Their templates therefore
 call ``build_initiative_home`` and ``find_case_home`` as Jinja globals.
@@ -35,7 +35,7 @@ class GrantHome:
     owner: str
     case: Case | None
     tabs: dict[str, str]
-    is_initiative: bool
+    is_initiative: bool  # False while it is only an application, without a signed agreement
 
 
 def build_initiative_home(initiative: Initiative) -> GrantHome:
@@ -69,7 +69,7 @@ def build_application_home(
     status = get_grant_status(facts, for_applicant=for_applicant)
     tabs = _map_tabs(initiative, application, application.case)
     home = GrantHome(application.title, status, application.applicant, application.case, tabs, is_signed)
-    if initiative and initiative.application_id == application.id:
+    if initiative and initiative.application_id == application.id:  # the initiative's original application
         return replace(home, heading=initiative.name, owner=initiative.owner)
     return home
 

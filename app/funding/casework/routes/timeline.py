@@ -1,4 +1,4 @@
-"""The rows under "Härnäst" and "Hittills" in a grant's summary."""
+"""Builds the timeline on an initiative's summary page: coming events ("Härnäst") and past ones ("Hittills")."""
 
 from __future__ import annotations
 
@@ -39,12 +39,13 @@ class Milestone(NamedTuple):
     text: str
     href: str = ""
     note: str = ""
-    mark: str = "done"
+    mark: str = "done"  # or "current", "coming" or "late"
 
 
 def list_upcoming(initiative: Initiative, tasks: Sequence[Task]) -> list[Milestone]:
     """List the user's tasks, the reports under review, the next report and the next planned payment, earliest first."""
-    session, today = db.session(), clock.today()
+    session = db.session()
+    today = clock.today()
     rows = [
         Milestone(task.due, task.text, task.href, task.rule, "late" if task.is_overdue(today) else "current")
         for task in tasks
@@ -53,8 +54,8 @@ def list_upcoming(initiative: Initiative, tasks: Sequence[Task]) -> list[Milesto
         href = url_for("reports.report", initiative_id=initiative.id, number=period.number)
         if period.state is ReportState.SENT:
             rows.append(Milestone(None, period.title, href, "Väntar på kansliets granskning"))
-        if period.owed:
-            if all(task.href != href for task in tasks):
+        if period.owed:  # unsent, or returned for changes
+            if all(task.href != href for task in tasks):  # not already listed as a task
                 mark = "late" if period.is_late(today) else "coming"
                 rows.append(Milestone(period.deadline, period.title, href, f"Avser {period.span}", mark))
             break
@@ -92,7 +93,8 @@ def list_history(initiative: Initiative) -> list[Milestone]:
 
 
 def _iter_grants(initiative: Initiative) -> Iterator[Milestone]:
-    session, actor = db.session(), require_actor()
+    session = db.session()
+    actor = require_actor()
     grants = list_grants(session, initiative)
     readable_ids = filter_readable_ids(session, actor, initiative.application_ids)
     decision_urls = map_decision_urls(session, actor, {grant.application.decision_cited for grant in grants})
@@ -101,9 +103,10 @@ def _iter_grants(initiative: Initiative) -> Iterator[Milestone]:
         is_readable = application.id in readable_ids
         if is_readable:
             yield from _iter_preparation(application)
-        if not initiative.budgeted_from:  # the page lists a standing initiative's budgets by year
+        if not initiative.budgeted_from:  # for one that each year's budget decides, the page lists the budgets instead
             yield _build_decision(grant, decision_urls.get(application.decision_cited, ""))
-        if not grant.agreement.moved_in:
+        is_imported = grant.agreement.moved_in
+        if not is_imported:
             href = url_for("applications.offered_agreement", application_id=application.id) if is_readable else ""
             yield Milestone(grant.agreement.signed_on, "Överenskommelsen undertecknades", href)
 

@@ -106,7 +106,7 @@ def map_sums_across(table: Table) -> dict[Place, range]:
         if heading not in _TOTAL_HEADINGS:
             continue
         rows_with_total = [row for row, cells in enumerate(grid) if column in _list_amount_columns(cells)]
-        for start in range(column - 1):
+        for start in range(column - 1):  # the widest range first, down to two cells
             terms_by_row = {}
             for row in rows_with_total:
                 cells = grid[row][start:column]

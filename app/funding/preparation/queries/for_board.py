@@ -1,4 +1,8 @@
-"""Queries about applications that are ready for the board, with their briefs and proposals."""
+"""Queries for putting prepared applications before the board.
+
+The office's proposal is an ``ApplicationDecision`` at the stage ``PROPOSAL``. The brief (beredningsunderlag) is the
+document that presents the application to the board.
+"""
 
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -69,12 +73,12 @@ class ReadyRow:
 
 
 def _count_ended_rounds() -> ColumnElement[int]:
-    """Count the times that the board has tabled the statement's application or referred it back."""
+    """Count the times that the board has tabled or referred back the enclosing query's application."""
     return (
         select(func.count())
         .where(
             ApplicationDecision.application_id == Application.id,
-            ApplicationDecision.record_id.is_not(None),
+            ApplicationDecision.record_id.is_not(None),  # set when the decision is signed
             ApplicationDecision.kind.in_((domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)),
         )
         .correlate(Application)
@@ -93,7 +97,7 @@ def _select_ready_for_board() -> Statement:
         select(Preparation.application_id).where(Preparation.closed_at.is_(None), Preparation.position.is_not(None))
     )
     return (
-        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
+        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("proposed"))
         .where(
             (Application.state == ApplicationState.READY_FOR_BOARD)
             | ((Application.state == ApplicationState.IN_PREPARATION) & has_position),
@@ -107,7 +111,7 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
     """List applications ready for the board or with a group position, oldest first."""
     rows = execute(session, _select_ready_for_board())
     return [
-        ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made)
+        ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.proposed)
         for row in rows
         if row.case_id is not None
     ]

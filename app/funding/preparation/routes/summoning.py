@@ -154,9 +154,10 @@ def group_notes(meeting_id: int) -> ViewResponse:
     meeting = get_meeting_or_404(meeting_id)
     draft = summoning.draft_notes(session, meeting)
     form = NotesForm(version=editing.content_version([draft.fingerprint, draft.names]))
+    # The checkbox records the year's consultation with the members on the budget as done.
     if not meeting.is_consultation or find_duty_done(session, meeting.held_on.year, DutyKind.CONSULTATION):
         del form.marks_duty
-    count = len(draft.newcomers)
+    count = len(draft.newcomers)  # the recipients who have not been sent this version
     if form.run_on_submit(summoning.send_notes, meeting_id=meeting_id):
         sent = f" och skickas till {count} mottagare" if count else ""
         return flash_and_redirect(f"Anteckningarna är diarieförda{sent}.", ".group_meeting", meeting_id=meeting_id)
@@ -177,7 +178,7 @@ def group_notes(meeting_id: int) -> ViewResponse:
 @routes.pages.get(f"{_ONE}/fil/<int:file_id>")
 @requires(READ_GROUPS)
 def group_file(meeting_id: int, file_id: int) -> ViewResponse:
-    """Download the notes or a point's file. Only the office reads what has not been sent."""
+    """Download the notes or a point's file. Only the office reads an unsent file, whose ``sent_under`` is None."""
     get_meeting_or_404(meeting_id)
     sees_drafts = require_actor().may(KEEP_GROUPS)
     attached = summons_queries.list_point_files(db.session(), meeting_id)

@@ -26,7 +26,7 @@ _PASSABLE = frozenset({ApplicationState.IN_PREPARATION, ApplicationState.READY_F
 
 
 def list_next_groups(session: Session, latest: Preparation | None) -> list[Body]:
-    """List the groups that can be next: the others, and the same one if the application has changed."""
+    """List the groups that can follow the ``latest`` round. Its own group can if the application has changed since."""
     if latest is None or latest.position is None or latest.application.state not in _PASSABLE:
         return []
     groups = memo.memoize(session, "preparatory groups", lambda: queries.list_groups(session))
@@ -43,6 +43,7 @@ def pass_on(session: Session, *, actor: Actor, application_id: int, body_id: int
     latest = queries.find_latest_round(session, application_id)
     if latest is None or body_id not in [group.id for group in list_next_groups(session, latest)]:
         raise DomainError("preparation.cannot_pass_on")
+    # Step the application back, one state at a time, until it is in preparation.
     if application.state is ApplicationState.ON_AGENDA:
         agenda.take_off_agenda(session, actor=actor, application_id=application_id)
     if application.state is ApplicationState.READY_FOR_BOARD:
@@ -66,7 +67,7 @@ def pass_on(session: Session, *, actor: Actor, application_id: int, body_id: int
 def _drop_drafted_proposal(session: Session, round_: Preparation) -> None:
     """Delete a proposed ruling that only repeats the group's position.
 
-    It would be taken for the office's own proposal, and be kept instead of one from the next group's position.
+    If it stayed, it would count as the office's own proposal, and the next group's position would not replace it.
     """
     proposal = ruling_queries.find_proposal(session, round_.application_id)
     lines = ruling_queries.list_applied_lines(session, round_.application_id)

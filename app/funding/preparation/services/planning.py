@@ -43,11 +43,13 @@ def save_plan(
     occasion: Occasion,
     headings: Mapping[GroupPoint, str],
 ) -> None:
+    """Save the time, place and points' headings. Raises EditConflict if another user has saved since ``version``."""
     occasion.validate()
     if occasion.starts_at is None and meeting.calendar_sequence:  # the sequence is 0 until a summons is sent
         raise DomainError("group.hours_missing", field="starts_at")
     texts = [(f"heading{point.id}", f"Punkt {point.position}", text, point.heading) for point, text in headings.items()]
-    if editing.save(session, meeting, asdict(occasion), version=version, labels=_LABELS, texts=texts) is None:
+    replaced = editing.save(session, meeting, asdict(occasion), version=version, labels=_LABELS, texts=texts)
+    if replaced is None:  # nothing changed
         return
     for point, heading in headings.items():
         if heading != point.heading:
@@ -90,7 +92,7 @@ def move_point_up(session: Session, *, actor: Actor, meeting: GroupMeeting, row_
 def remove_point(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
     points = summons_queries.list_points(session, meeting.id)
     point = db.or_404(next((point for point in points if point.id == row_id), None))
-    if point.note:
+    if point.note:  # its text in the meeting's notes would be lost
         raise DomainError("group.point_has_note")
     file_ids = [file.file_version_id for file in point.files]
     points.remove(point)
@@ -99,7 +101,7 @@ def remove_point(session: Session, *, actor: Actor, meeting: GroupMeeting, row_i
     session.delete(point)
     _renumber(points)
     _record_audit(session, actor, meeting, "plan", f"tog bort punkt {point.position}")
-    files.files_detached(session, actor, file_ids)
+    files.files_detached(session, actor, file_ids)  # erases those that were never sent
 
 
 def _renumber(points: Sequence[GroupPoint]) -> None:
@@ -123,7 +125,7 @@ def add_file(session: Session, *, actor: Actor, point: GroupPoint, filename: str
 
 
 def remove_file(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
-    """Take a file off its point, and so off the personal links. One that was sent stays in the register."""
+    """Detach a file, so that the summons's links stop opening it. A file that was sent stays in the register."""
     file = db.or_404(
         next((file for file in summons_queries.list_point_files(session, meeting.id) if file.id == row_id), None)
     )

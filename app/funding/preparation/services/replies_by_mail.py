@@ -1,4 +1,7 @@
-"""Let the office record an incoming e-mail or calendar response as a member's reply to a group's summons."""
+"""Let the office record an incoming e-mail or calendar response as a member's reply to a group's summons.
+
+When an e-mail (a ``Post``) is registered, the page offers actions (``Deed``) to carry out with it. This adds two.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ if TYPE_CHECKING:
 
 def list_follow_ups(session: Session, actor: Actor, incoming: IncomingEmail) -> list[FollowUp]:
     """Offer "cannot come" and "will come" for the meeting whose case or calendar event the e-mail belongs to."""
-    event = incoming.letter.event
+    event = incoming.letter.event  # the calendar response in the message, if any
     if not actor.may(KEEP_GROUPS) or not (event or incoming.case_id):
         return []
     follow_ups = []
@@ -49,12 +52,13 @@ def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent
     answer = emails.DECLINED if declines else emails.ACCEPTED
     matches_calendar = letter.event is not None and (letter.event.start, letter.event.answer) == (begins, answer)
     is_from_member = letter.sender.email.lower() == seat.email.lower()
-    withdraws = respondent.has_declined and not declines  # never preselected: the regret may be the later answer
+    # Withdrawing a recorded "cannot come" is never preselected, since that may be a later answer than this e-mail.
+    withdraws = respondent.has_declined and not declines
     return FollowUp(
         key=f"group:{meeting.id}:{meeting.held_on}:{seat.person_id}:{answer.lower()}",
         label=f"{words} ({meeting.name} {meeting.held_on})",
         help="Det anmälda förhindret återkallas." if withdraws else "",
         case_id=meeting.case_id,
         run=run,
-        is_stated=matches_calendar and is_from_member and not withdraws,
+        is_stated=matches_calendar and is_from_member and not withdraws,  # preselects it
     )

@@ -17,11 +17,12 @@ def end_preparation(session: Session, actor: Actor | None, application: Applicat
     """Make the application ready for the board, and withdraw any open request for completion or for opinions."""
     if completion := application_queries.find_open_completion_request(session, application.id):
         completions.withdraw_request(session, actor=actor, application_id=application.id, number=completion.number)
-    if application.state is ApplicationState.SUBMITTED:
+    if application.state is ApplicationState.SUBMITTED:  # it must be registered before it can be made ready
         advance_application(
             session, actor, application, ApplicationEvent.REGISTER, "registrerade ansökan", completion_open=False
         )
     if round_ := queries.find_open_round_for_update(session, application.id):
+        # Take it off the group's meeting, and notify the members who were asked for an opinion.
         notices.release_group(session, round_, "Styrelsen har redan behandlat ansökan.")
         round_.closed_at = clock.now()
         links.delete_opinion_links(session, round_)

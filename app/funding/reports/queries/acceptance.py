@@ -5,7 +5,8 @@ is a year that has since been corrected in an earlier report. That correction th
 office's refusals. ``Schedule.map_corrections`` maps each such year to its correction: an accepted version of an
 earlier report that was sent after the given version.
 
-A ``Line`` is a budget line, as (the cost's name, year), so ``line[1]`` is its year.
+A ``Line`` is a budget line, as (the cost's name, year). A refusal is the part of its reported cost that the office does
+not accept. ``Schedule.rows`` maps report numbers to reports, and ``Schedule.sent`` to their latest sent versions.
 
 In release 1.0.0 the office disallowed costs in a repayment claim, by year only. Each such ``ClaimedCost`` has a guessed
 line, and counts until the office has answered for that year's costs in the review of a report.
@@ -45,6 +46,11 @@ settled_versions: QuestionHook[[Session, ReportVersion], bool] = QuestionHook()
 _CLAIM_REASON = "Enligt återkravet den"
 
 
+def _get_year(line: Line) -> int:
+    _name, year = line
+    return year
+
+
 def _iter_accepted(schedule: Schedule) -> Iterator[tuple[int, ReportVersion]]:
     for number, report in sorted(schedule.rows.items()):
         for version in report.versions:
@@ -67,7 +73,7 @@ def _map_refused(schedule: Schedule) -> dict[Line, int]:
     refused = {}
     for version in (latest, *corrections.values()):
         for line, refusal in version.refusals.items():
-            if corrections.get(line[1], latest) is version:
+            if corrections.get(_get_year(line), latest) is version:
                 refused[line] = refusal.ore
     return refused
 
@@ -81,10 +87,11 @@ def find_overtaken_year(session: Session, schedule: Schedule, number: int) -> in
     row = schedule.rows[number]
     *_, previous, version = row.versions
     year = row.ends_on.year
+    # Versions get their ids in the order in which they are sent.
     if row.ends_on == date(year, 12, 31) or schedule.sent[max(schedule.sent)].id >= version.id:
         return None
     changed = map_stated_costs(session, version).items() - map_stated_costs(session, previous).items()
-    return year if any(line[1] == year for line, _ in changed) else None
+    return year if any(_get_year(line) == year for line, _ in changed) else None
 
 
 def is_refusal_lowered(schedule: Schedule, *, since: date) -> bool:
@@ -159,7 +166,7 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
     claimed = [
         cost
         for cost in claimed_costs(session, schedule.initiative)
-        if report.final or cost.line[1] <= report.ends_on.year
+        if report.final or _get_year(cost.line) <= report.ends_on.year
     ]
     is_in_doubt = any(cost.is_in_doubt for cost in claimed)
     # The settlement locks the answers, unless nobody has said whether the report includes an old claim's costs.
@@ -168,9 +175,9 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
 
     # A corrected year is reviewed on its correction instead.
     corrections = schedule.map_corrections(number, version)
-    claimed = [cost for cost in claimed if cost.line[1] not in corrections]
+    claimed = [cost for cost in claimed if _get_year(cost.line) not in corrections]
     questions = _list_questions(session, schedule, version, claimed)
-    return Review(version, [question for question in questions if question.line[1] not in corrections], claimed)
+    return Review(version, [question for question in questions if _get_year(question.line) not in corrections], claimed)
 
 
 def _load_correction_review(
@@ -180,9 +187,9 @@ def _load_correction_review(
     years = {year for year, correction in corrections.items() if correction is version}
     if not years:
         return None
-    claimed = [cost for cost in claimed_costs(session, schedule.initiative) if cost.line[1] in years]
+    claimed = [cost for cost in claimed_costs(session, schedule.initiative) if _get_year(cost.line) in years]
     questions = _list_questions(session, schedule, version, claimed)
-    return Review(version, [question for question in questions if question.line[1] in years], claimed)
+    return Review(version, [question for question in questions if _get_year(question.line) in years], claimed)
 
 
 def _list_questions(
@@ -213,7 +220,7 @@ def _list_questions(
 
     amounts = reported_by_batch[version.batch_id]
     reported_lines = [line for line, ore in amounts.items() if ore]
-    lines = sorted(dict.fromkeys([*reported_lines, *earlier]), key=lambda line: line[1])
+    lines = sorted(dict.fromkeys([*reported_lines, *earlier]), key=_get_year)
     return [CostQuestion(line, amounts.get(line, 0), earlier.get(line, ()), stored_answers.get(line)) for line in lines]
 
 

@@ -1,4 +1,4 @@
-"""A group that follows an initiative reads its approved reports, and nothing else of it."""
+"""Pages for choosing the group that follows an initiative, and for its members, who read only the accepted reports."""
 
 from flask import Blueprint, render_template
 
@@ -41,14 +41,15 @@ def _load_followed() -> list[queries.Schedule]:
 
 
 def _map_approved(schedule: queries.Schedule) -> dict[int, ReportVersion]:
-    """Return each report's last approved version. A secret report is closed, as it is to the board (rule O3)."""
-    return {
-        number: version
-        for number, row in sorted(schedule.rows.items())
-        if not queries.is_confidential(db.session(), schedule.initiative, row.versions)
-        for version in row.versions
-        if version.accepted_at and not version.file_version.is_erased
-    }
+    """Return each report's last accepted version. A confidential report is hidden, as from the board (rule O3)."""
+    approved = {}
+    for number, row in sorted(schedule.rows.items()):
+        if queries.is_confidential(db.session(), schedule.initiative, row.versions):
+            continue
+        for version in row.versions:
+            if version.accepted_at and not version.file_version.is_erased:
+                approved[number] = version
+    return approved
 
 
 @pages.get("/gruppens")

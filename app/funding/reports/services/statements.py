@@ -32,7 +32,8 @@ def save_statement(
     if is_final_report and schedule.initiative.agreed_ends_on:  # set only when the initiative was ended early
         validate_nothing_after(schedule.initiative.ends_on, review.questions, statement)
     _keep_claimed_costs(actor, schedule, review)
-    changed_years = {cost.line[1] for cost in review.claimed}
+    claimed_lines = [cost.line for cost in review.claimed]
+    changed_years = {year for _, year in claimed_lines}
     for question in review.questions:
         if question.line not in statement:
             continue
@@ -41,12 +42,13 @@ def save_statement(
             answer = Refusal(0) if question.earlier else None
         if answer == version.refusals.get(question.line):
             continue
-        for row in version.disallowed_costs:
+        for row in version.disallowed_costs:  # earlier answers are kept, and marked as replaced
             if (row.text, row.year) == question.line:
                 row.replaced_on = row.replaced_on or clock.today()
         if answer:
             _add_row(actor, version, question.line, answer)
-        changed_years.add(question.line[1])
+        _, year = question.line
+        changed_years.add(year)
     if changed_years:
         accepting.take_over_claimed_costs(session, actor, schedule.initiative, changed_years)
     return bool(changed_years)
@@ -57,7 +59,7 @@ def _keep_claimed_costs(actor: Actor, schedule: Schedule, review: Review) -> Non
 
     This statement stops those claims from counting, but later reviews must still ask about their costs.
     """
-    _, governing = find_governing(schedule) or (0, None)
+    _, governing = find_governing(schedule) or (0, None)  # the latest accepted report
     if governing and governing is not review.version:
         for cost in review.claimed:
             if not cost.is_in_doubt:  # in doubt: nobody has said whether a later accepted report includes it
@@ -65,13 +67,9 @@ def _keep_claimed_costs(actor: Actor, schedule: Schedule, review: Review) -> Non
 
 
 def _add_row(actor: Actor, version: ReportVersion, line: Line, refusal: Refusal) -> None:
+    cost_name, year = line
     version.disallowed_costs.append(
         DisallowedCost(
-            text=line[0],
-            year=line[1],
-            ore=refusal.ore,
-            reason=refusal.reason,
-            made_on=clock.today(),
-            made_by=actor.name,
+            text=cost_name, year=year, ore=refusal.ore, reason=refusal.reason, made_on=clock.today(), made_by=actor.name
         )
     )

@@ -18,7 +18,11 @@ _BELOW_PAID = (
 def list_ruling_cautions(
     session: Session, application: Application, ruling: Ruling, lines: Sequence[AppliedLine]
 ) -> list[str]:
-    """Warn of last years without money, a line cut below what is paid (rule CHANGE), and money left behind."""
+    """List the warnings in Swedish. There are three kinds.
+
+    A partial grant may give nothing for the initiative's last years. A change may cut a budget line below what has
+    been paid (rule CHANGE). An extension may leave unused money in an earlier year.
+    """
     matter = build_matter(application)
     if sentence := describe_unfunded_end(ruling, matter, lines):
         return [sentence]

@@ -41,7 +41,7 @@ def map_conflicts(session: Session, row: ImportRow) -> dict[str, str]:
             f"En ansökan med samma namn och period finns i Klubba, i ärende {namesake.case_number}. {_DECIDED_HERE}, "
             "eller ange period och beslutsdatum om den gäller ett tidigare beslut."
         )
-    is_board_decision = row["paragraph"] or not row["delegated"]
+    is_board_decision = row["paragraph"] or not row["delegated"]  # it cites a §, or is not marked as delegated
     if row["decided_on"] and is_board_decision and _has_minutes_in_klubba(session, row["decided_on"]):
         conflicts["decided_on"] = (
             f"Styrelsens protokoll från den {format_day(row['decided_on'])} förs i Klubba, och då gäller det som står "
@@ -51,7 +51,7 @@ def map_conflicts(session: Session, row: ImportRow) -> dict[str, str]:
 
 
 def _find_namesake(session: Session, row: ImportRow) -> Application | None:
-    """Find an application of the same name for an overlapping period, unless it came in after the decision."""
+    """Find an application of the same name and an overlapping period, early enough to be the one that was decided."""
     first, last = find_period(row)
     for application in queries.list_standing_applications(session):  # submitted here, not withdrawn or dismissed
         if comparison_key(application.name) != comparison_key(row["name"] or ""):
