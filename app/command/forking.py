@@ -42,7 +42,10 @@ def fork_alongside(work: Callable[[], object]) -> Iterator[BaseProcess]:
 
 
 def fork_detached(processes: list[BaseProcess], work: Callable[[], object]) -> None:
-    """Fork a child that Ctrl-C does not reach, and append it to ``processes``."""
+    """Fork a child that Ctrl-C does not reach, and append it to ``processes``.
+
+    It is appended while signals are blocked, so that the caller can stop it even if this call is interrupted.
+    """
     stop_signals = {signal.SIGINT, signal.SIGTERM}
 
     def work_detached() -> None:

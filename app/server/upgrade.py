@@ -1,4 +1,4 @@
-"""The steps of an upgrade, also of a server that was installed by hand.
+"""The steps that upgrade Klubba on a server, whether the installer set it up or an operator did so by hand.
 
 Everything is downloaded while the old version still runs. The old version then takes the backup, so that it can restore
 it. A copy of the old program is kept until the database is migrated, which is one transaction. A failure before
@@ -35,7 +35,7 @@ class Upgrade:
         ]
 
     def download(self) -> None:
-        self._put_back_program()  # after a power cut during an upgrade
+        self._put_back_program()  # in case an earlier upgrade was cut off, as by a power cut
         self._delete(_WHEELS)
         extra = "[s3]" if self.machine.succeeds(PIP, "show", "boto3") else ""
         self.machine.run(PIP, "wheel", "--wheel-dir", self.machine.path(_WHEELS), f"{self.machine.source}{extra}")
@@ -75,6 +75,7 @@ class Upgrade:
         click.echo("Den nya versionen är igång.")
 
     def update_nginx(self) -> None:
+        """Rewrite the site with its current name and certificate. If they cannot be read, leave it to the operator."""
         directives = ("server_name", "ssl_certificate", "ssl_certificate_key")
         values = [files.read_value(self.machine, files.NGINX_SITE, directive) for directive in directives]
         if all(values):

@@ -25,7 +25,7 @@ def reusable(reader: Callable[P, T]) -> Callable[P, T]:
     def read(*args: P.args, **kwargs: P.kwargs) -> T:
         results = _results.get()
         key = (reader, args, tuple(kwargs.items()))
-        if results is None:
+        if results is None:  # nothing was read ahead
             return reader(*args, **kwargs)
         if key not in results:
             if not _is_recording.get():
@@ -43,7 +43,7 @@ def reusable(reader: Callable[P, T]) -> Callable[P, T]:
 
 @contextmanager
 def recording() -> Iterator[None]:
-    """Keep the results of the block's ``reusable`` calls until ``forget``."""
+    """Keep the results of the block's ``reusable`` calls until ``forget`` is called, at the end of the request."""
     _results.set(_results.get() or {})
     token = _is_recording.set(True)
     try:

@@ -34,7 +34,8 @@ def inline_constants(statement: S) -> S:
 
 def _is_constant(parameter: BindParameter[Any]) -> bool:
     """Return whether this is an anonymous parameter that holds an enum value or a list of strings, safe to inline."""
-    if not (parameter.unique and parameter.value and isinstance(parameter.type, String)):
+    is_anonymous = parameter.unique  # a named parameter gets a new value at each run
+    if not (is_anonymous and parameter.value and isinstance(parameter.type, String)):
         return False
     kind = str if parameter.expanding else StrEnum
     return all(isinstance(value, kind) and _SAFE_VALUE.fullmatch(str(value)) for value in _list_values(parameter))

@@ -36,7 +36,7 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
     """
     is_sqlite = make_url(url).get_backend_name() == "sqlite"
     parameters = time_limits.CONNECTION_PARAMETERS.items()
-    defaults = {name: value for name, value in parameters if name not in make_url(url).query}
+    postgresql_defaults = {name: value for name, value in parameters if name not in make_url(url).query}
     is_in_memory = is_sqlite and make_url(url).database in {None, "", ":memory:"}
     pool = {
         "pool_size": pool_size,
@@ -48,7 +48,7 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
         pool_pre_ping=not is_sqlite,
         hide_parameters=True,
         query_cache_size=QUERY_CACHE_SIZE,
-        connect_args={"cached_statements": QUERY_CACHE_SIZE} if is_sqlite else defaults,
+        connect_args={"cached_statements": QUERY_CACHE_SIZE} if is_sqlite else postgresql_defaults,
         **({} if is_in_memory else pool),
     )
     event.listen(engine, "handle_error", _strip_error_detail)
@@ -60,7 +60,7 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
         event.listen(engine, "begin", _begin_sqlite)
         event.listen(engine, "checkin", pacer.release)
     else:
-        # Before the first query.
+        # ``insert`` runs the check before SQLAlchemy's own first query.
         event.listen(engine, "connect", _check_encoding, insert=True)
         event.listen(engine, "connect", _turn_off_jit)
         event.listen(engine, "rollback", _roll_back_keeping_plans)
@@ -69,7 +69,7 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
 
 
 def _turn_off_jit(dbapi: Any, _record: object) -> None:
-    """PostgreSQL overrates the recursive query for secrecy, and would compile it anew for each run."""
+    """PostgreSQL overestimates the cost of the recursive secrecy query, and would JIT-compile it at every run."""
     dbapi.execute("SET jit = off")
     dbapi.commit()
 
@@ -82,7 +82,7 @@ def _roll_back_keeping_plans(connection: Connection) -> None:
 
 
 def _apply_time_limits(dbapi: Any, record: Any, _proxy: object) -> None:
-    """Give a PostgreSQL connection the limits of the work that borrows it."""
+    """Set a pooled PostgreSQL connection's timeouts for its borrower, such as a request or the worker."""
     limits = time_limits.get_current()
     if record.info.get("time_limits") != limits:
         time_limits.send(dbapi, limits)
@@ -111,7 +111,8 @@ def _configure_sqlite(dbapi: Any, _record: object) -> None:
     """Disable the driver's transactions, make a new file private, and apply ``PRAGMAS``."""
     # The driver's own transaction handling hides foreign keys and leaks savepoints.
     dbapi.isolation_level = None
-    file = Path(dbapi.execute("PRAGMA database_list").fetchone()[2])
+    _number, _schema, filename = dbapi.execute("PRAGMA database_list").fetchone()
+    file = Path(filename)
     if file.is_file() and not file.stat().st_size:
         storage.restrict_permissions(file)  # the journal files inherit its permissions
     for pragma in PRAGMAS:

@@ -104,7 +104,7 @@ def mark(
     by: Column | None = None,
     kind: str = "",
 ) -> None:
-    """Declare a source of secrecy. A ``provision`` that is an empty column is no mark.
+    """Declare a source of secrecy. If ``provision`` is a column, only the rows where it is not empty are marked.
 
     ``by`` is the id of the row that has the mark, if that is not the marked row itself. ``kind`` is as for a link.
     """
@@ -131,8 +131,9 @@ def link(
 ) -> None:
     """Declare that one row is secret while another is. Each is given by its id, or by a foreign key to it.
 
-    ``source`` and ``target`` name a kind that has no table of its own. With ``only_own_mark``, what the source
-    has inherited does not pass. Index what the query has to look up.
+    ``source`` and ``target`` name a kind that has no table of its own. With ``only_own_mark``, only a mark on the
+    source row itself is passed on. ``unless`` builds a condition for marks that are not passed on. The query looks rows
+    up by ``source_id``, so that column needs an index.
 
     A link from a file to another kind must give ``through_files``, so that other queries can skip most files.
     """
@@ -182,9 +183,11 @@ def list_kinds() -> set[str]:
 def _list_links_to(*targets: str) -> list[Link]:
     """Return the links by which secrecy can reach some kinds. The query need not follow the others."""
     kinds = set(targets)
-    while new_sources := {step.source for step in LINKS if step.target in kinds and not step.only_own_mark} - kinds:
-        kinds |= new_sources
-    return [step for step in LINKS if step.target in kinds]
+    while True:  # follow the links backwards until no new kind turns up
+        sources = {step.source for step in LINKS if step.target in kinds and not step.only_own_mark}
+        if sources <= kinds:
+            return [step for step in LINKS if step.target in kinds]
+        kinds |= sources
 
 
 def _select_row(*columns: ColumnElement[Any]) -> Select[*tuple[Any, ...]]:
@@ -375,7 +378,7 @@ def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None
     if ids is not None and not ids:
         return {}
     session.flush()
-    serial = secrecy_cache.get_cache(session.connection()).serial
+    serial = secrecy_cache.get_cache(session.connection()).serial  # keeps an outdated memo from being used
     grounds = memo.memoize(session, f"secret {_name(kind)} {serial}", lambda: _load_grounds(session, _name(kind)))
     return grounds if ids is None else {row_id: grounds[row_id] for row_id in ids if row_id in grounds}
 

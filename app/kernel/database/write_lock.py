@@ -18,10 +18,11 @@ from app.kernel.database import time_limits
 PAUSE_SECONDS = 0.12  # just longer than a waiting writer's retry interval
 STRETCH_SECONDS = 0.1  # after this long since the last pause, the next transaction waits for a new one
 BATCH_SECONDS = 0.1  # a loop in one transaction should stop after this long
-# The driver gives up the GIL for each row. While another thread computes, it takes a switch interval to get it back.
+# The driver releases the GIL for each row, and waits one switch interval to get it back if another thread is busy.
+# A short interval therefore shortens the time that the write lock is held.
 _SWITCH_INTERVAL_WHILE_WRITING = 0.00002
 _USUAL_SWITCH_INTERVAL = sys.getswitchinterval()
-_BEGAN_AT = "write_lock.began_at"
+_BEGAN_AT = "write_lock.began_at"  # a key in ``connection.info``, set during a paced transaction
 
 
 class Pacer:

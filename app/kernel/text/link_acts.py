@@ -13,7 +13,7 @@ def format_sentence(name: str, act: str) -> str:
 
 
 def shorten(actor_name: str, sentence: str) -> tuple[str, str]:
-    """Return the actor and the sentence to show. For an action through a link, the name is in the sentence."""
+    """Return an entry's actor and sentence for a list of events. An action through a link gives ("", "NAME ACTION")."""
     if sentence.startswith(_OPENING) and sentence.endswith(_ENDING):
         return "", sentence.removeprefix(_OPENING).removesuffix(_ENDING)
     return actor_name, sentence

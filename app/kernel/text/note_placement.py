@@ -108,13 +108,14 @@ def _list_runs(element: Element) -> Iterator[_Run]:
 
 
 def _find_place(root: Element, runs: Sequence[_Run], note: Note) -> _Place:
+    """Locate a note's passages. ``note.within`` limits the search to the element with that id."""
     if not note.within:
         return _Place(note, _find_passages(runs, note.passages))
     scope = root.find(".//*[@id='{}']".format(note.within.replace("'", "")))
     if scope is None:
         return _Place(note)
     heading = next(scope.iter(*_HEADINGS), scope)
-    if scope.tag in _HEADINGS:
+    if scope.tag in _HEADINGS:  # an id on a heading stands for the element around it
         scope = next(scope.iterancestors())
     inside = set(scope.iter())
     passages = _find_passages([run for run in runs if run.parent in inside], note.passages)
@@ -189,7 +190,7 @@ def _insert_note(root: Element, place: _Place, note_element: Element) -> None:
 
 
 def _mark_passages(places: Sequence[_Place]) -> None:
-    """Collect the keys of the notes that cover each character, and the number to put before each note's passage."""
+    """Wrap the passages in ``<mark>``, and put each note's number before its first passage."""
     keys_by_run: dict[_Run, dict[int, list[str]]] = defaultdict(lambda: defaultdict(list))
     numbers: dict[_Letter, list[Element]] = defaultdict(list)
     for number, place in enumerate(places, start=1):

@@ -23,6 +23,7 @@ _HEADER_NAMES = {
 _HEADER = rf"^[> *]{{0,10}}({'|'.join(_HEADER_NAMES)}):[*| \t]{{0,10}}(.{{0,5000}})"
 _HEADER_LINE = re.compile(_HEADER, re.IGNORECASE | re.MULTILINE)
 _HEADER_BLOCK = re.compile(rf"(?:{_HEADER}(?:\n[> ]{{0,10}}$)?(?:\n|\Z)){{2,8}}", re.IGNORECASE | re.MULTILINE)
+# Mail programs add "mailto:" links: one that repeats the address before it, or one in place of the address.
 _LINK_TO_ADDRESS = re.compile(r"(?<=\w) ?[<(]mailto:[^>)]{1,300}[>)](?=\s?[>\]])")
 _BRACKETED_ADDRESS = re.compile(r"[\[<(]mailto:([^\]>)]{1,300})[\]>)]")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d|\b\d\d? [a-z]{3,9}\.? \d{4}", re.IGNORECASE)
@@ -39,7 +40,7 @@ def is_reply_subject(subject: str) -> bool:
 
 
 def read_quoted(message: Message) -> Message | None:
-    """Return the first message whose headers stand in the text."""
+    """Return the first message that is quoted in the text with a sender among its headers, or None."""
     text = message.text.replace(" <\n", " <")  # Gmail breaks a long line there
     outer_subject = _FORWARD.sub("", message.subject, count=1)
     for block in _HEADER_BLOCK.finditer(text[:_MAX_LENGTH]):
@@ -48,12 +49,14 @@ def read_quoted(message: Message) -> Message | None:
             headers.setdefault(_HEADER_NAMES.get(name.lower()), value.strip())
         if senders := _parse_addresses(headers.get("from", "")):
             subject = headers.get("subject", "")
+            if outer_subject.startswith(subject):  # the quoted subject may have been cut by a line break
+                subject = outer_subject
             return Message(
                 sender=senders[0],
                 to=_parse_addresses(headers.get("to", "")),
                 cc=_parse_addresses(headers.get("cc", "")),
                 sent_at=_parse_day(headers.get("date", "")),
-                subject=outer_subject if outer_subject.startswith(subject) else subject,  # its line may be broken
+                subject=subject,
                 text=text[block.end() :].strip(),
             )
     return None
@@ -74,7 +77,9 @@ def _parse_day(text: str) -> datetime | None:
 def _parse_time(text: str) -> time:
     if (match := _TIME.search(text)) is None:
         return time()
-    hour, minute, half_of_day = int(match[1]), int(match[2]), match[3]
+    hour = int(match[1])
+    minute = int(match[2])
+    half_of_day = match[3]  # "A" for AM, "P" for PM, or None
     if half_of_day == "A":
         hour %= 12
     elif half_of_day == "P":

@@ -24,14 +24,15 @@ def is_automatic_reply(get_header: Callable[[str], str], message: Message) -> bo
     """Return whether a message is an automatic reply, such as an out-of-office notice.
 
     ``Auto-Submitted: auto-generated`` is not enough, since an e-service's decisions and mail that a rule forwards have
-    it too.
+    it too. It counts only if the sender's own Exchange rule sent the message, or if it is a reply with an empty return
+    path. ``get_header`` returns "" for a missing header.
     """
     if message.sender.email.lower().startswith(("mailer-daemon", "postmaster@")):  # may be a bounce in plain text
         return False
     submitted = get_header("auto-submitted")
     if submitted.startswith("auto-replied") or get_header("precedence") == "auto_reply":
         return True
-    if {get_header("x-autoreply"), get_header("x-autorespond")} - {"", "no"}:
+    if any(get_header(name) not in {"", "no"} for name in ("x-autoreply", "x-autorespond")):
         return True
     if not submitted.startswith("auto-generated") or is_forward_subject(message.subject):
         return False
@@ -41,7 +42,7 @@ def is_automatic_reply(get_header: Callable[[str], str], message: Message) -> bo
 
 
 def is_delay_or_delivery(status: str) -> bool:
-    """Whether a delivery report has recipients, and has given up on none of them."""
+    """Whether a delivery report's ``status`` part names recipients, and reports a failure for none of them."""
     fields = _FIELD.findall(_FOLD.sub(" ", status[:_MAX_LENGTH]).lower())
     actions = [value for name, value in fields if name == "action"]
     return bool(actions) and all(action.startswith(_HARMLESS_ACTIONS) for action in actions)
@@ -55,7 +56,7 @@ def iter_failures(status: str) -> Iterator[Failure]:
             continue
         code = _STATUS.match(fields.get("status", ""))
         for name in ("original-recipient", "final-recipient"):
-            if address := fields.get(name, "").rpartition(";")[2].strip("<> "):
+            if address := fields.get(name, "").rpartition(";")[2].strip("<> "):  # "rfc822; <address>"
                 yield Failure(address.lower(), code[0] if code else "")
 
 
