@@ -28,6 +28,7 @@ _MINUTE, _DAY = timedelta(minutes=1), timedelta(days=1)
 def iter_rows(facts: MinutesFacts, *, is_corrected: bool) -> Iterator[Row]:
     """Yield a row with the columns of ``HEADER`` for each person who was present at some §."""
     hours = facts.hours
+    # An attester who is unable to sign is replaced by a stand-in.
     attester_ids = {person.signing_stand_in_id or person.id for person in facts.attesters}
     remarks = [f"sammanträdet hölls {hours.dates}"] if hours.several_days else []
     remarks += ["protokollet har en rättelse"] if is_corrected else []
@@ -54,7 +55,8 @@ def _describe_service(facts: MinutesFacts, person: Attendee) -> str:
     places = sorted({place for place, _ in facts.table.places_served(person)})
     if not places:
         return "Nej"
-    return "Ja" if len(places) == facts.table.places else f"Ja, {facts.spans(places)}"
+    paragraph_count = facts.table.places
+    return "Ja" if len(places) == paragraph_count else f"Ja, {facts.spans(places)}"
 
 
 def count_minutes(facts: MinutesFacts) -> tuple[int | None, int | None]:
@@ -64,7 +66,7 @@ def count_minutes(facts: MinutesFacts) -> tuple[int | None, int | None]:
     """
     hours = facts.hours
     gaps_between_days = []
-    for day_break in facts.day_breaks:
+    for day_break in facts.day_breaks:  # adjournments to another day
         start = datetime.combine(day_break.starts_on, day_break.starts_at)
         end = datetime.combine(day_break.resumes_on, day_break.ends_at)
         gaps_between_days.append((start, end))

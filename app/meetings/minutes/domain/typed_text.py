@@ -106,7 +106,7 @@ def _list_meant_places(facts: MinutesFacts, paragraph: ParagraphFacts, sentence:
     if cited := [other.place for other in facts.paragraphs if str(other.number) in numbers]:
         return cited
     if kind is ChangeKind.RECUSED and paragraph.standing is not StandingPart.NONE:
-        return list(facts.table.every)
+        return list(facts.table.every)  # all places
     return [paragraph.place]
 
 
@@ -140,7 +140,7 @@ def _list_named(facts: MinutesFacts, place: int, sentence: str) -> list[Attendee
 
 def _is_recorded(facts: MinutesFacts, person: Attendee, kind: ChangeKind, place: int) -> bool:
     """Return whether the attendance has the event, or otherwise explains why the sentence names the person."""
-    table = facts.table
+    table = facts.table  # who is present, serves and chairs at each place
     if kind is ChangeKind.RECUSED:
         recused = [other for other, _ in list_recusals_at(facts, place)]
         steps_in = any(service.person == person and service.replaces in recused for service in table.serving(place))
@@ -154,5 +154,5 @@ def _is_recorded(facts: MinutesFacts, person: Attendee, kind: ChangeKind, place:
         if nearby in table.every:
             is_substituting = person.substitute and person in table.servers(nearby)
             states.add((is_attending(person, nearby), is_substituting, table.chair(nearby) == person))
-    has_change_here = any(change.first == place for change in person.changes)
+    has_change_here = any(change.first == place for change in person.changes)  # ``first``: the § where it begins
     return len(states) > 1 or has_change_here

@@ -1,4 +1,4 @@
-"""The form that gives a § its case."""
+"""The form that links a § of the minutes to the case in the register where its decision will be filed."""
 
 from wtforms import SelectField
 from wtforms.widgets import HiddenInput
@@ -8,7 +8,7 @@ from app.kernel.http.widgets import LongSelect
 
 
 class ParagraphCaseForm(forms.Form):
-    paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
+    paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())  # its id, since the § may be moved meanwhile
     case_id = SelectField(
         "Ärende i diariet",
         widget=LongSelect(),

@@ -1,4 +1,4 @@
-"""The forms for a meeting that did not go as planned."""
+"""The forms for a meeting that did not go as planned: opened by mistake, not held, without a quorum, or adjourned."""
 
 from collections.abc import Iterable
 
@@ -31,7 +31,7 @@ class DropMinutesForm(forms.ConfirmForm):
 class NotHeldForm(DropMinutesForm):
     """Why a meeting could not be held, and who came."""
 
-    # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
+    # A form with a long text must archive the text that a save overwrites, or say here why it does not.
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
 
     cause = forms.EnumRadioField("Skäl", CAUSE_WORDS, "Välj varför sammanträdet inte kunde hållas.")
@@ -48,7 +48,7 @@ class UntreatedForm(forms.Form):
 
 
 class DayAdjournmentForm(forms.Form):
-    """When the meeting stopped, and when and where in the agenda it goes on."""
+    """When the meeting stopped, and when and at which § it resumes. ``tell`` e-mails that to the people concerned."""
 
     starts_on = forms.DateField("Ajourneras den", "Fyll i vilken dag sammanträdet ajourneras.")
     starts_at = forms.TimeField("Ajourneras kl.", "Skriv när sammanträdet ajourneras.")

@@ -1,4 +1,4 @@
-"""The page where a § is given its case."""
+"""The page that links a § of draft minutes to the case in the register where its decision will be filed."""
 
 from datetime import date
 
@@ -17,9 +17,10 @@ from app.meetings.minutes.services import cases
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/arende", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def choose_case(day: date, place: int) -> ViewResponse:
-    """Give a § a case in the register, another one or none."""
+    """Set, change or clear a §'s case."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    has_paragraph_id = "paragraph" in request.form  # another § may have taken its place meanwhile
+    # The URL has the §'s position. A POST goes by its id instead, since the §§ may have been reordered meanwhile.
+    has_paragraph_id = "paragraph" in request.form
     paragraph = routes.find_posted_paragraph(facts) if has_paragraph_id else routes.get_paragraph_or_404(facts, place)
     if paragraph is None:
         return flash_and_redirect("Paragrafen är borttagen.", "minutes.edit", day=day)

@@ -1,7 +1,8 @@
 """Pages for a meeting that did not go as planned.
 
-They take back an opening made by mistake, correct the day, record that the meeting could not be held, handle a lost
-quorum, and adjourn to another day or call that off.
+They undo an opening made by mistake, correct the day, record that the meeting could not be held, handle a lost
+quorum, and adjourn to another day or call that off. An "obstacle" is the reason why an action would be refused, which
+its page shows in advance.
 """
 
 from __future__ import annotations
@@ -48,7 +49,7 @@ def _list_written(meeting: Meeting) -> tuple[list[ParagraphFacts], int]:
     """
     written = taking_back.list_written(db.session(), meeting) if meeting.state in WRITING_STATES else []
     contents = [(paragraph.id, paragraph.version, other_texts) for paragraph, other_texts in written]
-    checksum = crc32(repr(contents).encode()) % 10**9 + 1
+    checksum = crc32(repr(contents).encode()) % 10**9 + 1  # positive and small, like a version number
     return [paragraph for paragraph, _ in written], checksum
 
 
@@ -118,7 +119,7 @@ def record_not_held(day: date) -> ViewResponse:
         return redirect_to("meetings.workspace", day=day)
     session = db.session()
     written, version = _list_written(meeting)
-    form = forms.NotHeldForm(data={"version": version, "came_ids": _list_ticked(meeting)})
+    form = forms.NotHeldForm(data={"version": version, "came_ids": _list_preselected_ids(meeting)})
     names = {person.id: person.name for person in accounts_queries.list_people(session)}
     expected = not_held.list_expected(session, meeting)
     form.came_ids.choices = [(row.person_id, names.get(row.person_id) or row.person.name) for row in expected]
@@ -135,8 +136,11 @@ def record_not_held(day: date) -> ViewResponse:
     )
 
 
-def _list_ticked(meeting: Meeting) -> list[int]:
-    """Return the people marked as present, if they are too few for a quorum. A fuller list may be only the default."""
+def _list_preselected_ids(meeting: Meeting) -> list[int]:
+    """Return the people to preselect as having come: those marked as present, if they are too few for a quorum.
+
+    Attendance with a quorum is ignored, since it may be only the default that the opening filled in.
+    """
     facts = queries.load_minutes(db.session(), meeting.id) if meeting.state in WRITING_STATES else None
     if facts is None or not facts.paragraphs or facts.table.quorum(1).reached:
         return []
@@ -146,7 +150,7 @@ def _list_ticked(meeting: Meeting) -> list[int]:
 @routes.pages.post("/<day:day>/kunde-inte-hallas/angra")
 @requires(PLAN_MEETINGS)
 def undo_not_held(day: date) -> ViewResponse:
-    """Undo that the meeting could not be held, and name the items that have been taken up since."""
+    """Undo that the meeting could not be held. Items that have been taken up elsewhere since are dropped, and named."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     if meeting.not_held_cause is None:
         return redirect_to("meetings.workspace", day=day)
@@ -191,7 +195,7 @@ def resume_treatment(day: date) -> ViewResponse:
 @routes.pages.route("/<day:day>/protokoll/ajournera", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def adjourn_to_day(day: date) -> ViewResponse:
-    """Adjourn the meeting to another day, or with ``andra`` correct such an adjournment."""
+    """Adjourn the meeting to another day, or correct the adjournment whose id is in the parameter ``andra``."""
     meeting, facts = routes.load_writable_or_redirect(day)
     if facts.called_off:
         return redirect_to("minutes.call_off_resumption", day=day)
@@ -237,6 +241,7 @@ def _list_recipients(meeting: Meeting) -> list[Recipient]:
 def call_off_resumption(day: date) -> ViewResponse:
     """Record that an adjourned meeting does not resume, notify people of that, or undo it."""
     meeting, facts = routes.load_for_writer(day)
+    # The adjournment that has been called off, or else the last one.
     day_break = facts.called_off or next(reversed(facts.day_breaks), None)
     if day_break is None or not (facts.writable or facts.called_off):
         return redirect_to("meetings.workspace", day=day)

@@ -67,6 +67,7 @@ def adjourn_to_day(
     for replaced in writing.list_adjournments(session, meeting.id):
         if replaced.resumes_on and (replaced.id == replaces_id or replaced.paragraph_id == first_paragraph_id):
             has_same_time = (replaced.resumes_on, replaced.ends_at) == (resumes_on, resumes_at)
+            # Saving the same adjournment again must not e-mail people again.
             if replaced.is_known and has_same_time and replaced.paragraph_id == first_paragraph_id:
                 is_known = True
             delete_adjournment(session, meeting, replaced)
@@ -169,6 +170,7 @@ def _set_called_off(
 
 
 def _list_paragraphs_after(session: Session, adjournment: Adjournment) -> Sequence[ParagraphFacts]:
+    """List the §§ from the new day's first § on."""
     facts = queries.load_minutes(session, adjournment.meeting_id)
     return facts.paragraphs[facts.by_id(adjournment.paragraph_id).place - 1 :]
 
@@ -197,8 +199,10 @@ def _announce(session: Session, actor: Actor | None, meeting: Meeting, adjournme
 
 
 def _validate(facts: MinutesFacts, adjournment: Adjournment) -> None:
+    """Check that a § comes before the break, that the breaks are in order, and that the meeting sat on its day."""
     place = facts.by_id(adjournment.paragraph_id).place
-    if place == 1 or sum(each.place == place for each in facts.day_breaks) > 1:
+    breaks_here = [day_break for day_break in facts.day_breaks if day_break.place == place]  # including this one
+    if place == 1 or len(breaks_here) > 1:
         raise DomainError("break.no_paragraph_before", field="first_paragraph_id")
     if sittings.find_disorder(facts):
         raise DomainError("break.out_of_order", field="starts_at")

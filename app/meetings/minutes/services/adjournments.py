@@ -1,4 +1,7 @@
-"""Records and removes adjournments. One to another day (``resumes_on``) is recorded by ``services.adjourning``."""
+"""Records a break in a meeting (ajournering) in the minutes, and removes adjournments of both kinds.
+
+The other kind is an adjournment to another day. It has ``resumes_on``, and ``services.adjourning`` records it.
+"""
 
 from __future__ import annotations
 
@@ -102,7 +105,8 @@ def delete_adjournment(session: Session, meeting: Meeting, adjournment: Adjournm
 def follow_adjournments(session: Session, actor: Actor | None, meeting: Meeting, planned_ends_on: date | None) -> None:
     """Make the meeting end on the day of its last resumption, or on ``planned_ends_on`` if there is none."""
     rows = writing.list_day_adjournments(session, [meeting.id])
+    # Other meetings' items on "the previous minutes" name this meeting, so they may need updating.
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         meeting.ends_on = rows[-1].resumes_on if rows else planned_ends_on
         meeting.resumes_at = rows[-1].ends_at if rows else None
-        advance_calendar_sequence(session, meeting)
+        advance_calendar_sequence(session, meeting)  # so that calendars accept the changed event

@@ -1,4 +1,7 @@
-"""A meeting that is held wholly at a distance, or whose link nobody used (rule F16)."""
+"""Records remote attendance for the minutes: that everybody was remote, who was, or that nobody was (rule F16).
+
+Each attendee has a ``Mode``, such as in the room or by video. ``Meeting.is_remote`` overrides "in the room" for all.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def set_wholly_remote(session: Session, *, actor: Actor | None, meeting: Meeting, is_remote: bool) -> None:
-    """Say whether everybody takes part at a distance. Each person's own mode is kept, for when it is taken back."""
+    """Set whether everybody is remote. Each person's own mode stays stored, and applies again if this is unset."""
     access.lock_and_refresh_meeting(session, meeting.id)
     access.require_writable(session, meeting)
     if meeting.is_remote == is_remote:
@@ -44,7 +47,7 @@ def save_distance(
 
 
 def confirm_nobody_remote(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
-    """Record that everybody was in the room, although the meeting has a link."""
+    """Record that everybody was in the room, although the meeting has a video link, so that Klubba stops asking."""
     minutes = access.require_writable(session, meeting)
     if not minutes.is_link_unused:
         minutes.is_link_unused = True

@@ -1,4 +1,7 @@
-"""Builds the list of attendance from the seats on the day of the meeting, and keeps it in step with them."""
+"""Builds a meeting's roster (its ``Attendance`` rows) from the seats on its day, and updates it if they change.
+
+The roster is created when the meeting is opened. A person's ``Capacity`` is her role in it, such as chair or guest.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ def seat_coming_substitutes(session: Session, meeting: Meeting, roster: Sequence
 
 
 def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
-    """Build the roster of members, office and guests, with replies and default duties."""
+    """Build the roster of members, office and guests. Presence is prefilled from the replies to the summons."""
     rows_by_person: dict[int, Attendance] = {}
     seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     for seat in seats:
@@ -70,9 +73,8 @@ def is_roster_untouched(session: Session, meeting: Meeting, facts: MinutesFacts)
         names = ("person_id", "capacity", "present", "title", "organisation", "chairs", "takes_minutes", "attests")
         return [(*(getattr(row, name) or None for name in names), row.mode or Mode.IN_ROOM) for row in rows]
 
-    if any(each.changes for each in facts.attendees) or any(
-        p.deliberation != NO_DELIBERATION for p in facts.paragraphs
-    ):
+    has_changes = any(person.changes for person in facts.attendees)  # such as arrivals, departures and recusals
+    if has_changes or any(paragraph.deliberation != NO_DELIBERATION for paragraph in facts.paragraphs):
         return False
     rows = writing.list_attendances(session, meeting.id)
     is_plain = not any(row.replaces_id or row.mode_reason or row.signing_stand_in_id for row in rows)
@@ -80,11 +82,11 @@ def is_roster_untouched(session: Session, meeting: Meeting, facts: MinutesFacts)
 
 
 def delete_roster(session: Session, meeting: Meeting) -> None:
-    """Delete the meeting's attendance, which no act may refer to."""
+    """Delete the meeting's attendance. Motions, ballots and other rows that refer to it must be deleted first."""
     for change in writing.list_attendance_changes(session, meeting.id):
         session.delete(change)
     rows = writing.list_attendances(session, meeting.id)
-    for row in rows:
+    for row in rows:  # they refer to each other
         row.replaces_id = None
         row.signing_stand_in_id = None
         row.unsigned_because = None
@@ -157,8 +159,10 @@ def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Me
     for person_id, capacity in _map_kept_capacities(seats, queries.load_minutes(session, meeting.id)).items():
         seated_by_person[person_id].capacity = capacity
     rows = writing.list_attendances(session, meeting.id)
+    changes = writing.list_attendance_changes(session, meeting.id)
     substitutions = [(row.id, row.replaces_id) for row in rows]
-    substitutions += [(c.attendance_id, c.replaces_id) for c in writing.list_attendance_changes(session, meeting.id)]
+    substitutions += [(change.attendance_id, change.replaces_id) for change in changes]
+    # The rows on either side of a substitution, whose capacities must not change.
     substitution_ids = {
         attendance_id for substitute, regular in substitutions if regular for attendance_id in (substitute, regular)
     }
@@ -169,7 +173,9 @@ def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Me
             continue
         if row.id in substitution_ids or (expected.capacity in NON_MEMBER_CAPACITIES and (row.chairs or row.attests)):
             raise DomainError("attendance.still_serves", name=row.person.name)
-        row.capacity, row.member_organisation_id = (expected.capacity, expected.member_organisation_id)
+        row.capacity = expected.capacity
+        row.member_organisation_id = expected.member_organisation_id
+    # The people who remain in ``seated_by_person`` have gained a seat, and have no row yet.
     next_position = max(row.position for row in rows) + 1
     for position, row in enumerate(reversed(seated_by_person.values()), start=next_position):
         row.meeting_id, row.position, row.present = meeting.id, position, False
@@ -191,9 +197,11 @@ def _assign_default_duties(people: Sequence[Attendance]) -> None:
 
     One who has declined leads only when the other one has declined too.
     """
-    for person in sorted((p for p in people if p.capacity in _CHAIRING_CAPACITIES), key=_chairing_priority)[:1]:
+    chairs = [person for person in people if person.capacity in _CHAIRING_CAPACITIES]
+    for person in sorted(chairs, key=_chairing_priority)[:1]:  # the first, if there is any
         person.chairs = True
-    for person in [p for p in people if p.capacity is Capacity.OFFICIAL and p.present][:1]:
+    present_officials = [person for person in people if person.capacity is Capacity.OFFICIAL and person.present]
+    for person in present_officials[:1]:
         person.takes_minutes = True
 
 

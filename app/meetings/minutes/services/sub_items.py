@@ -62,7 +62,7 @@ def separate_sub_item(
     shared = get_editable_paragraph(session, meeting, paragraph_id)
     facts = queries.load_minutes(session, meeting.id)
     paragraph = facts.by_id(shared.id)
-    if item_id not in dict(paragraph.sub_items):
+    if item_id not in dict(paragraph.sub_items):  # pairs of id and heading
         raise DomainError("minutes.no_sub_item")
     item = get_item(session, meeting_id=meeting.id, item_id=item_id)
     blocks = shared.background.blocks
@@ -115,5 +115,6 @@ def _reletter(blocks: Iterable[Mapping[str, Any]], headings: Sequence[str]) -> I
 
 def _is_subheading_of(subheading: str, headings: Sequence[str]) -> bool:
     """Return whether a subheading is one of these headings, apart from its letter and presenter."""
-    words = subheading.partition(" (föredragande: ")[0]
-    return words in headings or words.partition(") ")[2] in headings
+    without_presenter = subheading.partition(" (föredragande: ")[0]
+    without_letter = without_presenter.partition(") ")[2]
+    return without_presenter in headings or without_letter in headings

@@ -1,6 +1,7 @@
-"""Take back the opening of a meeting, which deletes its draft minutes.
+"""Undo the opening of a meeting, as when it was opened by mistake. This deletes its draft minutes.
 
-Text that was written in the §§ is saved among the removed texts, so it can still be read.
+Text that was written in the §§ is saved, and can still be read under "Borttaget". The undo is refused once something
+outside the draft depends on it: see ``find_obstacle``.
 """
 
 from __future__ import annotations
@@ -94,9 +95,10 @@ def list_written(session: Session, meeting: Meeting) -> list[tuple[ParagraphFact
 
 
 def _is_edited(paragraph: ParagraphFacts, closing: str) -> bool:
+    """Return whether a person has saved the §, added it at the meeting, or recorded a motion or the like in it."""
     saves = paragraph.version - 1
     if closing and closing in f"{paragraph.background}\n{paragraph.notes}":
-        saves -= 1  # Klubba wrote that sentence
+        saves -= 1  # that save was Klubba's own, when it wrote the closing sentence
     return saves > 0 or paragraph.agenda_item_id is None or paragraph.deliberation != NO_DELIBERATION
 
 
@@ -133,7 +135,7 @@ def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, not
     for paragraph, other_texts in list_written(session, meeting):
         log_removed_paragraph(session, actor, meeting, session.get_one(models.Paragraph, paragraph.id), other_texts)
     for row in rows:
-        access.paragraph_leaving(session, row.id)
+        access.paragraph_leaving(session, row.id)  # a hook: a package that still needs the § raises an error
     drafts.delete_draft_requests(session, meeting.id)
     for annex in item_queries.list_annex_entities(session, meeting.id):
         if annex.ruling_digest and annex.agenda_item_id:  # generated from a ruling in these minutes, so remove it
@@ -143,7 +145,7 @@ def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, not
         delete_adjournment(session, meeting, adjournment)
     _delete_acts(session, [row.id for row in rows])
     delete_roster(session, meeting)
-    with keeping_items_secret(session, meeting.id):
+    with keeping_items_secret(session, meeting.id):  # an item that was secret only through its § gets its own mark
         for row in rows:
             session.delete(row)
         session.delete(minutes)
@@ -173,6 +175,7 @@ def has_standing_summons(session: Session, meeting: Meeting) -> bool:
 def _take_off_withdrawn(session: Session, actor: Actor | None, meeting: Meeting) -> None:
     """Remove the items of applications that were withdrawn after the opening, when the agenda could not change."""
     items = item_queries.list_item_entities(session, meeting.id)
+    # An item has a ``ruling`` if it proposes a decision on its case.
     case_ids_by_number = {item.case.number: item.case.id for item in items if item.ruling and item.case}
     if not case_ids_by_number:
         return

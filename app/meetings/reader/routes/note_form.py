@@ -1,4 +1,4 @@
-"""The form of a private note, for the papers and the minutes."""
+"""The form for the private notes that a reader writes beside a meeting's documents and minutes."""
 
 from typing import Any, Self
 
@@ -8,9 +8,9 @@ from app.meetings.reader.queries import NoteRow
 
 
 class NoteForm(Form):
-    """A note and the version that it builds on."""
+    """A note's text. ``version`` detects that it has been saved from elsewhere meanwhile, and is 0 for a new note."""
 
-    text_owner = "private_note"
+    text_owner = "private_note"  # text that a save overwrites is archived with the row ``owner_id`` of this table
     text = LongTextField("Min anteckning", plain="message")
     version = VersionField()
 
@@ -21,5 +21,5 @@ class NoteForm(Form):
         return cls(text=stored.text, version=stored.version, owner_id=stored.id, **kwargs)
 
     def render_refused(self, back: str, back_label: str) -> ViewResponse:
-        """Show a refused note on a page of its own, with its text kept."""
+        """Show a note that could not be saved on a page of its own, so that the typed text is not lost."""
         return self.render("meetings/reader/note.html", back=back, back_label=back_label)

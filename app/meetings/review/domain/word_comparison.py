@@ -29,11 +29,12 @@ from app.meetings.review.domain.word_versions import LinePair, SectionVersions, 
 
 def list_edits(comparison: Comparison, lines: Sequence[Line]) -> Iterator[Edit]:
     """Yield every difference between the file's lines and the printed ones, and every comment in the file."""
-    layout, keys = comparison.layout, comparison.keys
+    layout = comparison.layout  # the printed lines' keys, § by §
+    keys = comparison.keys  # computes a line's key, and finds its label (the § number)
     returned_by_id = word_layout.divide(layout, lines, keys)
     before_tracking_by_id = word_layout.divide(layout, comparison.untracked, keys)
     unmoved_ids = _find_unmoved_ids(layout, list(returned_by_id))
-    owners = word_layout.map_owners(layout)
+    owners = word_layout.map_owners(layout)  # the § of each line that was printed in only one §
     secret_owners = {key: owner for key, owner in owners.items() if owner in comparison.secret_ids}
     is_renumbered = False
     for section in layout:
@@ -41,7 +42,7 @@ def list_edits(comparison: Comparison, lines: Sequence[Line]) -> Iterator[Edit]:
         returned = returned_by_id.get(paragraph_id)
         before_tracking = before_tracking_by_id.get(paragraph_id, ())
         if returned is None:
-            if paragraph_id in comparison.present:
+            if paragraph_id in comparison.present:  # the § still exists in Klubba
                 author = _name_authors(before_tracking)
                 yield Edit(paragraph_id, Target.PARAGRAPH, "Paragrafen är struken i Word.", "deleted", author=author)
             continue
@@ -81,9 +82,8 @@ class _SectionComparer:
         for target, positions in _group_changes(pairs, list_targets(self.versions, pairs)):
             if edit := self._build_edit(target, pairs, positions):
                 yield edit
-        if deleted_proposal and (
-            edit := self._build_edit(Target.PARAGRAPH, deleted_proposal, range(len(deleted_proposal)))
-        ):
+        all_positions = range(len(deleted_proposal))
+        if deleted_proposal and (edit := self._build_edit(Target.PARAGRAPH, deleted_proposal, all_positions)):
             yield edit
         yield from self._list_remarks()
 
@@ -91,7 +91,7 @@ class _SectionComparer:
         versions, section = self.versions, self.versions.section
         printed_texts = [versions.keys.strip_label(line) if line else "" for line in versions.printed]
         returned_texts = [versions.keys.strip_label(line) for line in versions.returned]
-        at = section.heading_at
+        at = section.heading_at  # the heading's index among the §'s lines
         if section.paragraph_id and at < len(versions.returned) and versions.returned[at].style == section.style:
             # Give both headings the same text, so that they are paired however little they have in common.
             printed_texts[at] = returned_texts[at] = FIELD_LABELS[Target.HEADING]
@@ -99,7 +99,7 @@ class _SectionComparer:
         return [LinePair(*pair) for pair in pairs]
 
     def _split_off_proposal(self, pairs: Sequence[LinePair]) -> tuple[list[LinePair], list[LinePair]]:
-        """Return the other pairs, and the deleted lines of the proposal.
+        """Return the other pairs, and the deleted lines of the proposed decision ("Förslag till beslut").
 
         A sentence that is written in the proposal's place then counts as added, and joins the text above it.
         """

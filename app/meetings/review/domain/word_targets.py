@@ -4,7 +4,9 @@ The input is a §'s printed lines paired with the lines of the returned file. A 
 field that it was printed from, and an added line to the field beside it. Whenever that is uncertain, the line gets
 ``Target.PARAGRAPH``, which means that the secretary makes the change by hand.
 
-A ``position`` is an index in the list of pairs.
+A ``position`` is an index in the list of pairs. A pair holds two indexes, into the printed and the returned lines, and
+lacks one of them if the line was added or deleted. ``versions.today`` is the § as it is in Klubba now. Lines are
+compared by their keys, which are hashes.
 """
 
 import re
@@ -54,7 +56,7 @@ def _list_added_targets(
     The run continues the text field beside it until a line begins an att-sats of the decision. From a line that
     looks like a new §, or like a decision where none may be added, the rest is left to the secretary.
     """
-    indexes = [pairs[position].returned or 0 for position in positions]
+    indexes = [pairs[position].returned or 0 for position in positions]  # never None for an added line
     if all(_is_added_already(versions, versions.returned[index]) for index in indexes):
         yield from [None] * len(indexes)
         return
@@ -146,8 +148,8 @@ def _mark_conflicts(versions: SectionVersions, pairs: Sequence[LinePair], target
 def _mark_deleted_decision(versions: SectionVersions, pairs: Sequence[LinePair], targets: list[Target | None]) -> None:
     """Handle deleted lines of the decision.
 
-    A deleted lead-in goes with the att-satser that are deleted after it. If an att-sats that is not editable is
-    deleted, all changes to att-satser are left to the secretary, since they may be its new wording.
+    A deleted lead-in ("Styrelsen beslutar") goes with the att-satser that are deleted after it. If an att-sats that is
+    not editable is deleted, all changes to att-satser are left to the secretary, since they may be its new wording.
     """
     deleted = {position: pair.printed for position, pair in enumerate(pairs) if pair.returned is None}
     for position, index in deleted.items():

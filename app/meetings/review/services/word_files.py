@@ -125,8 +125,9 @@ def add_edits(session: Session, *, actor: Actor, meeting: Meeting, edits: Sequen
     resolved = 0
     for fingerprint, edit in _pair_with_fingerprints(meeting, edits):
         if comment := earlier.get(fingerprint):
-            if comment.person_id == actor.person_id or actor.may(WRITE_MINUTES, meeting):
-                resolved += _resolve_as_in_word(session, actor, comment, edit)
+            may_resolve = comment.person_id == actor.person_id or actor.may(WRITE_MINUTES, meeting)
+            if may_resolve and _resolve_as_in_word(session, actor, comment, edit):
+                resolved += 1
             continue
         values: dict[str, Any] = {"actor": actor, "text": edit.text}
         values["paragraph_id"] = edit.paragraph_id if facts.paragraph(edit.paragraph_id) else None
@@ -176,6 +177,7 @@ def _build_comparison(
     today = read_returned(files.render_document(session, PROTOKOLL, context).content)
     today_by_id = word_layout.divide(_build_layout(meeting, today, _list_headings(facts)), today.lines, keys)
     parts = domain.map_parts_by_place(context)
+    # Today's state of the cover page and of each §.
     present = {COVER: Present(today_by_id[COVER], {}, domain.extract_texts(domain.FRONT, context))}
     elections = queries.list_election_digests(session, meeting.id)
     for paragraph in facts.paragraphs:
@@ -240,7 +242,7 @@ def _is_attested(paragraph: ParagraphFacts) -> bool:
 
 
 def _list_generated_sentences(facts: MinutesFacts) -> list[str]:
-    """List the sentences on the justering and the closing, which follow their fields."""
+    """List the sentences on the justering and the closing, which Klubba writes from the meeting's times and places."""
     days = (None, facts.hours.last_day)
     closings = [sentences.closing_sentence(facts.closed_at, day) for day in days if facts.closed_at]
     attestation = sentences.attestation_sentence(facts.attestation_place, facts.attestation_on, facts.attestation_time)
@@ -265,7 +267,8 @@ def _map_fields(facts: MinutesFacts, paragraph: ParagraphFacts, elections: Colle
 
 def _merge_into_field(edit: WordEdit, today: Sequence[str]) -> list[str] | None:
     """Make the edit to the field as it was at the upload, and merge that with today's. None if they conflict."""
-    original = today if edit.field_text is None else edit.field_text.splitlines()  # earlier releases kept none
+    # ``field_text`` is the field at the upload. Edits that earlier releases stored do not have it.
+    original = today if edit.field_text is None else edit.field_text.splitlines()
     edited = word_edits.replace_lines(original, edit.old_text.splitlines(), edit.new_text.splitlines())
     return None if edited is None else merging.merge_lines(original, today, edited)
 

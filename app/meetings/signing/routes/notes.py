@@ -84,9 +84,8 @@ def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> I
             continue
         has_written = any(_is_own(comment, actor) for comment in thread)
         title = f"{'Din kommentar' if has_written else 'Kommentar'} om {_format_place(version, place)}"
-        lines = [
-            _describe_comment(row, actor) for row in thread if row.open or not row.edit
-        ]  # no closed ones from Word
+        shown = [comment for comment in thread if comment.open or not comment.edit]  # no closed ones from Word
+        lines = [_describe_comment(comment, actor) for comment in shown]
         lines.append("Inte avslutad. Justerar du nu gäller texten som den står.")
         yield _build_note(version, "comments", place, title, "\n".join(lines), "Svara på kommentaren")
 
@@ -102,10 +101,11 @@ def _describe_comment(comment: ReviewComment, actor: Actor) -> str:
     edit = comment.edit
     if edit is None or not (edit.old_text or edit.new_text):
         return f"{who}: ”{comment.text}”"
-    if edit.is_remark:
+    if edit.is_remark:  # a Word comment, and ``old_text`` is the text that it is attached to
         return f"{who}, om ”{edit.old_text}”: ”{comment.text}”"
-    # An addition carries the line beside it, which has not changed.
-    before, after = edit.old_text.splitlines(), edit.new_text.splitlines()
+    # An addition is stored with its unchanged neighbouring line, so leave out the lines that both texts have.
+    before = edit.old_text.splitlines()
+    after = edit.new_text.splitlines()
     old = " ".join(line for line in before if line not in after)
     new = " ".join(line for line in after if line not in before)
     source = who if edit.author else f"En Word-fil som {comment.written_by} har läst in"
