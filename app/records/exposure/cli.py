@@ -24,7 +24,8 @@ def audit_secrecy() -> None:
         sendings = queries.map_sendings(session, exposures)
         for exposure in exposures:
             for columns in _iter_lines(exposure, sendings[exposure.id]):
-                click.echo("\t".join(" ".join(column.split()) or "–" for column in (exposure.reference, *columns)))
+                cells = [" ".join(column.split()) for column in (exposure.reference, *columns)]  # no tabs or newlines
+                click.echo("\t".join(cell or "–" for cell in cells))
     if exposures:
         raise SystemExit(1)
 

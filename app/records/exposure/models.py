@@ -19,8 +19,8 @@ class Exposure(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
-    last_version_id: Mapped[int] = mapped_column(default=0)  # the last published version that showed it, if any
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # identifies the item from one check to the next
+    last_version_id: Mapped[int] = mapped_column(default=0)  # of the last published minutes that showed it, or 0
     reference: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 5 den 20 januari 2017"
     # No foreign keys: it is no part of the meeting or the case, and is not exported with them.
     meeting_id: Mapped[int | None]

@@ -1,4 +1,4 @@
-"""The office's page and tasks for confidential items that have been published or e-mailed."""
+"""The office's page for exposures: confidential items found published or e-mailed. Each is a task until handled."""
 
 from datetime import date
 

@@ -2,6 +2,9 @@
 
 That is messages that were uploaded but not registered, those that the worker has yet to index, and personnummer, which
 the index masks. What still cannot be searched is counted, so that the page can say that its result is incomplete.
+
+A passage has ``bare_numbers`` if it is only personnummer. Those are looked up in the "scans": the stored results of
+screening files for sensitive data.
 """
 
 from collections.abc import Collection, Iterator

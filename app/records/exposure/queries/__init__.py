@@ -35,13 +35,14 @@ class Summary:
 class Sending:
     """The e-mails of one kind that went on one day."""
 
-    what: str
+    what: str  # the kind, such as "Kallelse"
     sent_on: date | None  # None while they are queued
-    receipts: list[Receipt]
+    receipts: list[Receipt]  # one for each recipient
 
 
 @prepared
 def _select_summaries() -> Statement:
+    """Select a row for each unhandled disclosure and e-mail. The recipient is a known person's name, or an address."""
     name = (
         select(func.min(Person.given_name + " " + Person.family_name))
         .where(func.lower(Person.email) == func.lower(OutboxMessage.recipient))
@@ -79,13 +80,14 @@ def count_unhandled(session: Session) -> int:
 
 
 def summarize_marks(session: Session) -> tuple[int | None, ...]:
-    """Return numbers that change when a mark or a mask is set, or minutes are unpublished."""
+    """Return a fingerprint that changes when something is marked confidential or masked, or minutes are unpublished."""
     return tuple(db.fetch_rows(session, _select_mark_summary()).one())
 
 
 @prepared
 def _select_mark_summary() -> Statement:
     parts = [select(func.count(PublishedVersion.unpublished_at)), select(func.count(Masking.id))]
+    # For each kind of confidentiality mark, the sum of the ids of the rows that have one.
     parts += [select(func.sum(mark.own_id)).where(*mark.conditions) for mark in secrecy.MARKS]
     return select(*(part.scalar_subquery() for part in parts))
 

@@ -44,7 +44,7 @@ def map_published_copies(
 ) -> dict[PublishedVersion, list[PublishedCopy]]:
     """Find the passages in all minutes that have been published, except minutes already known to be confidential."""
     check = secret_text.Check(session, [passage for passage in passages if passage.is_unmistakable])
-    if not check.index.passages:
+    if not check.index.passages:  # none is distinctive enough to act on without asking
         return {}
     annex_ids = {passage.row_id for passage in passages if passage.table == Annex.__tablename__}
     annexes = session.scalars(select(Annex).where(Annex.id.in_(annex_ids))).all()
@@ -90,7 +90,7 @@ def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[Se
         return []
     check = secret_text.Check(session, passages)
     statement = select(OutboxMessage.id, OutboxMessage.heading, OutboxMessage.body, OutboxMessage.attachments)
-    messages = session.execute(statement.where(MAY_ARRIVE)).all()
+    messages = session.execute(statement.where(MAY_ARRIVE)).all()  # all but those that certainly failed
     checksums = {sha256 for message in messages for sha256 in list_checksums(message.attachments)}
     files = map_stored_words(session, checksums)
 

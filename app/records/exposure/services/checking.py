@@ -1,6 +1,7 @@
 """Runs the check for disclosed confidential items, stores its findings, and marks them as handled (rule O3)."""
 
 from collections.abc import Iterable
+from datetime import timedelta
 
 from sqlalchemy.orm import Session
 
@@ -44,8 +45,8 @@ def store_findings(session: Session, findings: Iterable[Finding]) -> None:
 
 
 def run_check() -> None:
-    """Store the disclosures and unpublish minutes with copied text, without a write lock in the slow part."""
-    with db.new_session(read_only=True) as session:
+    """Find and store the disclosures, and unpublish minutes that contain copied confidential text."""
+    with db.new_session(read_only=True) as session:  # the search is slow, so it must not hold the write lock
         published = copies.map_unreviewed_copies(session)
         findings = [*list_findings(session, clock.today()), *copies.list_findings(session, published, clock.today())]
         version_ids = [version.id for version in published]
@@ -58,7 +59,7 @@ def run_check() -> None:
 def run_check_if_due() -> None:
     """Check when the worker starts, each night, after a new mark or mask, and when minutes have left the web."""
     now = clock.local_now()
-    night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)  # increases at that hour each night
+    night = (now - timedelta(hours=NIGHTLY_CHECK_HOUR)).toordinal()  # increases at that hour each night
     with db.new_session(read_only=True) as session:
         fingerprint = (night, queries.summarize_marks(session))
     worker.run_if_changed(run_check, fingerprint)

@@ -18,7 +18,7 @@ NO_PUBLIC_ADDRESS = MailFault(
 
 _NO_MAIL = "E-post från Klubba kommer inte fram just nu."
 _OUT_OF_REACH = "Andra kan ha svårt att nå Klubba. Ett anslag som allmänheten inte når startar ingen överklagandetid."
-# By the check's name and its severity.
+# By the check's name and its severity. These replace the check's own sentence, which is written for an operator.
 EFFECTS = {
     ("Adress", "varning"): _OUT_OF_REACH,
     ("Adress", "stopp"): _OUT_OF_REACH,
@@ -35,5 +35,5 @@ EFFECTS = {
 
 
 def describe_effect(part: str, state: str, sentence: str) -> str:
-    """Return what a failed check means in plain words: its own sentence, unless that is written for an operator."""
+    """Return the effect of the check named ``part`` failing with severity ``state``, or else its own ``sentence``."""
     return EFFECTS.get((part, state), sentence)

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def choose_case_files(session: Session, case_id: int | None, enclosures: Enclosures) -> list[FileVersion]:
-    """Return the chosen files of the case. Refuses one that is not offered, and too many or too large in all."""
+    """Return the case's files that the sender chose. Refuse any other, and too many or too large attachments in all."""
     offered = queries.list_case_files(session, case_id) if case_id and enclosures.file_ids else []
     chosen = [row.file for row in offered if row.file.id in enclosures.file_ids]
     if len(chosen) < len(set(enclosures.file_ids)):
@@ -70,8 +70,9 @@ def screen_message(
 ) -> list[SensitiveFinding]:
     """Screen the texts and attachments, and return the findings if the sender has approved them all.
 
-    The sender's reason approves only the findings that the page showed, and only for these recipients. A file that is
-    marked confidential is always refused.
+    A finding is a piece of sensitive content. The first submission is refused and shows the findings, and the sender
+    submits again with a reason. That approves only the findings that were shown, and only for these recipients. A file
+    that is marked confidential is always refused.
 
     Raises:
         UnapprovedFindingsError: with the findings to show, if any is still unapproved.
@@ -84,7 +85,7 @@ def screen_message(
             raise DomainError("message.secret_file", field="file", name=file.filename, where=where)
     names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
     words = [*texts, *(file.filename for file in enclosed)]
-    place = "\n".join(words)  # so that the same name in another message is asked about anew
+    place = "\n".join(words)  # an approval applies to one place, so it does not carry over to another text
     with memo.memoizing(session):
         findings = secret_text.list_text_findings(secret_text.load_check(session), words, place=place, where="Texten")
         findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")

@@ -16,7 +16,7 @@ from app.site.search.domain import HitKey, Kind
 from app.site.search.queries.readable import build_initiative_condition
 from app.site.search.queries.terms import build_parameter, select_keys
 
-PARTS = (Kind.APPLICATION, Kind.CASE)
+PARTS = (Kind.APPLICATION, Kind.CASE)  # the kinds of hit that may be merged into another
 
 
 def map_homes(session: Session, actor: Actor, parts: Collection[HitKey]) -> dict[HitKey, HitKey]:
@@ -41,7 +41,9 @@ def map_homes(session: Session, actor: Actor, parts: Collection[HitKey]) -> dict
 
 @prepared
 def _select_grants(actor: Actor, *, application_ids: Any, case_ids: Any) -> Statement:
-    applications, cases = select_keys(application_ids, as_numbers=True), select_keys(case_ids, as_numbers=True)
+    """Select (initiative, application, case) ids: a row for each readable initiative, and for each application."""
+    applications = select_keys(application_ids, as_numbers=True)
+    cases = select_keys(case_ids, as_numbers=True)
     grants: CompoundSelect[*tuple[Any, ...]] = union_all(
         select(Initiative.id, Initiative.application_id, Initiative.case_id).where(
             or_(Initiative.application_id.in_(applications), Initiative.case_id.in_(cases)),

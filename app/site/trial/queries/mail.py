@@ -1,4 +1,4 @@
-"""The e-mail that was saved as files for lack of a mail server.
+"""Lists the e-mail that a trial installation has saved as files, having no mail server, so that it can be read online.
 
 It is read from the outbox rather than from the files, so an erasure applies here too. E-mail that really was sent is
 left out: a server's backup may have been restored on this machine, and its personal links still work on the server.
@@ -15,6 +15,7 @@ from app.kernel.mail.statuses import SAVED_AS_FILE_NOTE
 
 
 def _select_saved() -> Select[OutboxMessage]:
+    """Select the messages that were saved as files. The outbox notes that in ``last_error``."""
     return select(OutboxMessage).where(OutboxMessage.last_error.startswith(SAVED_AS_FILE_NOTE))
 
 
