@@ -26,13 +26,13 @@ _SECONDS_OF_CONVERTING = 20
 class Preview:
     """An attachment as text, a picture or pages. The pages of a converted file are in ``page_sources``."""
 
-    number: int
+    number: int  # the attachment's position in the message, from 1
     file: Attachment
     media_type: str = ""  # empty if there was no time to look at it
     text: FileText | None = None
     page_sizes: page_images.PageSizes = ()
-    page_sources: tuple[str, ...] = ()
-    problem: str = ""
+    page_sources: tuple[str, ...] = ()  # a data URL for each page's image
+    problem: str = ""  # why the file cannot be shown
 
     @property
     def is_picture(self) -> bool:
@@ -40,16 +40,19 @@ class Preview:
 
     @property
     def is_signature(self) -> bool:
+        """Whether it is a small inline picture, such as the logotype in an e-mail signature."""
         return is_signature(self.file)
 
     @property
     def can_be_opened(self) -> bool:
         """Whether the page offers a button that reads the file, or converts it to page images."""
-        return self.media_type in {"", *files.COPIED_TYPES} and not (self.page_sizes or self.problem)
+        is_unread = self.media_type == ""
+        is_convertible = self.media_type in files.COPIED_TYPES  # the types that are shown through a PDF copy
+        return (is_unread or is_convertible) and not (self.page_sizes or self.problem)
 
 
 def list_previews(attachments: Sequence[Attachment], opened: int | None) -> list[Preview]:
-    """Preview the attachments. Only number ``opened`` is converted to page images, since that takes seconds."""
+    """Preview the attachments. Conversion takes seconds, so only the one that the user ``opened`` is converted."""
     deadline = time.thread_time() + _SECONDS_OF_READING
     previews = []
     for number, file in enumerate(attachments, start=1):
@@ -104,7 +107,7 @@ def _embed(image: bytes, media_type: str) -> str:
 
 
 def render_page(file: Attachment, number: int) -> tuple[bytes, str] | None:
-    """Return a picture as it is, or a page of a PDF as one, with its media type."""
+    """Return (image, media type) for a picture, or for page ``number`` of a PDF. Anything else gives None."""
     media_type = files.detect_incoming_type(file.filename, file.content)
     if media_type in PICTURES:
         return file.content, media_type

@@ -1,4 +1,4 @@
-"""The demonstration's published logins, and the mark that identifies its database whichever release loaded it."""
+"""The demonstration's public logins, and the date by which production recognises the demonstration's data."""
 
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -7,10 +7,10 @@ PUBLISHED_PASSWORD = "klubbslag-i-norr"  # noqa: S105 -- it is in the README
 PUBLISHED_APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105 -- of the authenticator app, the same for all
 
 LOGINS_CREATED_AT = datetime(2015, 4, 1, 8, 0, tzinfo=UTC)
-"""The mark: every release dates the demonstration's logins to this moment, years before Klubba existed.
+"""Every release dates the demonstration's logins to this moment, years before Klubba existed, so no real login has it.
 
-The first login cannot be removed and its date never changes, so the mark follows the data through renaming, upgrades
-and backups. Never change it.
+A database's first login cannot be removed and its date never changes, so the date identifies the demonstration even
+after renaming, upgrades and restored backups. Never change it.
 """
 
 

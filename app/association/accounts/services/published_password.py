@@ -1,4 +1,4 @@
-"""Keeps the demonstration's published password out of production."""
+"""Refuses sessions with the demonstration's public password in production, and reports its remaining logins."""
 
 from collections.abc import Iterator
 
@@ -21,7 +21,7 @@ _START_ANEW = "Ge ett riktigt förbund en tom databas och en tom mapp (docs/oper
 
 
 def is_session_refused(session: Session, login: queries.OpenSession) -> bool:
-    """Say whether a session rests on the published password. It may date from before production or an upgrade."""
+    """Refuse a session that was opened with the published password, before production or an upgrade forbade it."""
     # ``opened_with`` is the identity provider that was used to log in, and None for a password.
     if not (settings().production and login.is_demonstration_login and login.opened_with is None):
         return False
@@ -29,7 +29,7 @@ def is_session_refused(session: Session, login: queries.OpenSession) -> bool:
 
 
 def has_published_password(user: User) -> bool:
-    """Each hash is tried once: that is slow on purpose, and the demonstration's logins share one."""
+    """Verifying is slow on purpose, so the result is cached by hash. The demonstration's logins share one."""
     verdicts: dict[str | None, bool] = get_state(__name__, dict)
     if user.password_hash not in verdicts:
         verdicts[user.password_hash] = strong.verify_password(user, PUBLISHED_PASSWORD)

@@ -1,7 +1,7 @@
-"""Downloads one message from the IMAP server, and builds its ``InboxMessage`` row.
+"""Downloads one message from the association's mailbox over IMAP, and builds its row in the inbox (Inkommet).
 
-A message is withheld when the server fails to deliver it. Its headers, or an empty placeholder, are then stored until a
-later attempt succeeds.
+A message is "withheld" when the server lists it but fails to deliver it. Its headers, or an empty placeholder, are then
+stored until a later attempt succeeds.
 """
 
 import hashlib
@@ -16,7 +16,7 @@ from app.kernel.mail.imap_errors import MailboxError
 from app.kernel.text import emails
 
 _MAX_SHOWN_LENGTH = 300  # characters of a sender or a subject
-_MAX_ANNOUNCED_SIZE = 4 * emails.MAX_SIZE  # Exchange only estimates, often far too high
+_MAX_ANNOUNCED_SIZE = 4 * emails.MAX_SIZE  # Exchange only estimates a message's size, often far too high
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,11 +31,12 @@ class Fetched:
 def download_message(folder: imap.Folder, uid: int, arrival: imap.Arrival) -> Fetched:
     """Return the whole message, or the headers of one that is too large."""
     if arrival.size <= _MAX_ANNOUNCED_SIZE:
-        content = folder.fetch(uid, limit=emails.MAX_SIZE + 1)
+        content = folder.fetch(uid, limit=emails.MAX_SIZE + 1)  # the extra byte reveals one that is too large
         if arrival.size and not content:
             raise MailboxError(domain.WITHHELD)
         if len(content) <= emails.MAX_SIZE:
             return Fetched(arrival.at, content, hashlib.sha256(content).hexdigest())
+    # It does not count as withheld, since another attempt would give no more.
     too_large = str(emails.UnreadableMessage(emails.Cause.TOO_LARGE))
     return replace(download_headers(folder, uid, arrival), shortfall=too_large, is_withheld=False)
 
@@ -69,7 +70,7 @@ def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
         is_whole=not fetched.shortfall,
         file_count=len(message.files),
         problem=problem,
-        kind=emails.Kind.LETTER if problem else message.kind,
+        kind=emails.Kind.LETTER if problem else message.kind,  # LETTER: ordinary mail, not a bounce or automatic reply
         sender=str(message.sender)[:_MAX_SHOWN_LENGTH],
         subject=message.subject[:_MAX_SHOWN_LENGTH],
         text=message.full_text,

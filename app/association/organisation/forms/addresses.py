@@ -1,4 +1,4 @@
-"""The table of the members' addresses, on its own page and in the set-up."""
+"""The form for the member organisations' e-mail addresses: a table, on its own page and in the set-up."""
 
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -12,7 +12,7 @@ class AddressRow(NamedTuple):
 
     key: int
     name: str
-    has_registrar: bool
+    has_registrar: bool  # the row also asks for the address of the member's registry office (registrator)
 
     @property
     def email_field(self) -> str:

@@ -1,4 +1,4 @@
-"""Forms for the number of ordinary seats, and for a substitute who steps in."""
+"""Forms for the size of the board, and for filling a vacant seat on it with a substitute."""
 
 from wtforms.validators import InputRequired
 
@@ -19,5 +19,7 @@ class BoardSizeForm(Form):
 
 
 class SteppingInForm(Form):
+    """Makes a substitute (ersättare) a regular member, in place of the one whose seat ``seat_id`` has ended early."""
+
     seat_id = WholeNumberField("Ledamotens uppdrag", [InputRequired()])
     substitute_seat_id = WholeNumberField("Ersättarens uppdrag", [InputRequired()])

@@ -36,8 +36,9 @@ def court() -> ViewResponse:
     charter = settings_queries.get_charter(db.session())
     back = sanitize_redirect_url(request.args.get("next") or url_for("association.index"))
     form = CourtForm()
-    if charter.appeal_court and not form.is_submitted():
+    if charter.appeal_court and not form.is_submitted():  # it is already set, so lead on to Inställningar
         return redirect_within_site(setting_url("appeal_court", back))
+    # Another user may have saved a court since the form was opened. It must not be overwritten unseen.
     if charter.appeal_court and charter.appeal_court != form.appeal_court.data:
         form.general_errors.append("Någon har redan angett förvaltningsrätten. Den ändras under Inställningar.")
     elif form.validate_on_submit():

@@ -1,4 +1,4 @@
-"""Closing a body: its seats end on its last day, and its later meetings are cancelled."""
+"""Closes a body, such as a committee, when the office sets its last day: ends its seats, cancels later meetings."""
 
 from collections.abc import Callable, Sequence
 from datetime import date
@@ -61,12 +61,13 @@ def save_body(
     edit_body(session, actor=actor, body_id=body_id, name=name, kind=kind, ended_on=ended_on)
     if ended_on is None:
         return
-    # Meetings first: the cancellations go to those who hold seats.
+    # Meetings first: the cancellations are sent to the people who still have seats.
     for meeting in load_open_work(session, actor, queries.get_body(session, body_id)).meetings:
         if meeting.held_on > ended_on:
             meeting.cancel()
     for seat in list_seats_after(session, body_id, ended_on):
         if seat.valid_from <= ended_on:
             end_seat(session, actor, seat.id, ended_on)
+        # A seat that begins later cannot be shortened. It is removed, unless it has already been used.
         elif not is_seat_used(session, queries.get_row(session, Seat, seat.id)):
             remove_seat(session, actor=actor, seat_id=seat.id)

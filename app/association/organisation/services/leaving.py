@@ -1,9 +1,11 @@
-"""Records that a person leaves the association, hands over her duties, and can undo both.
+"""Records that a person leaves the association (a departure), hands over her duties, and can undo both.
 
-``build_plan`` lists her seats and open duties (see ``duties``) with proposed successors, and ``record_departure`` saves
-the office's choices. Seats and coming meetings change at once. Other duties are handed over, and the account is closed,
-by the worker after her last day. Every change is stored with the ``Departure``, so that ``take_back_departure`` can
-reverse it.
+A duty is a kind of open work, such as the cases that she is responsible for. It consists of rows, here the cases. She
+has a "part" (a role) in each row, which the duty's ``slot`` reads and sets.
+
+``build_plan`` lists her seats and open duties with proposed successors, and ``record_departure`` saves the office's
+choices. Seats and coming meetings change at once. Other duties are handed over, and the account is closed, by the
+worker after her last day. Every change is stored with the ``Departure``, so that ``take_back_departure`` can undo it.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -143,7 +145,7 @@ def _is_used(session: Session, seat: SeatRow) -> bool:
 
 
 def list_later_seats(session: Session, seat: Seat) -> list[SeatRow]:
-    """List the holder's later seats that are not over: in the same body, or in the same role outside bodies."""
+    """List the same person's later seats that are not over: in the same body, or in the same role outside bodies."""
     return [
         row
         for row in seat_queries.list_person_seats(session, seat.person_id)
@@ -180,7 +182,7 @@ def record_departure(session: Session, *, actor: Actor, person_id: int, last_day
         session.add(departure)
     _end_seats(session, actor, departure, choices)
     for duty in duties.list_duties():
-        if duty.slot and duty.key in choices.answers:
+        if duty.slot and duty.key in choices.answers:  # a duty without a slot cannot be handed over
             _add_handover(session, departure, earlier, duty, choices.answers[duty.key])
     _forget_finished_duties(session, departure, earlier)
     every_departure = {departure, *earlier}
@@ -242,7 +244,7 @@ def _remove_later_seat(session: Session, actor: Actor, row: SeatRow, *, error_fi
     values |= {"valid_from": seat.valid_from.isoformat(), "valid_to": seat.valid_to and seat.valid_to.isoformat()}
     if seat.valid_from <= clock.today():
         seat_services.remove_seat(session, actor=actor, seat_id=seat.id)
-    else:
+    else:  # ``remove_seat`` would log it as a mistake, and refuse it if a summons has gone out
         sentence = f"tog bort uppdraget för {seat.person.name} som skulle ha börjat {seat.valid_from}"
         _record_audit(session, actor, seat.person, "seat_removed", sentence)
         seat_services.delete_seat(session, seat)
@@ -291,7 +293,7 @@ def _check_closing(session: Session, actor: Actor, departure: Departure) -> None
 
 
 def carry_out_departures(session: Session) -> None:
-    """Hand over for those whose last day has now passed. A periodic task of the worker."""
+    """Complete the departures whose last day has passed. A periodic task of the worker."""
     due = select(Departure).where(Departure.is_pending, Departure.last_day < clock.today())
     for departure in session.scalars(due.order_by(Departure.last_day, Departure.id).with_for_update()).all():
         _carry_out(session, None, departure)
@@ -338,8 +340,7 @@ def _hand_over_row(
 ) -> list[Any]:
     """Give one row to the successor, if any. Return [row id, the leaver's part, the successor's earlier part].
 
-    A part is a person's role in the row, or None if she has none. The duty's ``slot`` reads and sets it. A successor
-    who already has a part keeps it, unless the leaver had the highest one (``top_part``).
+    A successor who already has a part keeps it, unless the leaver had the highest one (``top_part``).
     """
     slot = db.require(duty.slot)
     part = slot.get(session, row_id, departure.person_id)

@@ -1,4 +1,8 @@
-"""Sets the patterns of § numbers, and the next number of each series."""
+"""Lets the office set how §§ are numbered, and the next number of each series (§§, cases and other decisions).
+
+A pattern says how a § number is printed. The charter has a default, and a body can have its own from a given year. A
+printed number must never change, so a pattern cannot be changed for a body and year that already have numbered §§.
+"""
 
 from collections.abc import Sequence
 
@@ -40,12 +44,13 @@ def add_paragraph_pattern(
     domain.check_pattern("pattern", pattern)
     if not FIRST_YEAR <= from_year <= LAST_YEAR:
         raise DomainError("association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR)
-    body, stored = (queries.get_body(session, body_id), settings_queries.get_charter(session).paragraph_patterns)
+    body = queries.get_body(session, body_id)
+    stored = settings_queries.get_charter(session).paragraph_patterns
     if any((existing.body_id, existing.from_year) == (body_id, from_year) for existing in stored):
         raise DomainError("association.pattern_exists", field="from_year", body=body.name, year=from_year)
     new_pattern = domain.BodyPattern(body_id, from_year, pattern)
     if affected_series := domain.list_reformatted_series(stored, [*stored, new_pattern], list_numbered_series(session)):
-        year = affected_series[-1][1]
+        _, year = affected_series[-1]
         raise DomainError("association.numbers_given", field="from_year", body=body.name, year=year, first=year + 1)
     row = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
     session.add(row)
@@ -61,10 +66,12 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
         DomainError: ``association.pattern_in_use``.
     """
     row = queries.get_row(session, models.ParagraphPattern, pattern_id)
-    body, stored = (queries.get_body(session, row.body_id), settings_queries.get_charter(session).paragraph_patterns)
+    body = queries.get_body(session, row.body_id)
+    stored = settings_queries.get_charter(session).paragraph_patterns
     remaining = [pattern for pattern in stored if pattern.id != row.id]
     if affected_series := domain.list_reformatted_series(stored, remaining, list_numbered_series(session)):
-        raise DomainError("association.pattern_in_use", body=body.name, year=affected_series[0][1])
+        _, year = affected_series[0]
+        raise DomainError("association.pattern_in_use", body=body.name, year=year)
     sentence = f"tog bort {_describe_pattern(row)} för {body.name}"
     facts = {"body_id": body.id, "pattern": row.pattern}
     _record_audit(session, actor, row, "remove_pattern", sentence, **facts)
@@ -81,17 +88,18 @@ def check_default_pattern_change(session: Session, charter: domain.Charter) -> N
     is_invalid = parse_pattern_fields(current.paragraph_pattern) is None  # it can then always be replaced
     if charter.paragraph_pattern == current.paragraph_pattern or is_invalid:
         return
-    used_series = [
-        series
-        for series in list_numbered_series(session)
-        if domain.find_body_pattern(current.paragraph_patterns, *series) is None
+    numbered_by_default = [
+        (body_id, year)
+        for body_id, year in list_numbered_series(session)
+        if domain.find_body_pattern(current.paragraph_patterns, body_id, year) is None
     ]
-    if used_series:
+    if numbered_by_default:
+        body_id, year = numbered_by_default[-1]
         raise DomainError(
             "association.own_pattern_in_use",
             field="paragraph_pattern",
-            body=queries.get_body(session, used_series[-1][0]).name,
-            year=used_series[-1][1],
+            body=queries.get_body(session, body_id).name,
+            year=year,
         )
 
 

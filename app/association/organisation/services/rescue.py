@@ -12,16 +12,17 @@ from app.kernel.core.errors import DomainError
 
 
 def add_administrator(session: Session, *, email: str, name: str) -> str:
-    """Make somebody administrator from today, and return her invitation link. ``name`` is for a new person.
+    """Make the person with this address an administrator, and return her invitation link. ``name`` is for a new person.
 
     Raises:
-        DomainError: somebody in the office has an account, the name is lacking, or as when inviting.
+        DomainError: the office has an open account and needs no rescue, the name is missing, or as when inviting.
     """
     today = clock.today()
     people = accounts.list_people(session)
     office_ids = {seat.person_id for seat in seat_queries.list_office_seats(session, today)}
-    if staff := next((row for row in people if row.id in office_ids and row.user_id and not row.closed_at), None):
-        raise DomainError("association.office_staffed", name=staff.name)
+    staff_with_account = [row for row in people if row.id in office_ids and row.user_id and not row.closed_at]
+    if staff_with_account:
+        raise DomainError("association.office_staffed", name=staff_with_account[0].name)
     matches = (row.id for row in people if email and email.lower() in {row.email.lower(), row.login_email})
     person_id = next(matches, None)
     if person_id is None:

@@ -1,4 +1,9 @@
-"""Queries for returned links: personal links that were revoked because incoming mail quoted them."""
+"""Queries for personal links that have been revoked, and for the files that remain to be searched for links.
+
+A personal link lets its recipient act without logging in. If it is quoted in incoming mail, others can read it there,
+so it is revoked. It is then called "returned", and the hash of its secret key is stored as a ``ReturnedLink``. An
+``UncheckedPost`` is a stored message or file that the worker has yet to search.
+"""
 
 from collections.abc import Collection
 from typing import NamedTuple
@@ -13,7 +18,9 @@ from app.kernel.core import clock
 
 class LinkStatus(NamedTuple):
     is_returned: bool
-    awaits_check: bool  # files from before an upgrade are still being searched, so no link can be trusted yet
+    # Files that were stored before Klubba searched for links are still unsearched (``stops_links``). They could quote
+    # any link, so none works until that is done.
+    awaits_check: bool
 
 
 def get_link_status(session: Session, key: str) -> LinkStatus:
@@ -39,7 +46,7 @@ def is_hash_returned(session: Session, key_hash: str) -> bool:
 
 
 def find_due_post(session: Session, *, lock: bool = False) -> UncheckedPost | None:
-    """Return the next file to search for links. Files that block all links come first."""
+    """Return the next file to search that no worker has leased. Files that block all links come first."""
     is_due = or_(UncheckedPost.leased_until.is_(None), UncheckedPost.leased_until <= clock.now())
     statement = select(UncheckedPost).where(is_due).order_by(UncheckedPost.stops_links.desc()).limit(1)
     return session.scalar(statement.with_for_update(skip_locked=True) if lock else statement)

@@ -43,8 +43,10 @@ def send_new_link(session: Session, *, kind: LinkKind, token: str) -> None:
 
 def renew_links(session: Session, text: str, address: str) -> str | None:
     """Return an e-mail's text with its revoked links replaced, or None if one cannot be renewed for this address."""
-    for link in dict.fromkeys(re.findall(r"https?://\S*[\w-]", text)):
+    unique_urls = dict.fromkeys(re.findall(r"https?://\S*[\w-]", text))
+    for link in unique_urls:
         for kind in list_kinds():
+            # The shape matches the path before the token, and looks ahead to capture the secret key that begins it.
             match = re.search(rf"{kind.shape.pattern}([\w.-]+)", link)
             if match is None:
                 continue
@@ -52,7 +54,7 @@ def renew_links(session: Session, text: str, address: str) -> str | None:
             if not queries.filter_returned(session, [key]):
                 continue
             holder = find_holder(session, kind, token)
-            if holder is None or holder.address.lower() != address.lower():
+            if holder is None or holder.address.lower() != address.lower():  # only the owner may get a new link
                 return None
             text = text.replace(link, holder.renew())
     return text

@@ -1,4 +1,4 @@
-"""Opens, edits and closes the cases of the register, and takes over cases from before Klubba."""
+"""Opens, edits and closes the register's cases, and imports ("adopts") numbered cases from an earlier register."""
 
 from __future__ import annotations
 
@@ -90,9 +90,14 @@ def adopt_cases(session: Session, *, actor: Actor | None, cases: Sequence[domain
         raise DomainError("registry.number_taken", field="number", number=existing.number)
     with audit_log.batch(session):
         adopted = [_add_earlier_case(session, actor, earlier_case) for earlier_case in cases]
-    record_counts = zip(adopted, (len(earlier_case.records) for earlier_case in cases), strict=True)
-    counters.start_series(session, {build_record_counter_name(case): last for case, last in record_counts if last})
-    highest_serial_by_year = dict(sorted(_parse_serials(session, adopted)))
+    # New records and cases must be numbered after the imported ones.
+    last_record_serials = {
+        build_record_counter_name(case): len(earlier_case.records)
+        for case, earlier_case in zip(adopted, cases, strict=True)
+        if earlier_case.records
+    }
+    counters.start_series(session, last_record_serials)
+    highest_serial_by_year = dict(sorted(_parse_serials(session, adopted)))  # each year's last pair wins
     for year, serial in highest_serial_by_year.items():
         counters.continue_from(session, domain.build_counter_name(year), serial)
     return adopted
@@ -169,14 +174,15 @@ def edit_case(
     _check_heading(heading)
     case = queries.get_case(session, case_id)
     responsible = accounts.get_person(session, responsible_id).name if responsible_id else ""
-    new_values = dict(zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True))
+    # These two are for the audit log, which shows the responsible person's name and not the id.
+    new_values = {"heading": heading.strip(), "counterpart": counterpart.strip(), "responsible_id": responsible}
     old_responsible = case.responsible.name if case.responsible else ""
-    old_values = dict(zip(_LABELS, (case.heading, case.counterpart, old_responsible), strict=True))
+    old_values = {"heading": case.heading, "counterpart": case.counterpart, "responsible_id": old_responsible}
     changed = domain.diff_fields(old_values, new_values)
     values = {**new_values, "responsible_id": responsible_id}
     labels = {name: _LABELS[name] for name in ("heading", "counterpart")}
     if not editing.save(session, case, values, version=version, labels=labels):
-        return case
+        return case  # nothing has changed
     sentence = f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}"
     replaced = [(_LABELS[name], before) for name, (before, _) in changed.items()]
     _record_audit(session, actor, case, "edit_case", sentence, changes=changed, replaced=replaced)
@@ -226,7 +232,7 @@ def void_imported(
             case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
             sentence = f"makulerade det importerade ärendet {case.number}"
             _record_audit(session, actor, case, "strike", sentence)
-    records_ended(session, actor, record_ids)
+    records_ended(session, actor, record_ids)  # a hook, for packages that refer to the records
     for year in sorted({year for year, _ in _parse_serials(session, cases)}):
         counters.release_imported(
             session, domain.build_counter_name(year), partial(_find_highest_serial, session, year)
@@ -234,13 +240,13 @@ def void_imported(
 
 
 def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
-    """Return (year, serial) for the case numbers that match the own or a foreign pattern."""
+    """Return (year, serial) for the case numbers that match the association's pattern or look like another's."""
     pattern = settings_queries.get_charter(session).case_pattern
     parsed = (
         domain.parse_case_number(pattern, case.number) or domain.parse_foreign_number(case.number, case.opened_on.year)
         for case in cases
     )
-    return [(number[0], number[1]) for number in parsed if number]
+    return [(year, serial) for year, serial in filter(None, parsed)]
 
 
 def _find_highest_serial(session: Session, year: int) -> int:

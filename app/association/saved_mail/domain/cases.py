@@ -14,7 +14,7 @@ from app.kernel.text.swedish import join_words
 _LABEL = r"(?:dnr|diarienummer|diarienr|ärende|ärendenummer|ärendenr|ref|referens|beteckning)"
 _OURS = rf"\b(?:er|ert|din|ditt|förbundets) {_LABEL}"
 _CALLED_OURS = re.compile(rf"{_OURS}[.: ]*$", re.IGNORECASE)
-_FILLER = re.compile(rf"\b(?:{_LABEL}|sv|re|vb|fwd?|ang|angående|om|extern)\b")
+_FILLER = re.compile(rf"\b(?:{_LABEL}|sv|re|vb|fwd?|ang|angående|om|extern)\b")  # says nothing about the case
 _OUR_NUMBER = re.compile(rf"{_OURS}[.: ]+(\S+(?: \S+)?)", re.IGNORECASE)
 # Shorter headings ("Remiss"), and those of requests for records, recur in unrelated cases.
 _MIN_HEADING_LENGTH = 10
@@ -67,7 +67,7 @@ def match_names(subject: str, cases: Sequence[Candidate], initiatives: Iterable[
     for case_id, name in initiatives:
         words = _pad_words(name).casefold()
         genitive = f"{words.rstrip()}s "
-        # An occurrence has a capital letter if it is found in the case-folded subject but not in the original.
+        # ``form`` is in lower case. If the folded subject has it more often, the original has it with a capital.
         is_named = words.strip() and any(folded.count(form) > original.count(form) for form in (words, genitive))
         if case_id in case_by_id and is_named:
             matches.setdefault(case_id, NameMatch(case_by_id[case_id], name))
@@ -93,20 +93,22 @@ def extract_our_numbers(text: str) -> str:
 def propose_case(
     subject: str, by_number: Sequence[Candidate], lead: Lead | None, matches: Sequence[NameMatch] = ()
 ) -> CaseProposal:
-    """Weigh the evidence. The subject mentions the cases ``by_number`` by their numbers, and ``matches`` by name."""
+    """Weigh the evidence. ``by_number`` are the cases whose numbers are in the subject, ``matches`` those it names."""
     others = [case for case in by_number if lead is None or case.id != lead.case.id]
     numbers = join_words(case.number for case in others)
     if lead and others:
         why = f"{lead.why} ({lead.case.number}), medan ämnesraden nämner {numbers}"
-        return _ask(why, [lead.case, *others])
+        return _let_user_choose(why, [lead.case, *others])
     if lead:
         return CaseProposal(lead.case.id, f"Ärendet föreslås eftersom {lead.why}.")
     by_name = [match.case for match in matches]
-    ours = [case for case in by_number if _is_ours(subject, case)] or [case for case in by_number if case in by_name]
+    ours = [case for case in by_number if _is_ours(subject, case)]
+    if not ours:  # a number also counts if the subject names the same case
+        ours = [case for case in by_number if case in by_name]
     if len(ours) == 1:
         return CaseProposal(ours[0].id, f"Ärendet föreslås eftersom ämnesraden nämner {ours[0].number}.")
     if by_number:
-        return _ask(f"{numbers} i ämnesraden kan vara någon annans diarienummer", [*by_number, *by_name])
+        return _let_user_choose(f"{numbers} i ämnesraden kan vara någon annans diarienummer", [*by_number, *by_name])
     return _propose_by_name(matches)
 
 
@@ -114,11 +116,11 @@ def _propose_by_name(matches: Sequence[NameMatch]) -> CaseProposal:
     if len(matches) == 1 and matches[0].is_distinct:
         return CaseProposal(matches[0].case.id, f"Ärendet föreslås eftersom ämnesraden nämner ”{matches[0].name}”.")
     if matches:
-        return _ask("ämnesraden kan passa mer än ett ärende", [match.case for match in matches])
+        return _let_user_choose("ämnesraden kan passa mer än ett ärende", [match.case for match in matches])
     return CaseProposal(None, "Klubba hittar inget ärende som meddelandet hör till.")
 
 
-def _ask(why: str, cases: Sequence[Candidate]) -> CaseProposal:
+def _let_user_choose(why: str, cases: Sequence[Candidate]) -> CaseProposal:
     return CaseProposal(None, f"Inget ärende föreslås eftersom {why}.", tuple(case.id for case in cases))
 
 

@@ -52,19 +52,19 @@ class Filing:
         session = db.session()
         # ``proposal.letter`` is the message itself, or the original if the office has forwarded it.
         self.proposal = services.propose_record(session, message, arrived_at)
-        self.kinship = find_kinship(session, sha256, message)
-        self.bounced = bounces.find_bounced(session, message)
+        self.kinship = find_kinship(session, sha256, message)  # registered copies of it, and mail in the same thread
+        self.bounced = bounces.find_bounced(session, message)  # Klubba's own e-mail, if this says that it bounced
         subject = f"{message.subject}\n{self.proposal.letter.subject}"
-        named = list(map(_to_candidate, register.list_cases_in_text(session, subject)))
+        by_number = list(map(_to_candidate, register.list_cases_in_text(session, subject)))
         matches = list_name_matches(session, subject)
         cited = _find_cited_case(session, self.proposal)
         # The follow-ups depend on the case, and one can in turn suggest a case. So the case is proposed twice.
-        likely_id = dropped_on or self.kinship.case_id or propose_case(subject, named, cited, matches).case_id
+        likely_id = dropped_on or self.kinship.case_id or propose_case(subject, by_number, cited, matches).case_id
         self.follow_ups = list_follow_ups(session, require_actor(), self.proposal, sha256, likely_id)
         lead = _find_lead(session, self.kinship, self.follow_ups) or cited
-        self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead, matches)
-        # ``proposal.unknown`` names the fields that the form leaves empty.
-        values = asdict(self.proposal.facts) | dict.fromkeys(self.proposal.unknown) | {"case_id": self.case.case_id}
+        self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, by_number, lead, matches)
+        empty_fields = dict.fromkeys(self.proposal.unknown)  # the message does not give these, so the user must
+        values = asdict(self.proposal.facts) | empty_fields | {"case_id": self.case.case_id}
         if request.method != "POST":  # a submitted form without the field must not get a default follow-up
             # A stated follow-up comes from a calendar reply and not from free text, so it is safe to preselect.
             values["deed"] = next((follow_up.key for follow_up in self.follow_ups if follow_up.is_stated), "")
@@ -102,7 +102,8 @@ class Filing:
             **arguments,
         )
         session.flush()
-        return record, follow_up.run(session, require_actor(), record) if follow_up else ""
+        confirmation = follow_up.run(session, require_actor(), record) if follow_up else ""
+        return record, confirmation
 
 
 def choose_follow_up(follow_ups: Sequence[FollowUp], key: str) -> FollowUp:
@@ -113,7 +114,7 @@ def choose_follow_up(follow_ups: Sequence[FollowUp], key: str) -> FollowUp:
 
 
 def redirect_to_answer(record: Record, **query: Any) -> ViewResponse | None:
-    """Lead on to the page for answering, if the button that registered the message asked for it."""
+    """Redirect to the page for writing a reply, if the user clicked the button that registers and replies."""
     if request.form.get("do") != "answer" or not record.files:
         return None
     file_id = record.files[0].file_version_id
