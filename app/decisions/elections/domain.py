@@ -34,7 +34,7 @@ class Election:
     last_day: date | None
     is_certain: bool  # the person and the days were stored with the clause, not parsed from its text
     is_being_corrected: bool
-    is_entered: bool | None  # False: declined; None: unanswered
+    is_entered: bool | None  # True: entered in the register of seats; False: the staff declined; None: unanswered
     follows_entered_wording: bool  # an earlier wording was entered, and a rättelse has since replaced it
 
     @property
@@ -49,7 +49,7 @@ class Election:
 def is_in_register(election: Election, seats: Sequence[SeatFacts]) -> bool:
     """Return whether the seats already match the election, as after a re-election for the same period."""
     if election.follows_entered_wording:
-        return False
+        return False  # the seats were set from the uncorrected wording, so the staff must check them
     ledamot_seats = _list_ledamot_seats(election, seats)
     days = [election.first_day]
     if election.last_day and any(covers(seat, election.last_day) for seat in ledamot_seats):

@@ -22,11 +22,12 @@ class EnterForm(forms.Form):
 
     def set_choices(self, seats: Sequence[SeatFacts]) -> None:
         """Fill in the choices: the ledamöter who can be elected, and the vice chairs who can be replaced."""
-        day = self.first_day.data or self.first_day.object_data
+        day = self.first_day.data or self.first_day.object_data  # the typed day, or else the election's own
         regulars = (seat for seat in seats if seat.role in REGULAR_SEATS and (seat.valid_to or day) >= day)
         self.person_id.choices = {_NOBODY: "Välj en ledamot"} | {str(seat.person_id): seat.name for seat in regulars}
         vice_chairs = {str(seat.person_id): seat.name for seat in list_holders(seats, Office.VICE_CHAIR, day)}
-        self.replaces_id.choices = vice_chairs | {_NOBODY: "Ingen"} if vice_chairs else {}
+        # Without a sitting vice chair there are no choices, and the question needs no answer.
+        self.replaces_id.choices = (vice_chairs | {_NOBODY: "Ingen"}) if vice_chairs else {}
 
     def validate_replaces_id(self, field: Any) -> None:
         if self.office.data is Office.VICE_CHAIR and field.choices and field.data not in field.choices:
@@ -37,6 +38,7 @@ class EnterForm(forms.Form):
         """The arguments for ``enter_election``. A vice chair who is re-elected replaces nobody."""
         choice = self.replaces_id.data
         replaces_id = None
-        if choice in (self.replaces_id.choices or ()) and choice != _NOBODY and int(choice) != self.person_id.data:
+        is_vice_chair_chosen = choice in (self.replaces_id.choices or ()) and choice != _NOBODY
+        if is_vice_chair_chosen and int(choice) != self.person_id.data:
             replaces_id = int(choice)
         return self.service_kwargs_except("replaces_id") | {"replaces_id": replaces_id}

@@ -96,6 +96,7 @@ def _build_row(session: Session, actor: Actor, board: BoardElections, election: 
     note = f"{election.name} blir {election.office.word} från och med den {format_day(election.first_day)}{until}."
     if replaced:
         note += f" {join_words(replaced)} lämnar det uppdraget och är kvar som ledamot."
+    # The checklist calls ``run`` if the row is ticked. ``version`` lets it refuse a row whose note has changed since.
     return replace(
         row, note=note, run=run, version=editing.content_version([note]), actions=[Action("Ändra eller avstå", href)]
     )
@@ -118,7 +119,7 @@ def _explain_why_form_is_needed(board: BoardElections, election: Election, repla
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """List a task for each election that is neither entered nor declined. Permissions depend on who is chair."""
+    """List a task for each election that is neither entered nor declined, since the seats give permissions."""
     if not actor.may(MANAGE_ASSOCIATION):
         return []
     board = queries.load_elections(session)

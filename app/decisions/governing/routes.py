@@ -1,4 +1,9 @@
-"""Pages for governing documents (styrdokument): the list, the versions, the office's forms, and the public list."""
+"""Pages for governing documents (styrdokument): the list, the versions, the office's forms, and the public list.
+
+A document has versions, each in force for a period. The office either registers a version that is already decided, or
+proposes one to the board. ``KEEP_GOVERNING`` is the permission to maintain the documents. A public document is
+published only while screening has no unapproved finding (possibly sensitive content) in its file.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +72,7 @@ def index() -> ViewResponse:
     documents = queries.list_documents(session, require_actor())
     rows = [row for row in queries.list_versions(session, require_actor(), documents) if row.applies(day)]
     may_keep = require_actor().may(KEEP_GOVERNING)
-    withheld = []
+    withheld = []  # meant to be public but not published, which the office is warned of
     if may_keep and day == today:
         published = {row.document for row in queries.list_published(session, today)}
         withheld = [row.document for row in rows if row.document.is_public and row.document not in published]
@@ -111,6 +116,7 @@ def _show_or_release(document_id: int) -> ViewResponse:
     files_to_publish = [row.version.file for row in rows if row.applies(today, date.max)]
     files_to_publish += filter(None, [document.proposed_file])
     findings = queries.list_findings(session, files_to_publish) if may_keep and document.is_public else []
+    # The version is a checksum of the findings, so that only those that the user has seen can be approved.
     form = forms.ReleaseForm(version=editing.content_version([(each.sha256, each.description) for each in findings]))
     if form.validate_on_submit() and form.run_service(
         approve_findings, actor=actor, findings=findings, reason=form.release_reason.data or ""
@@ -179,11 +185,12 @@ def register(document_id: int) -> ViewResponse:
 @pages.route(f"{_DOCUMENT}/forslag", methods=GET_POST)
 @requires(KEEP_GOVERNING)
 def propose(document_id: int) -> ViewResponse:
+    """Propose a new version to the board, or replace the proposal. With meeting 0 it waits for a later agenda."""
     document = _get_document(document_id)
     meetings = [meeting for meeting in list_meetings_ahead(db.session(), clock.today()) if meeting.is_board]
-    present_id = next((meeting.meeting_id for meeting in meetings if meeting.held_on == document.meeting_on), 0)
+    chosen_meeting_id = next((meeting.meeting_id for meeting in meetings if meeting.held_on == document.meeting_on), 0)
     form_class = forms.ReplacementForm if document.proposed_file else forms.ProposalForm
-    form = form_class(applies_from=document.proposed_from, meeting_id=present_id)
+    form = form_class(applies_from=document.proposed_from, meeting_id=chosen_meeting_id)
     form.meeting_id.choices = {"0": "Lägg bland väntande ärenden"} | {
         str(meeting.meeting_id): format_day(meeting.held_on) + (" (kallelsen är skickad)" if meeting.summoned else "")
         for meeting in meetings
@@ -197,7 +204,7 @@ def propose(document_id: int) -> ViewResponse:
 @requires(KEEP_GOVERNING)
 def withdraw(document_id: int) -> ViewResponse:
     document = _get_document(document_id)
-    if VersionForm(version=document.proposed_file_id).is_stale():
+    if VersionForm(version=document.proposed_file_id).is_stale():  # the proposal has changed since the page was shown
         return redirect_to(".show", document_id=document_id)
     with db.transaction() as session:
         keeping.withdraw_proposal(session, actor=require_actor(), document=document)

@@ -1,4 +1,4 @@
-"""Forms for a duty, and for marking it as done."""
+"""Forms for an own duty, a deadline that the office sets for itself, and for marking one as done."""
 
 from wtforms import BooleanField, SelectField
 

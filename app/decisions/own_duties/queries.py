@@ -29,7 +29,8 @@ from app.meetings.minutes.queries import load_minutes
 
 _RECORD_CHOICES = 100
 _SIGNED = (MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL)
-# Not ended, and either recurring or not yet done.
+# Not ended, and either recurring or not yet done. For a duty that does not recur, ``anchor_number`` is the number of
+# its last occurrence.
 _IS_ACTIVE = OwnDuty.ended_on.is_(None) & (
     (OwnDuty.recurrence != domain.Recurrence.NEVER)
     | ~select(OwnDutyDone.id)
@@ -94,7 +95,7 @@ def list_occurrences(session: Session, duties: Sequence[OwnDuty], through: date)
                 done.number,
                 heading,
                 done.due_on,
-                ("done", "Gjort"),
+                ("done", "Gjort"),  # the status tag's icon and text
                 done_on=done.done_on,
                 done_by=done.done_by,
                 paragraph=paragraphs.get(done.paragraph_id or 0),
@@ -157,5 +158,6 @@ def find_signed_treatment(session: Session, matter: WaitingMatter) -> Treatment 
 def list_record_choices(session: Session, duty: OwnDuty) -> Sequence[Record]:
     """List the records of the duty's case, and then the latest of the others."""
     statement = select(Record).filter_by(struck_at=None, erased_at=None).options(joinedload(Record.case))
-    statement = statement.order_by(Record.case_id != (duty.case_id or 0), Record.id.desc())
+    is_of_other_case = Record.case_id != (duty.case_id or 0)  # false sorts first
+    statement = statement.order_by(is_of_other_case, Record.id.desc())
     return session.scalars(statement.limit(_RECORD_CHOICES)).all()

@@ -1,4 +1,4 @@
-"""Queries for the audit check of signed §§ that decide in free text, without a ruling (``services.unruled``)."""
+"""Queries for ``services.unruled``, which finds signed §§ that decide in free text only and so have no effect."""
 
 from collections.abc import Sequence
 
@@ -34,11 +34,11 @@ def list_unconfirmed_clauses(session: Session, paragraph_id: int) -> list[str]:
     facts = minutes.load_minutes(session, minutes.get_paragraph(session, paragraph_id).meeting_id)
     paragraph = facts.by_id(paragraph_id)
     confirmation = paragraph.draft.confirmation
-    # She has confirmed either that an earlier decision stands, or that the § does not decide the matter.
+    # The secretary can confirm either that an earlier decision stands, or that the § does not decide the matter.
     is_confirmed = confirmation and (confirmation.upholds or DECIDES_NOTHING in confirmation.statement)
     if paragraph.ruling or is_confirmed:
         return []
-    return compute_decision(facts, paragraph).own_words
+    return compute_decision(facts, paragraph).own_words  # the clauses that were typed as free text
 
 
 def has_applied_ruling(session: Session, record_id: int) -> bool:

@@ -1,6 +1,8 @@
 """Records appeals against decisions (laglighetsprövning), and the court's stays and judgments.
 
-After a final annulment, the office queues a remedy: a waiting matter in which the board corrects the decision.
+An appeal's "course" is how far it has come in court. A stay or an annulment is a "hold": the decision may not be
+carried out. After a final annulment, the office queues a "remedy": a waiting matter in which the board corrects the
+decision.
 """
 
 from collections.abc import Iterator
@@ -30,9 +32,9 @@ from app.meetings.minutes import queries as minutes
 _record_audit = audit_log.Recorder("appeal")
 
 hold_changed: Hook[[Session, int, Doubt | None], None] = Hook()
-"""The court has stayed or annulled the decision in effect in a case; with None, that no longer holds."""
+"""Called with a case's id and the stay or annulment of its decision, or with None when that has been lifted."""
 hold_recipients: QuestionHook[[Session, int], list[str]] = QuestionHook()
-"""Name those whom ``hold_changed`` reaches by e-mail in a case."""
+"""Answers with the names of the people who are e-mailed when ``hold_changed`` is called for a case."""
 
 
 def record_appeal(session: Session, *, actor: Actor, decision: Appealable, course: AppealCourse) -> Appeal:
@@ -68,7 +70,7 @@ def update_appeal(session: Session, *, actor: Actor, appeal_id: int, course: App
 
 
 def remove_appeal(session: Session, *, actor: Actor, appeal_id: int) -> None:
-    """Take back an appeal that was recorded by mistake."""
+    """Delete an appeal that was recorded by mistake."""
     appeal = queries.get_appeal(session, appeal_id)
     _log(session, actor, appeal, "removed", "tog bort ett felaktigt registrerat överklagande av")
     _drop_remedy(session, actor, appeal)
@@ -83,7 +85,9 @@ def _notifying_if_hold_changes(session: Session, case_id: int | None) -> Iterato
     yield
     session.flush()
     after = queries.find_court_hold(session, case_id)
-    if case_id and (before and before.kind) != (after and after.kind):
+    kind_before = before.kind if before else None
+    kind_after = after.kind if after else None
+    if case_id and kind_before != kind_after:
         hold_changed(session, case_id, after)
 
 
@@ -127,6 +131,7 @@ def _find_unused_origin(session: Session, paragraph_id: int) -> Origin:
 
 
 def _log(session: Session, actor: Actor, appeal: Appeal, action: str, lead: str) -> None:
+    """Write an audit entry on the case, or else on the §'s meeting. ``lead`` is the beginning of its sentence."""
     subject: audit_log.HasIdentity
     if appeal.case_id:
         subject = register.get_case(session, appeal.case_id)

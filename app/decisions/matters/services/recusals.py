@@ -1,4 +1,4 @@
-"""Enforces recorded recusals (jäv), and lets the office release one that has ceased or was wrong (rules K12, K13)."""
+"""Bars a person with a recorded recusal (jäv) from a case, until the office lifts ("releases") it (rules K12, K13)."""
 
 from collections.abc import Collection
 from datetime import date
@@ -35,11 +35,11 @@ def require_impartial(
 def release_recusal(
     session: Session, *, actor: Actor, case_id: int, person_id: int, ceased_on: date | None, reason: str
 ) -> None:
-    """Note that a jäv has ceased or, without a day, that it was a mistake. The minutes stay as they are."""
+    """Note that a jäv has ceased or, if ``ceased_on`` is None, was a mistake. The minutes stay as they are."""
     recusal = next((row for row in list_recusals(session, [case_id]) if row.person_id == person_id), None)
     if recusal is None:
         raise DomainError("recusal.not_recorded")
-    if person_id == actor.person_id:
+    if person_id == actor.person_id:  # nobody may lift her own recusal
         raise DomainError("recusal.own", field="person_id")
     if ceased_on and not recusal.recorded_on <= ceased_on <= clock.today():
         raise DomainError("recusal.day", field="ceased_on", first=recusal.recorded_on.isoformat())
@@ -49,7 +49,7 @@ def release_recusal(
         RecusalRelease(
             case_id=case_id,
             person_id=person_id,
-            recorded_through=recusal.recorded_on,
+            recorded_through=recusal.recorded_on,  # a recusal that is recorded on a later day is not released
             ceased_on=ceased_on,
             reason=reason.strip(),
             noted_at=clock.now(),

@@ -2,6 +2,10 @@
 
 Only a ruling, the structured form of a decision, changes an application. A § that decides in free text has no effect,
 so the office is asked to review it. If the § lacks a case, the office can link it to one and then enter its ruling.
+
+The check has two parts: the §§ in each application's case, and the board's §§ that have no case but name an
+application. Each hit is a ``FindingCandidate``, which the audit stores as a ``DecisionFinding``. A ``Matter`` is the
+thing that a case's rulings decide, here the application.
 """
 
 from collections.abc import Iterator, Sequence
@@ -27,7 +31,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.minutes import queries as minutes
 
-_INVARIANT = "I3"  # the ruling in effect comes from the deciding body's latest § on the matter
+_INVARIANT = "I3"  # the rule at stake: the ruling in effect comes from the deciding body's latest § on the matter
 
 
 def list_unruled(session: Session) -> list[FindingCandidate]:
@@ -75,6 +79,7 @@ def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[
 
 def _is_handled_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
     """Return whether the § awaits or has a ruling, is superseded by a later one, or is covered by another check."""
+    # A signed § is registered as a record in the case, so record ids identify the §§ and give their order.
     awaiting = matter.find_awaiting()
     if awaiting and awaiting.record_id == signed.record_id:
         return True
@@ -84,7 +89,8 @@ def _is_handled_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
         if effect.record_id >= signed.record_id:
             return True  # a ruling from this § or a later one is in effect
         if signed.text_only and not effect.ruling.verdict.postpones:
-            return True  # a text-only § after a decision is reported by ``services.legacy``
+            # The § was locked before Klubba stored rulings, and follows a decision. ``services.legacy`` reports it.
+            return True
     return False
 
 
