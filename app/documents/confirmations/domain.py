@@ -9,7 +9,7 @@ import re
 from app.kernel.core.actor import is_office, permission
 
 CONFIRM = permission("confirmations.confirm", is_office)
-"""The office edits and sends every kind of subject below. A kind that others edit needs a rule of its own."""
+"""One permission is enough, since only the office edits and sends the kinds of document in ``_SUBJECT``."""
 
 ASSOCIATION = "association"
 """The subject of an answer that holds for later meetings too."""

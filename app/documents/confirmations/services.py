@@ -1,4 +1,8 @@
-"""Store or remove the office's confirmation that a value in a document's margin note is right."""
+"""Store or remove the office's confirmation of a value that Klubba has assumed in a document.
+
+A margin note asks for the confirmation. It is identified by ``subject`` (the document, such as "minutes:12") and
+``key``. Only a hash of the value (``digest``) is stored, so the note opens again if the value changes.
+"""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session

@@ -1,4 +1,8 @@
-"""Marks paragraph borders as decoration. LibreOffice 7.4 leaves them unmarked, which PDF/UA-1 (7.1) forbids."""
+"""Marks paragraph borders in a PDF as decoration ("artifacts"), so that screen readers skip them.
+
+The accessibility standard PDF/UA-1 (7.1) requires everything on a page to be marked as content or as an artifact, but
+LibreOffice 7.4 leaves borders unmarked. Each unmarked path is therefore wrapped in ``/Artifact BMC … EMC``.
+"""
 
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -15,7 +19,7 @@ def mark_borders(pdf: pikepdf.Pdf) -> None:
     for page in pdf.pages:
         instructions: list[Any] = list(pikepdf.parse_content_stream(page))
         paths = list(_find_unmarked_paths([str(instruction.operator) for instruction in instructions]))
-        for first, last in reversed(paths):
+        for first, last in reversed(paths):  # from the end, so that the earlier indexes stay valid
             instructions.insert(last + 1, ([], pikepdf.Operator("EMC")))
             instructions.insert(first, ([pikepdf.Name.Artifact], pikepdf.Operator("BMC")))
         if paths:

@@ -27,18 +27,21 @@ def may_cover_text(content: bytes) -> bool:
 
 
 def _word_has_overlay(body: etree._Element) -> bool:
-    for anchor in body.iter("{*}anchor"):
+    for anchor in body.iter("{*}anchor"):  # a floating drawing covers text if the text does not wrap around it
         if anchor.find("{*}wrapNone") is not None and anchor.get("behindDoc") not in {"1", "true"}:
             return True
     for paragraph in body.iterfind(f"{W}body/{W}p"):  # white text may stand on a picture, or on nothing
         is_white = paragraph.find(f"{W}r[{W}t]/{W}rPr/{W}color[@{W}val='FFFFFF']") is not None
-        if is_white and paragraph.find(f".//{W}shd") is None:
+        has_shading = paragraph.find(f".//{W}shd") is not None
+        if is_white and not has_shading:
             return True
+    # Shapes in Word's older format, VML. A negative z-index puts one behind the text.
     older_shapes = [shape.get("style", "") for shape in body.iterfind(".//{*}pict/*")]
     return any("position:absolute" in style and "z-index:-" not in style for style in older_shapes)
 
 
 def _sheet_has_overlay(drawing: etree._Element) -> bool:
+    """Return whether a sheet has a shape, a picture or a connector line. They always lie on top of the cells."""
     return next(drawing.iter("{*}sp", "{*}pic", "{*}cxnSp"), None) is not None
 
 
@@ -48,6 +51,7 @@ def _slide_has_overlay(slide: etree._Element) -> bool:
 
 
 def _odf_has_overlay(root: etree._Element) -> bool:
+    """Return whether an OpenDocument file has a background too dark for black text, a shape or a picture."""
     for properties in root.iter("{*}text-properties", "{*}paragraph-properties", "{*}table-cell-properties"):
         fill = properties.get("{urn:oasis:names:tc:opendocument:xmlns:xsl-fo-compatible:1.0}background-color", "")
         if is_illegible(BLACK, parse_brightness(fill.removeprefix("#"))):

@@ -1,4 +1,4 @@
-"""The stored results of comparing a signed document's scan with its locked text."""
+"""The results of comparing a signed paper's scan with the locked text, to see that the right version was signed."""
 
 from datetime import datetime
 from typing import Any
@@ -27,7 +27,7 @@ class PaperCheck(Base):
     scan_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), unique=True)
     outcome: Mapped[Outcome]
     paragraphs: Mapped[list[Any]] = mapped_column(info=holds.NO_TEXT)  # the numbers of the §§ that differ
-    confirmed_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    confirmed_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)  # who accepted a scan that differs
 
     @property
     def sentence(self) -> str:
@@ -42,14 +42,16 @@ class PaperRecheck(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     scan_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), unique=True)
-    locked_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    locked_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))  # the document that the scan should match
+    # The columns from here to ``trouble`` are those that the job queue requires.
     state: Mapped[JobState] = mapped_column(default=JobState.QUEUED)
     tries: Mapped[int] = mapped_column(default=0)
     claimed_until: Mapped[datetime]
     finished_at: Mapped[datetime | None]
     failed_because: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     trouble: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
-    # These three hold the upload's result until the job is done. Settling clears the differing words.
+    # These three hold the upload's result until the job is done. ``differences`` has the differing words, and is
+    # cleared when a user (``settled_by``) has checked the paper and accepted it.
     outcome: Mapped[Outcome]
     paragraphs: Mapped[list[Any]] = mapped_column(info=holds.NO_TEXT)
     differences: Mapped[list[Any]] = mapped_column(info=holds.typed("Skillnad i en skannad handling"))
@@ -67,7 +69,7 @@ class PaperRecheck(Base):
             sentence = describe_outcome(self.outcome, tuple(self.paragraphs))
         elif self.state is JobState.FAILED:
             sentence = f"{self.check.sentence} Jämförelsen gick inte att slutföra."
-        else:  # a signed document may print this, so it must stay true
+        else:  # in the past tense, since a signed document may print it and it must stay true after the job is done
             sentence = f"{self.check.sentence} Jämförelsen var inte klar när filen registrerades."
         if self.settled_by:
             sentence += f" {self.settled_by} har kontrollerat papperet och godtagit det."

@@ -29,6 +29,7 @@ _UNFILLED_LINE = 0.7  # of a paragraph's last line; headings and lists leave mos
 _CONTENT_TYPES = "[Content_Types].xml"
 
 _SECTION = re.compile(r"<w:sectPr\b.*?</w:sectPr>", re.DOTALL)
+# Section properties that only the first section may keep: a title page, the kind of break, the first page number.
 _ONLY_AT_START = re.compile(r'<w:(?:titlePg|type|pgNumType)\b[^>]*/>|<w:\w+Reference [^>]*w:type="first"[^>]*/>')
 _HEADER_AFTER_FIRST_PAGE = re.compile(r'(<w:headerReference (?![^>]*w:type="first")[^>]*r:id=")([^"]+)')
 _HEIGHTS = re.compile(r'<w:pgSz [^>]*w:h="(\d+)"|<w:pgMar [^>]*w:top="(\d+)"[^>]*w:bottom="(\d+)"')
@@ -50,7 +51,7 @@ class _Paragraph(NamedTuple):
 
     number: str  # as printed: "§ 5"
     xml: str
-    serial: Value  # 5
+    serial: Value  # the bare number: 5
 
 
 class _Body(NamedTuple):
@@ -107,7 +108,8 @@ def _split_body(state: RenderState) -> _Body | None:
     before = "".join(state.out[: spans[0].start])
     after = "".join(state.out[spans[-1].stop :])
     is_contiguous = sum(map(len, spans)) == spans[-1].stop - spans[0].start
-    if not is_contiguous or _has_open_element(before) or (paragraphs[0].xml + after).count("</w:sectPr>") != 1:
+    has_one_section = (paragraphs[0].xml + after).count("</w:sectPr>") == 1
+    if not is_contiguous or _has_open_element(before) or not has_one_section:
         return None
     return _Body(before, paragraphs, after)
 
@@ -211,11 +213,12 @@ def add_header_parts(parts: ooxml.Parts, heads: Mapping[str, RunningHead]) -> oo
     """Return the parts with a new header for each of ``heads``."""
     if not heads:
         return parts
-    blobs, types = dict(parts.blobs), dict(parts.types)
+    blobs = dict(parts.blobs)
+    types = dict(parts.types)
     rels_name = ooxml.rels_part_name(parts.names_by_type("document.main+xml")[0])
     targets = {rel.get("Id"): rel.get("Target", "") for rel in ooxml.parse_part(blobs[rels_name])}
     drawing_ids = count(100_000)  # they must be unique in the document
-    for number, (rel_id, head) in enumerate(heads.items(), start=1001):
+    for number, (rel_id, head) in enumerate(heads.items(), start=1001):  # clear of the template's own headers
         source = f"word/{targets[head.template_id].removeprefix('/word/')}"
         name = f"word/header{number}.xml"
         xml = re.sub(r'(<wp:docPr [^>]*?\bid=")\d+', lambda m: f"{m[1]}{next(drawing_ids)}", blobs[source].decode())

@@ -26,8 +26,9 @@ _PIECE_LENGTH = 250  # Word keeps 255 characters of a property
 _HASH_LENGTH, _SIGNATURE_SIZE = 10, 32
 _SCHEMAS = "http://schemas.openxmlformats.org/officeDocument/2006"
 _PROPERTIES, _TYPES = f"{{{_SCHEMAS}/custom-properties}}", f"{{{_SCHEMAS}/docPropsVTypes}}"
-_USER_DEFINED = "{D5CDD505-2E9C-101B-9397-08002B2CF9AE}"
+_USER_DEFINED = "{D5CDD505-2E9C-101B-9397-08002B2CF9AE}"  # Office's fixed format id for custom properties
 _MEDIA_TYPE = "application/vnd.openxmlformats-officedocument.custom-properties+xml"
+# A new part must be declared in two others. By their names: the closing tag, and the XML to insert before it.
 _DECLARATIONS = {
     "[Content_Types].xml": ("</Types>", f'<Override PartName="/{_PART}" ContentType="{_MEDIA_TYPE}"/>'),
     "_rels/.rels": (
@@ -49,7 +50,7 @@ class Origin:
 
 @dataclass(frozen=True, slots=True)
 class Stamper:
-    """Hashes and signs with a key of the installation, so that nobody can test a guess or write a stamp."""
+    """Hashes and signs with a key of the installation, so that nobody can guess a hashed text or forge a stamp."""
 
     secret_key: str = field(repr=False)
     purpose: str
@@ -61,7 +62,7 @@ class Stamper:
         return self._digest(b"text:" + text.encode()).hex()[:_HASH_LENGTH]
 
     def pack(self, data: Any) -> str:
-        """Return signed JSON in base 32, since LibreOffice decodes "_x0041_" in a property."""
+        """Return signed JSON in base 32. That has no "_", and LibreOffice would read "_x0041_" as an escape."""
         packed = zlib.compress(json.dumps(data, separators=(",", ":")).encode())
         return base64.b32encode(self._digest(b"data:" + packed) + packed).decode()
 
@@ -80,13 +81,13 @@ def add_stamp(docx: bytes, stamp: str) -> bytes:
     """Return the file with the stamp. A template's own properties stay."""
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(docx)) as source, zipfile.ZipFile(stream, "w") as target:
-        is_new = _PART not in source.NameToInfo
+        is_new_part = _PART not in source.NameToInfo
         empty = etree.fromstring(f'<Properties xmlns="{_PROPERTIES[1:-1]}" xmlns:vt="{_TYPES[1:-1]}"/>')
-        properties = _with_stamp(empty if is_new else parse_part(source, _PART), stamp)
+        properties = _with_stamp(empty if is_new_part else parse_part(source, _PART), stamp)
         entries = [entry for entry in source.infolist() if entry.filename != _PART]
         for entry in entries:
             blob = source.read(entry)
-            if is_new and entry.filename in _DECLARATIONS:
+            if is_new_part and entry.filename in _DECLARATIONS:
                 end, declaration = _DECLARATIONS[entry.filename]
                 blob = blob.replace(end.encode(), f"{declaration}{end}".encode())
             target.writestr(entry, blob)
@@ -100,7 +101,7 @@ def _with_stamp(root: etree._Element, stamp: str) -> bytes:
     for number, piece in enumerate(wrap(stamp, _PIECE_LENGTH), start=1):
         added = etree.SubElement(root, f"{_PROPERTIES}property", fmtid=_USER_DEFINED, name=f"{_NAME}{number}")
         etree.SubElement(added, f"{_TYPES}lpwstr").text = piece
-    for pid, element in enumerate(root, start=2):
+    for pid, element in enumerate(root, start=2):  # property ids must be unique, and 0 and 1 are reserved
         element.set("pid", str(pid))
     return etree.tostring(root, xml_declaration=True, encoding="UTF-8", standalone=True)
 
@@ -111,7 +112,7 @@ def _map_stamp_properties(root: etree._Element) -> dict[int, etree._Element]:
 
 
 def read_origin(archive: zipfile.ZipFile) -> Origin:
-    """Read a file's origin. What is missing is empty."""
+    """Read a file's origin. A missing value is an empty string."""
     core = parse_part(archive, "docProps/core.xml")
     pieces = _map_stamp_properties(parse_part(archive, _PART))
     return Origin(

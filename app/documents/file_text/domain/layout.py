@@ -13,9 +13,9 @@ from typing import NamedTuple
 from app.documents.file_text.domain.uploads import Block, Cell, build_cell, is_list_item, join_lines
 
 _CELL_GAP = 1.0  # of a word's height; a space is a third of that
-_PARAGRAPH_GAP = 0.7
+_PARAGRAPH_GAP = 0.7  # of a line's height
 _MAX_LINES_BETWEEN_ROWS = 4  # subheadings, and cells of several lines
-_FULL_LINE = 40  # characters
+_FULL_LINE = 40  # characters; a shorter line ends its paragraph
 _LIST_LABEL = re.compile(r"[^\w\s]|\d+(?:\.\d+)*[.)]|\d+(?:\.\d+)+|[a-z][.)]|att")
 _SHORT_CELL = 30  # characters
 _LINE_BY_LINE_REMARK = Block(
@@ -24,7 +24,7 @@ _LINE_BY_LINE_REMARK = Block(
 
 
 class Piece(NamedTuple):
-    """A word, or words that stand together. ``top`` is less than ``bottom``."""
+    """A word, or words that stand together, with its box. ``top`` is less than ``bottom``."""
 
     text: str
     left: float
@@ -56,6 +56,7 @@ class Piece(NamedTuple):
         return is_beside and self.height < 0.8 * word.height
 
     def is_struck_by(self, rule: "Piece") -> bool:
+        """Return whether ``rule``, a thin drawn line, runs through the middle of more than half of this word."""
         covered = min(self.right, rule.right) - max(self.left, rule.left)
         return abs(rule.middle - self.middle) < self.height / 6 and covered > (self.right - self.left) / 2
 
@@ -91,7 +92,7 @@ def _iter_line_by_line(lines: Sequence[Line], right_margin: float) -> Iterator[B
 
 
 def _iter_paragraphs_and_tables(lines: Sequence[Line], right_margin: float) -> Iterator[Block]:
-    """Take lines with gaps, and a few lines between them, for the rows of a table, and the other lines for prose."""
+    """Treat lines with gaps, and a few lines between them, as a table, and the other lines as prose."""
     tables: list[range] = []  # of line indexes
     for index, line in enumerate(lines):
         if len(line) <= 1:
@@ -141,7 +142,8 @@ def _join_words(words: Line) -> Line:
     for word in words[1:]:
         last = pieces[-1]
         is_list_label = len(pieces) == 1 and _LIST_LABEL.fullmatch(last.text) and word.text[:1].isalpha()
-        if word.left - last.right < word.height * (3 if is_list_label else _CELL_GAP):
+        max_gap = 3 if is_list_label else _CELL_GAP  # the indent after a bullet or number does not begin a column
+        if word.left - last.right < word.height * max_gap:
             pieces[-1] = last._replace(text=f"{last.text} {word.text}".strip(), right=max(last.right, word.right))
         else:
             pieces.append(word)
@@ -166,8 +168,11 @@ def _continues(before: Piece, line: Piece, right_margin: float) -> bool:
     gap = (line.top - before.bottom) / before.height
     if line.text[:1].islower():
         return gap < 2 * _PARAGRAPH_GAP
-    first_word_width = (line.right - line.left) * (len(line.text.partition(" ")[0]) + 2) / (len(line.text) or 1)
-    return gap < _PARAGRAPH_GAP and before.right + first_word_width + 2 * before.height > right_margin
+    # The word's width is estimated from its share of the line's characters, with some slack.
+    first_word = line.text.partition(" ")[0]
+    first_word_width = (line.right - line.left) * (len(first_word) + 2) / (len(line.text) or 1)
+    would_overflow = before.right + first_word_width + 2 * before.height > right_margin
+    return gap < _PARAGRAPH_GAP and would_overflow
 
 
 def _build_table(lines: Sequence[Line]) -> Block | None:
@@ -187,7 +192,7 @@ def _build_table(lines: Sequence[Line]) -> Block | None:
         next_column = 0
         for piece in line:
             spanned = [index for index, column in enumerate(columns) if piece.overlaps(column)]
-            if not spanned or spanned[0] < next_column:
+            if not spanned or spanned[0] < next_column:  # it has no column, or shares one with the piece before
                 return None
             cells += [Cell()] * (spanned[0] - next_column)
             cells.append(build_cell(piece.text, len(spanned)))

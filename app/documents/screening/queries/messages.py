@@ -18,7 +18,8 @@ from app.kernel.core.app_state import cache_per_app
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.kernel.text import emails
 
-_OLD_OFFICE = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_type in CURRENT_FORMATS}
+# The keys of ``CURRENT_FORMATS`` are the old formats (.doc, .xls, .ppt), which must be converted to be read.
+_OLD_EXTENSIONS = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_type in CURRENT_FORMATS}
 
 
 def screen_messages(session: Session, sizes: Mapping[str, int]) -> dict[str, MessageScreening]:
@@ -47,13 +48,13 @@ def _scan_unless_slow(sha256: str) -> ScanRows | None:
 
 
 def _needs_conversion(content: bytes) -> bool:
-    from app.documents.pdf.overlays import may_cover_text  # noqa: PLC0415 -- as in scan_content
+    from app.documents.pdf.overlays import may_cover_text  # noqa: PLC0415 -- the parsers are large
 
     try:
         attachments = emails.read_message(content).files
     except emails.UnreadableMessage:
         return False
     return any(
-        get_extension(clean_filename(file.filename)) in _OLD_OFFICE or may_cover_text(file.content)
+        get_extension(clean_filename(file.filename)) in _OLD_EXTENSIONS or may_cover_text(file.content)
         for file in attachments
     )

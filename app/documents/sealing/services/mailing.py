@@ -25,11 +25,13 @@ if TYPE_CHECKING:
 
 def _is_final(file: FileVersion) -> bool:
     """Return whether this is an unedited Word file that Klubba has generated, and not a form to fill in."""
+    # ``data`` is the template context, which only a generated file has.
     is_generated = file.media_type == DOCX and file.data is not None and not file.edited_by_hand
     return is_generated and file.document.kind not in FORMS
 
 
 def _is_pending(export: PdfExport) -> bool:
+    """Return whether the export is queued or running, and not held up by a fault (``trouble``)."""
     return export.state in ACTIVE_JOB_STATES and not export.trouble
 
 
@@ -39,11 +41,11 @@ def can_convert() -> bool:
 
 
 def find_offer(session: Session, sha256: str) -> PdfOffer:
-    """Offer the sealed PDF, or else the unsealed one. Subscribes to ``pdfs.offers``."""
+    """Offer the sealed PDF, or else the unsealed one, or else say why there is none. Subscribes to ``pdfs.offers``."""
     versions = queries.list_versions_with(session, sha256)
     size = versions[0].size if versions else 0
     if not any(map(_is_final, versions)):
-        return PdfOffer(Form.KEPT, size)
+        return PdfOffer(Form.KEPT, size)  # the file is attached as it is
     exports = queries.list_exports_by_sha256(session, sha256)
     for export in exports:
         if (pdf := export.file_version) and not pdf.is_erased:
@@ -63,7 +65,7 @@ def order_pdf(session: Session, sha256: str) -> None:
         return
     first = next(filter(_is_final, queries.list_versions_with(session, sha256)))
     source = queries.lock_unless_erased(session, first.id, sha256)  # two workers would both order it
-    if source is None:
+    if source is None:  # it has been erased meanwhile
         return
     export = request_pdf(session, source=source, sealed=False, is_awaited=True)
     if queries.get_export_for_update(session, export.id).state is JobState.FAILED:
