@@ -1,4 +1,4 @@
-"""The offered agreement as a PDF, to print and sign."""
+"""Serves an agreement (överenskommelse) as a PDF once it has been offered, so that the parties can print and sign."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def agreement_pdf(application: Application, _: Access) -> ViewResponse:
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
-    """Whoever may read the agreement may read its PDF, until it is recalled."""
+    """Answer the sealing hook: readers of the application may read the PDF of its offered or signed agreement."""
     application_id = queries.find_application_id_by_file(session, export.source_id)
     if application_id is None:
         return False

@@ -1,4 +1,4 @@
-"""E-mail applicants when the meeting that is to decide on their application is moved, cancelled or adjourned."""
+"""Subscribers to the agenda's hooks that e-mail applicants when their meeting is moved, cancelled or adjourned."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def list_notice_recipients(session: Session, meeting: Meeting) -> list[Recipient
 
 
 def on_change_notice(session: Session, _actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
-    """E-mail the applicants when the office has chosen to notify them."""
+    """E-mail the applicants of a moved or cancelled meeting, if the office has chosen to notify them by e-mail."""
     audience, is_emailed = channel
     if audience != Audience.APPLICANTS or not is_emailed:
         return
@@ -52,7 +52,7 @@ def _email_applicant(session: Session, application: Application, day: date, *, i
 
 
 def on_resumption(session: Session, _actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
-    """E-mail the applicants whose applications remain when the meeting is adjourned."""
+    """E-mail the day on which an adjourned meeting resumes, or that it will not, to applicants whose items remain."""
     if not resumption.is_emailed:
         return
     case_ids = {item.case_id for item in meeting.items if item.id in resumption.item_ids}

@@ -34,12 +34,12 @@ class _CollaboratorSlot:
 
     def put(self, session: Session, actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
         collaborator = _find_collaborator(session, row_id, person_id)
-        if collaborator and part:
+        if collaborator and part:  # change her role
             collaborator.part = WriterPart(part)
-        elif collaborator:
+        elif collaborator:  # remove her
             session.delete(collaborator)
             session.merge(FormerCollaborator(application_id=row_id, person_id=person_id, removed_at=clock.now()))
-        elif part:
+        elif part:  # add her, and notify her
             application = session.get_one(Application, row_id)
             person = accounts.get_person_entity(session, person_id)
             add_collaborator(session, actor, application, person, WriterPart(part))
@@ -53,17 +53,17 @@ class _CollaboratorSlot:
 def list_duties() -> list[Duty]:
     return [
         Duty(
-            "applications",
-            "Ansökningar och insatser",
-            select_live_collaborations,
-            lambda row: PanelLink(row.name or "Ansökan utan namn", f"/ansokningar/{row.row_id}/byt-kontakt"),
-            Collaborator.person_id,
-            "Den som tar över får ett meddelande. Öppna en rad för att bjuda in en ny kontakt.",
+            key="applications",
+            heading="Ansökningar och insatser",
+            select_open=select_live_collaborations,
+            describe=lambda row: PanelLink(row.name or "Ansökan utan namn", f"/ansokningar/{row.row_id}/byt-kontakt"),
+            column=Collaborator.person_id,
+            advice="Den som tar över får ett meddelande. Öppna en rad för att bjuda in en ny kontakt.",
             slot=_CollaboratorSlot(),
             subject=Application,
-            top_part=WriterPart.SUBMIT,
-            outcomes=(Outcome.WAIT, Outcome.KEEP),  # an application must keep somebody who can submit
+            top_part=WriterPart.SUBMIT,  # this role replaces any that the successor already has
+            outcomes=(Outcome.WAIT, Outcome.KEEP),  # not DROP: an application needs a person who can submit
             needs_login=True,
-            is_by_seat=False,
+            is_by_seat=False,  # being a contact person does not depend on having a seat
         )
     ]

@@ -38,10 +38,11 @@ def format_cell(question: Field, answers: Answers) -> str:
     value = answers.get(question.name)
     if value is None:
         return ""
-    if question.name == "ore":
+    if question.name == "ore":  # an amount is stored in öre and printed in kronor
         return format_kronor(value, unit=False)
     if question.choices or isinstance(value, list):
-        return ", ".join((question.choices or {}).get(key, key) for key in list_chosen(question, answers))
+        labels = question.choices or {}
+        return ", ".join(labels.get(key, key) for key in list_chosen(question, answers))
     return str(value)
 
 
@@ -70,7 +71,7 @@ def _format_column(question: Field, column: Field, row: Answers) -> str:
 
 def describe_answer(question: Field, answers: Answers) -> str:
     """Return a whole answer as text, for comparing on a page."""
-    if question.fields:
+    if question.fields:  # a table, whose fields are its columns
         return "\n".join(" · ".join(filter(None, row.cells)) for row in list_printed_rows(question, answers))
     if question.sort is FieldType.TEXT:
         return RichText.from_blocks(read_running_text(question, answers).blocks)

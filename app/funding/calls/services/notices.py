@@ -50,10 +50,12 @@ def describe_affected_people(session: Session, applications: Iterable[Applicatio
             drafts += 1
         else:
             sent += 1
-        for person in notifications.list_recipients(session, application) or [notifications.Recipient("", "")]:
+        # An application without contacts gets a blank one, so that its title is listed under ``by_hand``.
+        contacts = notifications.list_recipients(session, application) or [notifications.Recipient("", "")]
+        for person in contacts:
             name = f"{person.name} ({application.title})" if person.name else application.title
             people.append(notifications.Recipient(name, person.email))
-        answered = reviewers.find_answered(session, application)
+        answered = reviewers.find_answered(session, application)  # the members that have given an opinion
         members.update(answered.members)
         people += answered.people
     counts = (
@@ -77,10 +79,10 @@ def keep_earlier_terms(session: Session, call: Call, before: CallTerms) -> None:
     """Store the terms from before a change for each application that it concerns."""
     today = clock.today()
     for application in list_affected_applications(session, call.id):
-        if compare_with_call(application, before, today):
+        if compare_with_call(application, before, today):  # falsy if nothing has changed for this application
             earlier = EarlierCall(application=application, changed_on=today, **asdict(before))
             # A draft that is too late both before and after the change needs no notice.
-            earlier.is_settled = _has_lapsed(application, before, today) and _has_lapsed(application, call.terms, today)
+            earlier.is_settled = _is_overdue(application, before, today) and _is_overdue(application, call.terms, today)
             session.add(earlier)
     session.flush()
     unnotified = map_unnotified_changes(session, call.id)
@@ -88,7 +90,8 @@ def keep_earlier_terms(session: Session, call: Call, before: CallTerms) -> None:
         earlier.is_settled = earlier.application not in unnotified  # the change was undone before a notice was sent
 
 
-def _has_lapsed(application: Application, terms: CallTerms, today: date) -> bool:
+def _is_overdue(application: Application, terms: CallTerms, today: date) -> bool:
+    """Return whether an applicant's own draft, not one that the office types in, has missed the last day."""
     last_day = compute_last_day(terms.closes_on, application.reopened_until)
     is_applicants_draft = application.state is ApplicationState.DRAFT and not application.on_paper
     return is_applicants_draft and last_day is not None and last_day < today
@@ -99,7 +102,7 @@ def _list_unsettled(session: Session, call_id: int | None) -> list[EarlierCall]:
 
 
 def map_unnotified_changes(session: Session, call_id: int | None = None) -> dict[Application, CallChanges]:
-    """Map the applications of one call, or of all, to the changes that their people have not been notified of."""
+    """Map the applications of one call, or of all, to the changes that still await a notice."""
     changes: dict[Application, CallChanges] = {}
     for earlier in _list_unsettled(session, call_id):
         if earlier.application not in changes:

@@ -1,4 +1,4 @@
-"""E-mail the applicant when a court has stayed or annulled the decision, and when that is lifted."""
+"""Subscribers to the appeal hooks that e-mail an applicant when a court's stay or annulment begins or is lifted."""
 
 from sqlalchemy.orm import Session
 
@@ -16,7 +16,7 @@ def list_recipient_names(session: Session, case_id: int) -> list[str]:
 def on_hold_changed(session: Session, case_id: int, hold: Doubt | None) -> None:
     """Queue the e-mail. ``hold`` is the court's stay or annulment, or None when that has been lifted."""
     application = queries.find_application_for_case(session, case_id)
-    if application is None:
+    if application is None:  # the case is about something else
         return
     email = render_email(
         "funding/casework/email/court.txt",

@@ -1,6 +1,8 @@
 """Register an application that came as a file or by e-mail, in one transaction.
 
 The file itself is the application. The office types only the facts that lists, the decision and the agreement need.
+``Received`` has the files, ``Registration`` the typed facts, and ``Routing`` the next step that the office chose. The
+application passes through the same steps as one that is sent on the web: draft, answers, case, submission.
 """
 
 from sqlalchemy.orm import Session
@@ -31,7 +33,7 @@ from app.kernel.database import db, secrecy
 def register_file(
     session: Session, *, actor: Actor, received: Received, registration: Registration, routing: Routing
 ) -> Application:
-    """Create the application with its case, mark it as complete, and send it on.
+    """Create the application with its case, mark it as complete, and pass it to a group, an agenda or a §.
 
     Raises:
         AnswersRefused: with paths that begin with the page's key.
@@ -58,6 +60,7 @@ def register_file(
 
 
 def _create_draft(session: Session, actor: Actor, registration: Registration) -> Application:
+    """Create a new application or, with ``extends_id``, one that asks to extend or change an existing grant."""
     if registration.extends_id is None:
         return drafts.create_draft(session, actor=actor, call_id=registration.call_id, on_paper=True, as_file=True)
     current = db.or_404(find_in_force(session, registration.extends_id))
@@ -91,7 +94,7 @@ def save_answers(session: Session, actor: Actor, application: Application, regis
             )
         except AnswersRefused as refusal:
             faults += [AnswerError((key, *fault.path), fault.code, fault.text) for fault in refusal.faults]
-    if not faults:
+    if not faults:  # every page is valid by itself, so check for what would block a submission
         blockers = submissions.check_answers(session, application).blockers
         faults = [AnswerError((each.section, each.field), each.code, each.text) for each in blockers]
     if faults:
@@ -104,7 +107,7 @@ def _open_case(session: Session, actor: Actor, application: Application, registr
         raise DomainError("registering.late", field="late_reason")
     submissions.open_case(session, actor, application, registration.received_on)
     session.flush()
-    if registration.provision:
+    if registration.provision:  # the office has named a legal provision that makes the case confidential
         mark = Confidentiality(registration.provision, get_association(session).name, clock.today())
         register_marks.mark_case(session, actor=actor, case_id=queries.get_case_id(application), serial=None, mark=mark)
 

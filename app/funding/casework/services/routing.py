@@ -1,4 +1,8 @@
-"""Send a newly registered application to a group, an agenda or a §."""
+"""Take the next step for an application that the office has just registered from a file or an e-mail.
+
+On the same form (``Routing``), the office can record a position that a preparatory group has already taken, and choose
+where the application goes: to a group, onto a board meeting's agenda, or into a § of minutes that already exist.
+"""
 
 from sqlalchemy.orm import Session
 
@@ -34,13 +38,14 @@ def send_on(session: Session, actor: Actor, application: Application, routing: R
     if routing.meeting_id is None:
         return
     session.flush()
-    meeting, case_id = get_meeting(session, routing.meeting_id), get_case_id(application)
+    meeting = get_meeting(session, routing.meeting_id)
+    case_id = get_case_id(application)
     arrived_on = clock.local_date(db.require(application.submitted_at))
-    if routing.paragraph_id and arrived_on > meeting.held_on:
+    if routing.paragraph_id and arrived_on > meeting.held_on:  # the § cannot have dealt with it
         raise DomainError("registering.after_meeting", field="received_on", day=str(meeting.held_on))
     if routing.paragraph_id:
         set_case(session, actor=actor, meeting=meeting, paragraph_id=routing.paragraph_id, case_id=case_id)
-    elif routing.item_id:
+    elif routing.item_id:  # the agenda already has an item for it
         link_matter(session, actor=actor, meeting=meeting, item_id=routing.item_id, case_id=case_id)
     elif is_proposed:  # the hook puts the application on the meeting's agenda, as a new item
         register_hooks.matter_called(session, actor, case_id, meeting.id)
@@ -94,7 +99,7 @@ def _propose_grant(session: Session, actor: Actor, application: Application, rou
     """
     if routing.writes_proposal or (routing.position and routing.position.stance is not Stance.GRANT):
         return False
-    ruling = draft_proposal(None, list_applied_lines(session, application.id))
+    ruling = draft_proposal(None, list_applied_lines(session, application.id))  # with no position, all is granted
     if routing.item_id:
         clauses = get_item(session, meeting_id=db.require(routing.meeting_id), item_id=routing.item_id).free_texts
         if contradicts_full_grant(clauses, proposals.to_matter_ruling(session, application, ruling)):

@@ -1,4 +1,9 @@
-"""The names of initiatives: which are public, and which are confidential wherever they are copied."""
+"""Queries for which initiatives may be named in public, and which names must be hidden wherever they occur.
+
+An initiative is either an own project, or rests on one or more applications with signed agreements: the first, and any
+extensions. If one of them is confidential, or its name is masked in the published minutes ("unnamed"), then all the
+initiative's names are secret, including former ones.
+"""
 
 from collections.abc import Collection, Sequence
 from datetime import date
@@ -98,16 +103,17 @@ def _list_names(session: Session, statement: Statement | BoundStatement) -> froz
 
 
 def _select_names(is_secret: ColumnElement[bool], own_ids: Select[int]) -> Statement:
-    """Select the names of matching grants, their initiatives and related applications, and of some own projects."""
-    application, signed = models.Application, select_signed_applications()
+    """Select the names of secret applications, of their initiatives and related applications, and of own projects."""
+    application = models.Application
+    signed = select_signed_applications()
     secret = select(application.id, application.name).where(is_secret).cte()  # so that the links are followed once
     secret_ids = select(signed.c.initiative_id).where(signed.c.application_id.in_(select(secret.c.id)))
-    their_applications = select(signed.c.application_id).where(signed.c.initiative_id.in_(secret_ids))
+    related_application_ids = select(signed.c.application_id).where(signed.c.initiative_id.in_(secret_ids))
     return union_all(
         select(Initiative.name, Initiative.former_names).where(
             Initiative.id.in_(secret_ids) | Initiative.id.in_(own_ids)
         ),
-        select(application.name, null()).where(application.id.in_(their_applications)),
+        select(application.name, null()).where(application.id.in_(related_application_ids)),
         select(secret.c.name, null()),
     )
 
@@ -127,13 +133,14 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
 
     The statement is a UNION of applications and own projects. ``place`` is the row's id, used only for sorting.
     """
-    application, signed = models.Application, select_signed_applications()
+    application = models.Application
+    signed = select_signed_applications()
     first = aliased(application)  # the application that the initiative began with
-    secret = secrecy.select_provisions(Case)
+    secret = secrecy.select_provisions(Case)  # the confidential cases, each with its legal provision
     provision = func.coalesce(secret.c.provision, "").label("provision")
     is_wanted = Case.number == case_number if case_number else secret.c.id.is_not(None)
     # An own project had its name before it got a case, so it is selected like an imported grant: ``created_at`` is
-    # NULL, ``moved_in`` is true and ``extends_id`` is NULL.
+    # NULL, ``moved_in`` (imported) is true and ``extends_id`` is NULL.
     own_projects = (
         select(Initiative.name, Initiative.name, Case.number, provision, Case.opened_on)
         .add_columns(null(), true(), null(), Initiative.id, Initiative.former_names)

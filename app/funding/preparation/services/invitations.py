@@ -20,7 +20,10 @@ from app.kernel.mail.outbox import OutboxMessage
 
 
 def _build_event(meeting: GroupMeeting, title: str, *, is_cancelled: bool, advice: str = "") -> Event:
-    """Build the event. It has neither the agenda nor a personal link, since calendars are often shared."""
+    """Build the event. It has neither the agenda nor a personal link, since calendars are often shared.
+
+    ``is_cancelled`` is also true for a recipient who is no longer summoned to a meeting that still takes place.
+    """
     event = Event()
     event.add("uid", meeting.calendar_uid)
     event.add("sequence", meeting.calendar_sequence)
@@ -53,7 +56,8 @@ def add_invitation(
     if is_invited:
         # Ask for a reply only if it will reach Klubba's inbox.
         takes_replies = reads_mail_to(meeting.calendar_organiser) and not is_cancelled
-        rsvp = "TRUE" if takes_replies and find_respondent(session, meeting, addresses=[message.recipient]) else "FALSE"
+        wants_reply = takes_replies and find_respondent(session, meeting, addresses=[message.recipient])
+        rsvp = "TRUE" if wants_reply else "FALSE"
         event.add("attendee", f"mailto:{message.recipient}", parameters={"PARTSTAT": "NEEDS-ACTION", "RSVP": rsvp})
     if is_cancelled:
         message.calendar_method = "CANCEL"

@@ -1,4 +1,4 @@
-"""List the recipients of a preparatory group's summons and notes, and check their personal links (rules O3, GDPR)."""
+"""List the recipients of a preparatory group's summons and notes, and check their login-free links (rules O3, GDPR)."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ from app.kernel.core import clock
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
-PATH = "/svara/grupp"  # the proxy does not log /svara/
+PATH = "/svara/grupp"  # the proxy does not log paths under /svara/, so the tokens stay out of its log
 _LINK_TERM = timedelta(days=60)  # a link works this long after the meeting, or after a later sending
 
 
 def list_recipients(session: Session, meeting: GroupMeeting) -> list[Recipient]:
-    """List the guests and today's group, or for a consultation the member organisations.
+    """List the guests, and the group's current members or, for a medlemssamråd, the member organisations.
 
     A recipient who may not be e-mailed gets an empty address.
     """
@@ -71,9 +71,10 @@ def resolve_link(session: Session, token: str) -> GroupRecipient | None:
     recipient = summons_queries.find_recipient(session, hash_token(token))
     if recipient is None:
         return None
-    if (user := find_user_by_email(session, recipient.email)) and user.closed_at:
+    user = find_user_by_email(session, recipient.email)
+    if user and user.closed_at:
         return None
-    meeting = recipient.sending.meeting
+    meeting = recipient.sending.meeting  # a sending is one mailing of the summons or the notes
     last_day = max(meeting.held_on, clock.local_date(recipient.sending.sent_at)) + _LINK_TERM
     is_summoned = recipient.email in map_names(list_recipients(session, meeting))
     return recipient if is_summoned and clock.today() <= last_day else None
@@ -86,7 +87,7 @@ def list_findings(session: Session, uploads: Iterable[FileVersion]) -> list[File
 
 
 def list_withheld(session: Session, uploads: Sequence[FileVersion]) -> set[str]:
-    """Return the checksums of the files that are read only after logging in."""
+    """Return the checksums of the files that need a login: confidential ones, and those with unapproved findings."""
     secret = list_marked_files(session, [file.sha256 for file in uploads])
     return secret | {finding.sha256 for finding in list_findings(session, uploads)}
 

@@ -47,9 +47,10 @@ class ReportedCosts:
 
 
 class ClaimedCost(NamedTuple):
-    """A cost that was refused with a repayment claim, as release 1.0.0 did, and not in a statement.
+    """A cost that was refused by a repayment claim, and not in a statement.
 
-    The claim names only the year, so the line is a guess.
+    Release 1.0.0 had no statements. It stored a refused amount only on the claim, with its year but without its budget
+    line, so ``line`` is a guess.
     """
 
     line: Line
@@ -59,7 +60,10 @@ class ClaimedCost(NamedTuple):
 
 
 def count_claimed_cost(disallowed: int, standing: int, repaid: int) -> int:
-    """Return how much of a claim's disallowed costs count. ``standing`` is its amount, or 0 if it is withdrawn."""
+    """Return how much of a claim's ``disallowed`` costs still count as refused.
+
+    That is at most the amount still claimed (``standing``, 0 if the claim is withdrawn) or, if more, the amount repaid.
+    """
     return min(disallowed, max(standing, repaid))
 
 
@@ -70,7 +74,7 @@ def place_claimed_cost(ore: int, limits_by_preference: Iterable[Mapping[Line, in
         for line, limit in limits.items():
             unplaced = ore - placed.total()
             placed[line] += max(min(limit - placed[line], unplaced), 0)
-    return +placed
+    return +placed  # the unary plus drops the lines that got nothing
 
 
 class EarlierStatement(NamedTuple):
@@ -92,7 +96,8 @@ class CostQuestion:
 
     @property
     def label(self) -> str:
-        return f"{self.line[0]} {self.line[1]}"
+        cost_name, year = self.line
+        return f"{cost_name} {year}"
 
     @property
     def proposal(self) -> Refusal | None:
@@ -100,7 +105,7 @@ class CostQuestion:
         if self.stated or not self.earlier:
             return self.stated
         for _, reported, refusal in reversed(self.earlier):
-            if reported is None:
+            if reported is None:  # it comes from a claim, so there is no amount to compare with
                 break
             if self.reported == reported:  # the owner reports the refused cost again
                 return refusal
@@ -110,7 +115,7 @@ class CostQuestion:
 
 
 def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Line, Refusal]) -> None:
-    """Refuse a statement that skips an earlier refusal, exceeds the report or lacks a reason."""
+    """Refuse a statement that skips an earlier refusal, exceeds the report, lacks a reason or has a personnummer."""
     if statement.keys() - {question.line for question in questions}:
         raise DomainError("report.changed")
     for question in questions:
@@ -134,20 +139,23 @@ def validate_nothing_after(
     """Refuse to accept costs for the years after an early end. A report sent before the end may state such costs."""
     for question in questions:
         refusal = statement.get(question.line) or question.stated or Refusal(0)
-        if question.line[1] > last_day.year and question.reported > refusal.ore:
+        _, year = question.line
+        if year > last_day.year and question.reported > refusal.ore:
             field = name_amount(question.line)
             raise DomainError("report.cost_after_end", field=field, line=question.label, day=last_day)
 
 
 def name_amount(line: Line) -> str:
     """Return the name of the form field for a line's refused amount."""
-    return f"refused-{line[1]}-{_hash_text(line)}"
+    cost_name, year = line
+    return f"refused-{year}-{_hash_text(cost_name)}"
 
 
 def name_reason(line: Line) -> str:
     """Return the name of the form field for a line's reason."""
-    return f"refusal-{line[1]}-{int(_hash_text(line), 16)}"
+    cost_name, year = line
+    return f"refusal-{year}-{int(_hash_text(cost_name), 16)}"
 
 
-def _hash_text(line: Line) -> str:
-    return sha256(line[0].encode()).hexdigest()[:10]
+def _hash_text(text: str) -> str:
+    return sha256(text.encode()).hexdigest()[:10]

@@ -1,4 +1,4 @@
-"""The results and costs of a running grant, for those who judge an application to extend or change it."""
+"""Summarize a running grant's results and costs, for the reviewers of an application to extend or change it."""
 
 from sqlalchemy.orm import Session
 
@@ -21,7 +21,8 @@ from app.kernel.text.swedish import format_day
 def describe_results_so_far(session: Session, application: Application) -> list[str]:
     """Return paragraphs from the accepted reports; none unless an undecided application continues a grant.
 
-    They are read without a login and among the board's papers, so the counts are the public ones (rules SMALL, O3).
+    The text is read without a login and in the board's documents, so it has only the public figures, which hide small
+    groups of people (rules SMALL, O3).
     """
     if application.extends_id is None or application.state not in UNDECIDED:
         return []
@@ -30,11 +31,12 @@ def describe_results_so_far(session: Session, application: Application) -> list[
         return []
     schedule = get_schedule(session, initiative)
     balance = read_balance(session, initiative)
+    # An application to change the initiative's owner also gets the balance that the new owner takes over.
     handover = [balance.handover_sentence] if application.topic is Topic.OWNER else []
     if not schedule.accepted:
         return ["Ingen godkänd rapport om insatsen är registrerad.", *handover]
     totals = compute_public_results(session, schedule, least=get_charter(session).smallest_group)
-    if totals is None:
+    if totals is None:  # the reports are confidential
         return ["Insatsens rapporter har en sekretessmarkering och återges inte här."]
     return [
         f"De godkända rapporterna avser tiden från {format_day(totals.since)} till {format_day(totals.until)}.",
@@ -62,7 +64,7 @@ def _describe_results(totals: InitiativeResults) -> list[str]:
     if totals.attended:
         paragraphs.append(f"Utbildningar och andra aktiviteter har haft {totals.attended} deltagare.")
     for goal in totals.goals:
-        if goal.verdict:  # the owner's comment and the value may identify a few people
+        if goal.verdict:  # the owner's comment and the measured value are left out, since they may identify people
             text = mask_personal_numbers(goal.text).rstrip(".")
             paragraphs.append(f"Mål: {text}. Bedömning: {VERDICT_WORDS[goal.verdict].lower()}.")
     return paragraphs

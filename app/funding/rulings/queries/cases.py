@@ -1,4 +1,4 @@
-"""The cases that a § on an application or a grant belongs in."""
+"""Lists the cases of applications and grants, so that other packages can recognise a § that concerns one of them."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -16,7 +16,7 @@ def list_funding_cases(session: Session) -> list[FundingCase]:
         select(Application.case_id, Case.number, Application.name, Application.state, Application.outcome)
         .add_columns(Application.submitted_at, Application.decided_on, Application.declined_on, Application.moved_in)
         .join(Case, Case.id == Application.case_id)
-        .where(Case.struck_at.is_(None))
+        .where(Case.struck_at.is_(None))  # not voided
         .order_by(Application.id)
     )
     return [

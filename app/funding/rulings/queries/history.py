@@ -31,7 +31,7 @@ class Event:
     entered_at: datetime
     sentence: str
     detail: str = ""
-    round: Preparation | None = None  # of a position, or of opinions that led to none
+    round: Preparation | None = None  # the group's preparation that the event ends; None for a completion or referral
     is_referral: bool = False
 
     @property
@@ -112,11 +112,11 @@ def _iter_completions(session: Session, applications: Collection[Application]) -
     if not completed:
         return
     requests = session.scalars(select(CompletionRequest).where(CompletionRequest.application_id.in_(completed)))
-    answer_versions = {(request.application_id, request.answer_number) for request in requests}
+    requested_versions = {(request.application_id, request.answer_number) for request in requests}
     for application in completed.values():
         for before, after in pairwise(application.submissions):
-            if (application.id, after.number) not in answer_versions and before.sha256 == after.sha256:
-                continue  # an e-mail that was taken for the answer by mistake
+            if (application.id, after.number) not in requested_versions and before.sha256 == after.sha256:
+                continue  # nothing changed: an e-mail was mistaken for the answer to a request for completion
             if after.is_correction and before.applied_years == after.applied_years:
                 continue  # the office corrected something other than an amount
             if all(version.is_known_to_groups for version in application.submissions[1 : after.number]):
@@ -124,7 +124,8 @@ def _iter_completions(session: Session, applications: Collection[Application]) -
             sentence = "Kansliet rättade en felregistrering." if after.is_correction else "Ansökan kompletterades."
             amount = "Det registrerade beloppet" if after.is_correction else "Det sökta beloppet"
             if before.applied_ore != after.applied_ore:
-                old, new = describe_applied_amount(before.applied_ore), describe_applied_amount(after.applied_ore)
+                old = describe_applied_amount(before.applied_ore)
+                new = describe_applied_amount(after.applied_ore)
                 sentence += f" {amount} ändrades från {old} till {new}."
             elif before.applied_years != after.applied_years:
                 sentence += " Fördelningen mellan åren ändrades."
