@@ -1,4 +1,4 @@
-"""Links that one package shows on the pages of another."""
+"""A link as plain data, so that one package can list its pages on another's page without being imported by it."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class PanelLink:
-    """A link to a document or page. ``state`` and ``kind`` are the label and icon of status_tag."""
+    """A link to a document or page. ``state`` and ``kind`` give the text and icon of a status tag beside it."""
 
     text: str
     href: str

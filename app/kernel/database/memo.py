@@ -26,7 +26,7 @@ def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
 
 
 def preload(session: Session, name: str, values_by_id: Mapping[int, object]) -> None:
-    """Give :func:`memoize` what one statement has read for many rows, under the keys "<name> <id>"."""
+    """Fill the cache for many rows at once, under the keys "<name> <id>". A session without a cache is unaffected."""
     session.info.get("remembered", {}).update({f"{name} {key}": value for key, value in values_by_id.items()})
 
 
@@ -46,7 +46,7 @@ def memoizing(session: Session) -> Iterator[None]:
 
 @contextmanager
 def batch(session: Session) -> Iterator[None]:
-    """Mark a series of like writes within one transaction, for ``memoize_in_batch``."""
+    """Enclose a series of similar writes in one transaction, during which ``memoize_in_batch`` keeps its results."""
     session.info["batch"] = {}
     try:
         yield
@@ -55,7 +55,7 @@ def batch(session: Session) -> Iterator[None]:
 
 
 def memoize_in_batch(session: Session, key: str, load: Callable[[], R]) -> R:
-    """As ``memoize``, but also once for a whole ``batch``. Only for what no batch's writes can change."""
+    """As ``memoize``, but also once for a whole ``batch``. The batch's writes must not affect the result."""
     cache = session.info.get("batch")
     if cache is None:
         return memoize(session, key, load)

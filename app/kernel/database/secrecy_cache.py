@@ -21,7 +21,7 @@ import sqlalchemy as sa
 from sqlalchemy import Connection, Engine, event
 
 MARKER = "/* secret rows */"
-"""Stands in the SQL of a statement with a placeholder, so that the parameters of the others need not be searched."""
+"""An SQL comment in every statement that has a placeholder, so that no other statement's parameters are searched."""
 _KEY = "secret rows"
 _serials = count()
 # Includes the transaction's id once it has written, so that no later transaction reuses rows that may be rolled back.
@@ -30,13 +30,13 @@ _SELECT_SNAPSHOT = "SELECT concat(pg_current_snapshot(), ' ', pg_current_xact_id
 
 class SecretRow(NamedTuple):
     id: int
-    provision: str
-    mark_table: str
+    provision: str  # the legal provision that makes the row secret
+    mark_table: str  # with ``mark_id``, the row that has the confidentiality mark
     mark_id: int
 
 
 class Query:
-    """SQL that selects a kind and a ``SecretRow`` for every secret row of the ``kinds``."""
+    """SQL that selects (kind, *SecretRow) for every secret row of the ``kinds``. A kind is a type of row."""
 
     def __init__(self, sql: str, kinds: frozenset[str]) -> None:
         self.sql = sql
@@ -93,7 +93,7 @@ def _clear_on_write(connection: Connection, _cursor: Any, _sql: str, _values: An
     table = statement.table if isinstance(statement, sa.Insert | sa.Update) else None
     if isinstance(table, sa.Table) and table.name not in cache.sql_words:
         return
-    # All else counts: a DELETE may cascade, a savepoint may be rolled back, and plain SQL may do anything.
+    # Anything else clears the cache: a DELETE may cascade, a savepoint may be rolled back, raw SQL may do anything.
     del connection.info[_KEY]
 
 

@@ -11,8 +11,8 @@ from collections.abc import Mapping
 class AddedFields:
     """Fields that a form gained after its first release.
 
-    ``along_with`` names a text field that was added no earlier. A submission that has it comes from a page with these
-    fields too.
+    ``along_with`` names a text field from the same or a later release. Browsers always submit a text field, so its
+    presence proves that the page had these fields too, even if the page has no ``known_fields``.
     """
 
     def __init__(self, *names: str, along_with: str = "") -> None:

@@ -1,4 +1,4 @@
-"""Ask the sender to review outgoing text that matches something confidential, and carry the answer (rule O3).
+"""Makes the sender of an e-mail confirm any text in it that matches something confidential (rule O3).
 
 A service raises ``UnreviewedTextError``, and the form shows the findings with a checkbox. When the form is submitted
 again, the answer is stored on the database session, so that the services between the form and the check need no
@@ -26,7 +26,7 @@ class UnreviewedTextError(DomainError):
 
 
 class Answer(NamedTuple):
-    """Who has reviewed the findings with these keys."""
+    """The confirmation: ``actor`` has reviewed the findings with these keys. The default confirms nothing."""
 
     actor: Actor | None = None
     keys: Collection[str] = ()

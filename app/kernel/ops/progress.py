@@ -21,7 +21,7 @@ class Progress(Protocol):
 
 
 def ignore_progress(step: str, done: int = 0, total: int = 0) -> None:
-    """Stand in for a caller that shows nothing."""
+    """A ``Progress`` that shows nothing."""
 
 
 second_display: ContextVar[Progress] = ContextVar("second_display", default=ignore_progress)
@@ -49,11 +49,11 @@ def _format_line(step: str, done: int, total: int) -> str:
 
 
 class _Terminal:
-    """Writes each count over the one before."""
+    """Shows a step on one line, which each new count overwrites."""
 
     def __init__(self, stream: TextIO) -> None:
         self._stream = stream
-        self._open_step = ""
+        self._open_step = ""  # the step whose line has no newline yet
 
     def __call__(self, step: str, done: int = 0, total: int = 0) -> None:
         if step != self._open_step:
@@ -71,18 +71,18 @@ class _Terminal:
 
 
 class _Log:
-    """Writes a few whole lines."""
+    """Writes a line when the step or its quarter changes, or after a silence, since a log cannot be overwritten."""
 
     def __init__(self, stream: TextIO) -> None:
         self._stream = stream
-        self._written = ("", 0)
+        self._last_step_and_part = ("", 0)
         self._written_at = 0.0
 
     def __call__(self, step: str, done: int = 0, total: int = 0) -> None:
-        reached = (step, done * _LOG_PARTS // total if total else 0)
+        step_and_part = (step, done * _LOG_PARTS // total if total else 0)
         now = time.monotonic()
-        if reached != self._written or now - self._written_at >= _LOG_SILENCE:
+        if step_and_part != self._last_step_and_part or now - self._written_at >= _LOG_SILENCE:
             self._stream.write(f"{_format_line(step, done, total)}\n")
             self._stream.flush()
-            self._written = reached
+            self._last_step_and_part = step_and_part
             self._written_at = now

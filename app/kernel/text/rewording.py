@@ -218,7 +218,7 @@ def reword(text: RichText, lines: Sequence[str], *, has_all_labels: bool = False
             continue
         new_text = new[new_index]
         line = _edit_line(old_line, new_text) if old_line else None
-        if line is None:
+        if line is None:  # it is added, or has become another kind of line; its group must differ from all others
             below = next((old[index] for index, _ in pairs[position:] if index is not None), None)
             line = _add_line(new_text, above, below, group=len(text.normalized) + position)
         label = _LABEL.match(new_text)
@@ -238,7 +238,7 @@ def _edit_line(line: _Line, text: str) -> _Line | None:
     is_relabelled = bool(_LABEL.match(text)) != bool(_LABEL.match(line.text))
     if (is_relabelled and not line.is_row) or ("\t" in text) != ("\t" in line.text):
         return None
-    if "; " in line.text and "; " not in _to_text(line.letters):  # line breaks between the figures of a cell
+    if "; " in line.text and "; " not in _to_text(line.letters):  # ``line.text`` shows a break between figures as "; "
         text = re.sub(r"(?<=[0-9]); ", BREAK, text)
     if line.is_item:
         text = text.removeprefix(ITEM)
@@ -259,8 +259,9 @@ def _edit_letters(letters: Sequence[Letter], text: str) -> Iterator[Letter]:
             for index in olds:
                 yield from old[index]
             continue
-        models = old[olds.start : olds.stop] or old[max(olds.start - 1, 0) : olds.start + 1]
-        formats = {marks for token in models for _, marks in token}
+        replaced = old[olds.start : olds.stop]
+        neighbours = old[max(olds.start - 1, 0) : olds.start + 1]
+        formats = {marks for token in replaced or neighbours for _, marks in token}
         new_format = formats.pop() if len(formats) == 1 else PLAIN
         yield from ((letter, new_format) for letter in "".join(new[news.start : news.stop]))
 
@@ -277,9 +278,9 @@ def _add_line(text: str, above: _Line | None, below: _Line | None, *, group: int
     if text.startswith(ITEM) or (_LABEL.match(text) and "\t" not in text):
         shape = next((line.shape for line in neighbours if line.kind == "punkt"), {})
         return _Line(_to_plain_letters(_unify_label(text).removeprefix(ITEM)), "punkt", shape, group)
-    if "\t" in text and parse_literal_table([text, text]):
+    if "\t" in text and parse_literal_table([text, text]):  # it could be a table's row, so it begins a new table
         return _Line(_to_plain_letters(text), "stycke", {"tabell": {"rubrikrad": False}}, group)
-    if above and below and above.group == below.group and not above.is_row:
+    if above and below and above.group == below.group and not above.is_row:  # it lies inside one block
         return replace(above, letters=_to_plain_letters(text), is_first=False)
     return _Line(_to_plain_letters(text), "stycke", {}, group)
 
@@ -299,7 +300,8 @@ def _renumber(pairs: Sequence[tuple[_Line | None, _Line | None]]) -> Iterator[_L
     for old, new in pairs:
         if old and old.is_item and "nummer" in old.shape:
             level, number = old.shape.get("niva", 0), old.shape["nummer"]
-            if last_old_number.get(level) != number - 1 and level != added_level:
+            old_list_restarts = last_old_number.get(level) != number - 1
+            if old_list_restarts and level != added_level:
                 next_number[level] = number
             last_old_number[level] = number
         added_level = None

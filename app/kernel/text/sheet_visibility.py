@@ -1,4 +1,4 @@
-"""Find the cells of an Excel workbook that a printout does not show: blacked out, or outside the print area."""
+"""Find the cells that an Excel file contains but a printout does not show: blacked out, or outside the print area."""
 
 import re
 from collections.abc import Sequence
@@ -19,18 +19,18 @@ def list_covered_styles(styles: etree._Element, theme: etree._Element) -> set[in
 
     palette = [colour.get("rgb") for colour in styles.iter("{*}rgbColor")] or COLOR_INDEX
     indexed = dict(enumerate(palette))
-    themed: dict[int, str | None] = {0: "FFFFFF", 1: "000000"}
+    theme_colours: dict[int, str | None] = {0: "FFFFFF", 1: "000000"}
     for index, name in enumerate(_THEME_ORDER):
         for colour in theme.iterfind(f"{{*}}themeElements/{{*}}clrScheme/{{*}}{name}/*"):
-            themed[index] = colour.get("lastClr") or colour.get("val")
+            theme_colours[index] = colour.get("lastClr") or colour.get("val")
 
     def measure_brightness(colour: etree._Element | None) -> float:
         """Resolve a theme, palette or RGB colour, and lighten or darken it by its tint."""
         if colour is None:
             return BLACK  # automatic
-        code = themed.get(int(colour.get("theme", -1))) or indexed.get(int(colour.get("indexed", -1)))
+        code = theme_colours.get(int(colour.get("theme", -1))) or indexed.get(int(colour.get("indexed", -1)))
         brightness = parse_brightness(code or colour.get("rgb")) or BLACK
-        tint = float(colour.get("tint", 0))
+        tint = float(colour.get("tint", 0))  # from -1 (black) to 1 (white)
         return brightness + tint * (WHITE - brightness if tint > 0 else brightness)
 
     fonts = {

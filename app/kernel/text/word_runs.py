@@ -1,4 +1,4 @@
-"""Turn the runs of a Word paragraph into text. All of Klubba's Word readers use this module.
+"""Turn the runs (stretches with one formatting) of a Word paragraph into text, for all of Klubba's Word readers.
 
 The sets below classify every element that ECMA-376 allows in a paragraph (CT_P) or a run (CT_R). Any other element is
 read as ``UNKNOWN_MARK``, so that no character vanishes silently and no two numbers join. Whether a run is hidden is for
@@ -59,10 +59,10 @@ def iter_runs(parent: etree._Element) -> Iterator[etree._Element]:
                 yield from ruby.iterfind(f"{W}rubyBase/{W}r")
                 yield from ruby.iterfind(f"{W}rt/{W}r")
         elif child.tag in _WRAPPERS:
-            if child.tag == previous_tag == f"{_MATH}oMath":
+            if child.tag == previous_tag == f"{_MATH}oMath":  # it is read as a line break between two equations
                 yield child
             yield from iter_runs(child)
-        elif child.tag not in _INVISIBLE and child.tag not in SKIPPED_TAGS:
+        elif child.tag not in _INVISIBLE and child.tag not in SKIPPED_TAGS:  # it is read as a placeholder or as unknown
             yield child
             if child.find(f"{W}r") is not None:
                 yield from iter_runs(child)
@@ -76,7 +76,8 @@ def read_run(run: etree._Element, style_font: str = "") -> str:
     font = get_font(run) or style_font
     text = "".join(_read_child(child, font) for child in run.iterchildren("*"))
     parent = run.getparent()
-    return f"[{text}]" if parent is not None and parent.tag == f"{W}rt" else text
+    is_ruby_text = parent is not None and parent.tag == f"{W}rt"
+    return f"[{text}]" if is_ruby_text else text
 
 
 def get_font(element: etree._Element) -> str:
@@ -115,7 +116,7 @@ def _read_child(element: etree._Element, font: str) -> str:
         text = translate_code(element.get(f"{W}char", ""), element.get(f"{W}font", font))
     elif tag == f"{W}fldChar":
         text = _read_form_field(element)
-    elif tag == f"{W}instrText":
+    elif tag == f"{W}instrText":  # a field's code, which is not printed
         text = UNKNOWN_MARK if _DRAWN_FIELD.match(element.text or "") else ""
     elif tag in {f"{W}drawing", f"{W}pict"}:
         text = "" if any(map(_is_floating, element.iterchildren("*"))) else PICTURE
@@ -124,7 +125,8 @@ def _read_child(element: etree._Element, font: str) -> str:
         children = alternatives[-1].findall("*") if alternatives else []
         text = "".join(_read_child(child, font) for child in children)
     else:
-        text = _CHARACTERS.get(tag) or _PLACEHOLDERS.get(tag, "[formel]" if tag.startswith(_MATH) else UNKNOWN_MARK)
+        fallback = "[formel]" if tag.startswith(_MATH) else UNKNOWN_MARK
+        text = _CHARACTERS.get(tag) or _PLACEHOLDERS.get(tag, fallback)
     return text
 
 
