@@ -1,4 +1,4 @@
-"""The attendance of a period, from signed minutes and from meetings that could not be held."""
+"""A period's attendance, as a basis for fees (arvoden): from signed minutes and meetings that could not be held."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -55,6 +55,6 @@ def _build_not_held_row(meeting: Meeting, attendance: Attendance) -> Row:
 
 
 def list_left_out(meetings: Sequence[Meeting]) -> list[Row]:
-    """Name the meetings whose minutes are not signed, so that nobody's arvode is forgotten."""
+    """List the meetings that are left out because their minutes are not signed, so that no fee is forgotten."""
     unsigned = (meeting for meeting in meetings if meeting.state not in ATTESTED and not meeting.not_held_cause)
     return [(meeting.held_on, meeting.body.name, "Ingår inte: saknar justerat protokoll") for meeting in unsigned]

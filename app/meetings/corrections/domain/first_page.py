@@ -47,8 +47,8 @@ class FirstPageChange:
     people: tuple[PersonChange, ...] = ()
     guest_name: str = ""
     guest_title: str = ""
-    place: str = ""
-    opened_at: str = ""  # ISO
+    place: str = ""  # here the venue, not a §'s position
+    opened_at: str = ""  # a time of day in ISO format
     closed_at: str = ""
 
     def to_json(self) -> dict[str, Any]:
@@ -84,7 +84,7 @@ def apply_change(facts: MinutesFacts, change: FirstPageChange) -> MinutesFacts:
     for person in change.people:
         attendees[person.index] = _correct_attendee(facts, person)
     if change.guest_name:
-        unused_id = -len(attendees)
+        unused_id = -len(attendees)  # the guest has no row, and stored ids are positive
         guest = Attendee(unused_id, unused_id, change.guest_name, Capacity.GUEST, title=change.guest_title)
         attendees.append(guest)
     return replace(
@@ -103,7 +103,7 @@ def _correct_attendee(facts: MinutesFacts, change: PersonChange) -> Attendee:
     if change.is_present is None:
         return person
     changes = list(person.changes)  # the minutes' own entries: arrivals, departures, recusals, service
-    if (change.first, change.last) == (1, facts.table.places):
+    if (change.first, change.last) == (1, facts.table.places):  # the whole meeting; ``places`` is the number of §§
         person = replace(person, present=change.is_present)
         outdated_kinds = _MOVEMENTS if change.is_present else {*_MOVEMENTS, ChangeKind.SERVING}
         changes = [earlier for earlier in changes if earlier.kind not in outdated_kinds]
@@ -130,8 +130,9 @@ def word_change(before: MinutesFacts, change: FirstPageChange) -> tuple[str, str
     if not was and not should_be:
         raise DomainError("correction.nothing_changed")
     for old, new in zip(before.attendees, after.attendees, strict=False):
+        # The page lists only ledamöter (``seated``) as absent, so any other absence must be spelled out.
         if not old.seated and before.table.ever_present(old) and not after.table.ever_present(new):
-            should_be += f"; Frånvarande: {new.name}"  # the page itself lists only absent ledamöter
+            should_be += f"; Frånvarande: {new.name}"
     return was or "(uppgift saknas)", should_be.removeprefix("; ")
 
 
@@ -142,8 +143,8 @@ def _check_person(before: MinutesFacts, after: MinutesFacts, change: PersonChang
     if not places:
         raise DomainError("correction.backwards", name=person.name)
     if change.is_present is False:
-        was_on_duty = any(before.attendees[change.index] in before.table.on_duty(place) for place in places)
-        if was_on_duty or (person.attests and not after.table.ever_present(person)):
+        was_chair_or_secretary = any(before.attendees[change.index] in before.table.on_duty(place) for place in places)
+        if was_chair_or_secretary or (person.attests and not after.table.ever_present(person)):
             raise DomainError("correction.signer_absent", name=person.name)
     if change.serves_for is not None and not any(person in after.table.servers(place) for place in places):
         raise DomainError("correction.seat_taken", name=person.name, regular=after.attendees[change.serves_for].name)
@@ -188,7 +189,7 @@ def restore_signed_names(facts: MinutesFacts, frozen: Mapping[str, Any]) -> Minu
     signed_names = {}
     for group, entries in _group_lines(facts).items():
         for entry, row in zip(entries, frozen.get(group, ()), strict=False):
-            if row["namn"] not in current_names:
+            if row["namn"] not in current_names:  # the person has been renamed since
                 signed_names[entry.person.id] = row["namn"]
     attendees = tuple(replace(person, name=signed_names.get(person.id, person.name)) for person in facts.attendees)
     return replace(facts, attendees=attendees)

@@ -22,7 +22,7 @@ class ParagraphText(Protocol):
 
 
 class ClosingText(NamedTuple):
-    """The § that gets the sentence, by its place in the list, and its texts with the sentence in them."""
+    """The index (``offset``) of the § that gets the sentence, and its texts with the sentence in them."""
 
     offset: int
     background: str
@@ -30,11 +30,11 @@ class ClosingText(NamedTuple):
 
 
 def place_closing(paragraphs: Sequence[ParagraphText], sentence: str) -> ClosingText:
-    """Put the sentence in an empty closing §, else last in the notes of the last §. There must be a §."""
+    """Put the sentence in the standard closing § if that is empty, else after the last §'s notes. There must be a §."""
     for offset, paragraph in enumerate(paragraphs):
         if paragraph.standing is StandingPart.CLOSING and not paragraph.background:
             return ClosingText(offset, sentence, paragraph.notes)
     last = paragraphs[-1]
-    if isinstance(last.notes, RichText):
+    if isinstance(last.notes, RichText):  # a str with formatting, which concatenation would lose; stycke is paragraph
         return ClosingText(len(paragraphs) - 1, last.background, last.notes.append({"stycke": sentence}))
     return ClosingText(len(paragraphs) - 1, last.background, f"{last.notes}\n{sentence}".strip())

@@ -31,7 +31,7 @@ def tick_presence(day: date) -> ViewResponse:
     meeting, facts = routes.load_writable_or_redirect(day)
     present_ids = set(request.form.getlist("present", type=int))
     changed_ids = set(request.form.getlist("changed", type=int))
-    if not changed_ids:
+    if not changed_ids:  # the form does not name them, so compare with the ticks that the page was shown with
         changed_ids = present_ids ^ set(request.form.getlist("was_present", type=int))
     if "paragraph" not in request.form:
         run_or_flash(attendance.mark_presence, meeting, marks=_list_marks(facts, changed_ids, present_ids))
@@ -51,7 +51,7 @@ def tick_presence(day: date) -> ViewResponse:
         )
         if not is_saved:
             continue
-        if paragraph.place == 1 and not from_start_id:  # a tick at the first § is a roll call
+        if paragraph.place == 1 and not from_start_id:  # a roll call, so the attendance needs no confirming at locking
             confirm_roll(require_actor(), facts)
         else:
             saved = queries.load_minutes(db.session(), meeting.id)

@@ -1,4 +1,4 @@
-"""Saves the private note beside a §, or moves it into the §'s text."""
+"""Saves a minute-writer's private note beside a §, or moves it into the §'s text. Autosave gets a JSON answer."""
 
 from datetime import date
 
@@ -17,10 +17,11 @@ from app.meetings.reader.routes.note_form import NoteForm
 @requires(WRITE_MINUTES)
 def save_rough_note(day: date, paragraph_id: int) -> web.ViewResponse:
     meeting, facts = routes.load_for_writer(day)
-    paragraph, actor = db.or_404(facts.paragraph(paragraph_id)), require_actor()
+    paragraph = db.or_404(facts.paragraph(paragraph_id))
+    actor = require_actor()
     form = NoteForm.of(rough_notes.map_notes(db.session(), facts, actor).get(paragraph_id))
     is_moved = request.form.get("do") == "move"
-    version = 0
+    version = 0  # of the saved note, for the next autosave; 0 if there is none
     if form.validate_on_submit():
         arguments = {"actor": actor, "meeting": meeting, "paragraph": paragraph, **form.service_kwargs}
         with form.catch_domain_errors(), db.transaction() as session:

@@ -1,4 +1,7 @@
-"""The page for choosing a stand-in, who signs the minutes in the place of a signer who cannot."""
+"""The page for choosing a stand-in, who signs the minutes in the place of a signer who cannot.
+
+Locked minutes name their signers. A change therefore locks them again as a new version, which everybody must sign.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ if TYPE_CHECKING:
 def replace_signer(day: date) -> ViewResponse:
     """Choose or remove the stand-in for the signer in the query argument ``person``. Without one, list the signers."""
     meeting, facts = routes.load_for_writer(day)
-    if meeting.state in ATTESTED:
+    if meeting.state in ATTESTED:  # too late: everybody has signed
         return redirect_to("signing.attestation", day=day)
     signer = _find_signer(facts, request.args.get("person", 0, type=int))
     if signer is None:
@@ -38,7 +41,7 @@ def replace_signer(day: date) -> ViewResponse:
     if versions:
         authorize(policies.RELOCK_MINUTES, meeting)
     form = StandInForm.of(facts, signer)
-    is_restoring = request.form.get("do") == "restore"
+    is_restoring = request.form.get("do") == "restore"  # remove the stand-in
     if is_restoring or form.validate_on_submit():
         service = stand_ins.restore_signer if is_restoring else stand_ins.replace_signer
         choice = {} if is_restoring else form.service_kwargs
@@ -75,7 +78,7 @@ def _render_signers(meeting: Meeting, facts: MinutesFacts) -> ViewResponse:
     version = queries.find_current_version(db.session(), meeting.id)
     links = []
     for signer in list_appointed_signers(facts):
-        if version is not None and version.signature_of(signer.person_id):
+        if version is not None and version.signature_of(signer.person_id):  # she has signed, and needs no stand-in
             continue
         stand_in = facts.attendee(facts.by_person(signer.person_id).signing_stand_in_id)
         links.append(

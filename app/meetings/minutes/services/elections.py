@@ -48,6 +48,8 @@ def record_office_election(
         raise DomainError("election.not_regular", field="attendance_id")
     clause = election_clause([person.name], office=office.word, first=first, last=last, term=term)
     add_clause(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, clause=clause)
+    # The facts are tied to a hash of the clause, so they stop counting if it is reworded. They replace any earlier
+    # ones for the same words.
     digest = digest_clause(clause)
     session.execute(delete(OfficeElection).filter_by(paragraph_id=paragraph_id, clause_digest=digest))
     session.add(

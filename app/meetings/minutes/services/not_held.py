@@ -1,6 +1,7 @@
 """Record that a meeting could not be held, for example for lack of a quorum, and undo that.
 
-The meeting is stored as cancelled with a cause. Any draft minutes are deleted, and its matters wait again.
+The meeting is stored as cancelled with a cause. Any draft minutes are deleted, and its matters are queued for a later
+meeting. A meeting whose state is in ``AGENDA_OPEN`` has not been opened, and so has no minutes.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     if meeting.held_on > clock.today() or (meeting.state in AGENDA_OPEN and meeting.hours.begins > clock.now()):
         return DomainError("not_held.ahead" if meeting.state in AGENDA_OPEN else "not_held.opened_ahead")
     if any(row.resumes_on for row in writing.list_adjournments(session, meeting.id)):
-        return DomainError("not_held.adjourned")
+        return DomainError("not_held.adjourned")  # adjourned to another day, so a part of it was held
     return None if meeting.state in AGENDA_OPEN else taking_back.find_obstacle(session, meeting)
 
 
@@ -54,7 +55,7 @@ def record_not_held(
 ) -> None:
     """Record why the meeting could not be held and who came, and requeue its matters. Nothing is sent.
 
-    ``came_ids`` are people's ids.
+    ``came_ids`` are people's ids. ``nothing_decided`` confirms that any decisions in the draft were never made.
 
     Raises:
         DomainError: from :func:`find_obstacle`; on ``note`` or ``came_ids``; as ``drop_minutes``.
@@ -86,7 +87,7 @@ def record_not_held(
         )
     meeting.not_held_cause = cause
     meeting.cancelled_because = note.strip()
-    planning.advance_calendar_sequence(session, meeting)
+    planning.advance_calendar_sequence(session, meeting)  # so that calendars notice the change
     session.add_all(attendees)
     item_ids = [item.id for item in carrying.list_own_items(session, meeting)]
     carrying.return_matters(session, actor=actor, meeting=meeting, item_ids=item_ids)
@@ -102,7 +103,7 @@ def _copy_as_present(row: Attendance) -> Attendance:
 
 
 def undo_not_held(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
-    """Return the meeting to before its opening; return the headings of items taken up elsewhere since.
+    """Restore the meeting as not yet opened. Return the headings of its items that other meetings have taken since.
 
     Raises:
         DomainError: ``not_held.not_recorded``; as ``reinstate_meeting``.

@@ -1,4 +1,4 @@
-"""Extract and render the text of uploaded annexes (ADR 19).
+"""Extract and render the text of uploaded annexes, so that a meeting's documents can be read as a web page (ADR 19).
 
 A file is parsed when it is first shown, and the result is cached in the process. Each page load has a time budget for
 parsing, so a page with many new files may need a reload to show every text.
@@ -51,7 +51,8 @@ def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileT
             return text
         is_tracked = bool(text and text.has_tracked_changes)
         copy = _read(_Source(pdf_sha256, files.PDF, deadline, is_tracked)) if pdf_sha256 else None
-        if text and copy and not (copy.has_covered_words or copy.has_scans or copy.is_cut or copy.problem):
+        is_nothing_covered = copy and not (copy.has_covered_words or copy.has_scans or copy.is_cut or copy.problem)
+        if text and is_nothing_covered:
             return text
         return copy
     return None
@@ -60,7 +61,7 @@ def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileT
 @lru_cache(maxsize=_CACHE_SIZE)
 def _read(source: _Source) -> FileText | None:
     if time.thread_time() > source.deadline:
-        raise TimeoutError
+        raise TimeoutError  # an OSError; unlike a result, it is not cached
     from app.documents.file_text import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
 
     text = documents.read_file(get_storage().get(source.sha256), source.media_type)

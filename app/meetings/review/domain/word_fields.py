@@ -3,6 +3,8 @@
 The template prints words around a stored line, such as "Beslut: " or "att", and Word keeps list labels outside the
 text. The surrounding words are found by locating the stored line within the printed one, and are then removed from
 the returned line. Lines are compared *folded*: with the spaces and hyphens that Word changes by itself normalised.
+
+*Printed* is the file as downloaded, *returned* as uploaded, and *today* the § as it is now. A ``Target`` is a field.
 """
 
 import re
@@ -39,8 +41,8 @@ def find_field_change(
     """Return the change that the pairs at these positions make to a field, or None if it cannot be applied there."""
     changed = [pairs[position] for position in positions]
     if target is Target.HEADING and (len(changed) > 1 or not changed[0].has_both):
-        return None
-    if all(pair.printed is None for pair in changed):
+        return None  # a heading is one line, which can only be reworded
+    if all(pair.printed is None for pair in changed):  # only added lines
         changed = _include_neighbour(versions, target, pairs, positions)
 
     before, after = [], []
@@ -49,11 +51,11 @@ def find_field_change(
         stored = versions.find_field(pair.printed).text
         if stored:
             before.append(stored)
-        if pair.returned is None:
+        if pair.returned is None:  # deleted
             continue
         old = versions.get_printed(pair.printed)
         new = versions.returned[pair.returned]
-        if target is Target.CLAUSE and versions.is_lead_in(new):
+        if target is Target.CLAUSE and versions.is_lead_in(new):  # "Styrelsen beslutar" is printed, not stored
             continue
         text = _read_line(versions.keys, target, stored, old, new, line_above)
         if target is Target.CLAUSE:
@@ -61,6 +63,7 @@ def find_field_change(
         after.append(text)
         line_above = old
 
+    # Give up if nothing changed, if a line could not be read (""), or if the old lines are not in the field just once.
     if before == after or not all(after) or replace_lines(versions.today.fields[target], before, after) is None:
         return None
     return FieldChange("\n".join(before), "\n".join(after))
@@ -125,7 +128,7 @@ def _classify_list(line: Line) -> tuple[str, int]:
 
 
 def _unfold(folded: str, original: str) -> str:
-    """Return a passage from ``fold_line`` with the dashes and spaces that it has in the original line."""
+    """Return a folded passage with the dashes and spaces that it has in the original line."""
     pattern = ""
     for sign in folded:
         if sign.isspace():

@@ -25,7 +25,7 @@ _ABOVE_HEADING = 3  # lines that a template may print between a §'s number and 
 class Heading(NamedTuple):
     paragraph_id: int
     label: str  # "§ 57"
-    words: str
+    words: str  # the heading's text
 
 
 class Section(NamedTuple):
@@ -76,7 +76,9 @@ class Keys:
         return "" if is_sentence else match[0]
 
     def strip_label(self, line: Line) -> str:
-        label, text = self.find_label(line), fold_line(line.text)
+        """Return the line's text without its § number, and without the page number that a table of contents adds."""
+        label = self.find_label(line)
+        text = fold_line(line.text)
         return _PAGE_NUMBER.sub("", text.removeprefix(label).strip()) if label else text
 
     def of(self, line: Line) -> str:
@@ -121,12 +123,13 @@ def _list_heading_lines(lines: Sequence[Line], texts: Sequence[str], heading: He
 
 def _iter_series(candidates: Sequence[Sequence[int]]) -> Iterator[dict[int, int]]:
     """Yield each pass that the file makes through the headings in order, as a map from heading index to line index."""
-    last = 0
+    last_line = 0
     while True:
         series = {}
         for heading_index, indexes in enumerate(candidates):
-            if later := [index for index in indexes if index > last]:
-                series[heading_index] = last = later[0]
+            if later := [index for index in indexes if index > last_line]:
+                last_line = later[0]
+                series[heading_index] = last_line
         if not series:
             return
         yield series
@@ -144,7 +147,8 @@ def map_owners(layout: Layout) -> dict[str, int]:
 
 def measure_remainder(layout: Layout, lines: Sequence[Line], keys: Keys) -> float:
     """Return the share of lines that the file has in common with what was printed."""
-    printed, returned = Counter(key for section in layout for key in section.keys), Counter(map(keys.of, lines))
+    printed = Counter(key for section in layout for key in section.keys)
+    returned = Counter(map(keys.of, lines))
     return 2 * (printed & returned).total() / (printed.total() + returned.total())
 
 
@@ -236,7 +240,7 @@ class _Finder:
         return has_style, len(below), self._has_number(section, at), at  # a table of contents comes earlier
 
     def score_changed_heading(self, section: Section, at: int) -> _Score:
-        if self._keys[at] in self._printed_keys:
+        if self._keys[at] in self._printed_keys:  # the line is unchanged
             return None
         line = self._lines[at]
         has_style = line.style == section.style
