@@ -1,4 +1,4 @@
-"""Describes a disclosure of a confidential item, and words the office's task about it. Pure."""
+"""Describes an item that was shown or sent although it is confidential, and words the office's task about it. Pure."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -40,7 +40,7 @@ def span(periods: Iterable[Period]) -> Period | None:
 def format_task(reference: str, *, was_public: bool, recipients: Sequence[str]) -> str:
     """Return the text of the task. A long list of recipients is cut short with "och N andra"."""
     names = list(recipients)
-    if len(names) > _NAMES_IN_A_TASK + 1:
+    if len(names) > _NAMES_IN_A_TASK + 1:  # a single extra name is as short as "1 andra"
         names[_NAMES_IN_A_TASK:] = [f"{len(names) - _NAMES_IN_A_TASK} andra"]
     ways = []
     if was_public:

@@ -1,4 +1,4 @@
-"""Registers the exposure package with the application."""
+"""Registers the package that finds confidential items that have been published or e-mailed, and tells the office."""
 
 from flask import Flask
 
@@ -16,9 +16,9 @@ from app.records.exposure.services import checking, copies
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     audit_commands.add_command(cli.audit_secrecy)
-    blanked_receipts.provide(blanked.list_receipts)
-    readers.copies.provide(copies.map_rows_with_copies)
-    readers.mark_set.subscribe(copies.unpublish_copies)
+    blanked_receipts.provide(blanked.list_receipts)  # who got an e-mail whose content has since been erased
+    readers.copies.provide(copies.map_rows_with_copies)  # where a text that is about to be marked has been copied
+    readers.mark_set.subscribe(copies.unpublish_copies)  # a case or a record has been marked as confidential
     todo.tasks.subscribe(routes.list_tasks)
     upgraded.subscribe(checking.check_after_upgrade)
     worker.long_jobs.subscribe(checking.run_check_if_due)

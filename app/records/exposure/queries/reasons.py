@@ -1,6 +1,7 @@
 """Decides whether e-mailing a confidential item was permitted, so that it is not reported as a disclosure.
 
-It was if a person approved it beforehand, or if it was sent before the meeting that made the item confidential.
+It was if a person approved it beforehand, or if it was sent before the meeting that made the item confidential. A
+``Receipt`` describes one sent e-mail, and its ``subject`` is the (table, id) that the e-mail is filed under.
 """
 
 from collections.abc import Collection, Iterable, Iterator
@@ -22,7 +23,7 @@ from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.records.record_requests.models import RecordRequest, RequestedRecord
 
-# Release 1.0.0 used these texts in place of a missing legal provision. They are part of its approvals' keys.
+# Where a legal provision was missing, release 1.0.0 built an approval's key from one of these texts instead.
 _EARLIER_GROUNDS = ("Ärendet behandlades inom stängda dörrar.", "maskat vid publiceringen")
 
 

@@ -39,7 +39,7 @@ def list_showings(session: Session, paragraph: Paragraph | None) -> list[Showing
     showings = []
     for version in session.scalars(versions.order_by(PublishedVersion.id)):
         version_grounds = frozenset(grounds.get(version.id, ()))
-        for text in version.data["paragrafer"]:
+        for text in version.data["paragrafer"]:  # the published §§, each with its number (tal) and heading (rubrik)
             if text["tal"] == paragraph.number:
                 is_wholly_masked = bool(MASK.fullmatch(text["rubrik"]))  # its heading is nothing but a mask
                 showings.append(Showing(version, version_grounds, is_wholly_masked, _has_masks(text)))
@@ -59,7 +59,8 @@ def get_period(version: PublishedVersion, today: date) -> Period:
 def list_secret_listed_grounds(session: Session) -> dict[int, set[Ground]]:
     """Map decision record ids to grounds, for the confidential applications that release 1.0.0 listed publicly.
 
-    That release left an application out of the lists only if the mark was on its case.
+    That release hid an application from the public lists of grants only if the mark was on its case. One that is
+    confidential on other grounds was therefore shown, if it is among the ``ListedApplication`` rows.
     """
     grounds = secrecy.map_grounds(session, Application)
     statement = (

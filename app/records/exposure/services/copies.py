@@ -39,7 +39,7 @@ def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
     published = copies.map_published_copies(session, passages)
     # These also include the annex titles that the minutes list, which are then sought in the e-mail too.
     sources = [copy.source for version_copies in published.values() for copy in version_copies]
-    linked_ids = rows.get("published_version", ())
+    linked_ids = rows.get("published_version", ())  # the mark covers these anyway, so they do not count as copies
     return {
         COPIED_TO_WEB: {version.id for version in published if version.id not in linked_ids},
         OutboxMessage.__tablename__: {copy.message_id for copy in copies.list_sent_copies(session, passages + sources)},
@@ -87,7 +87,7 @@ def _build_minutes_finding(
     sent = copies.list_sent_copies(session, [copy.source for copy in version_copies])
     rows = {
         OutboxMessage.__tablename__: {copy.message_id for copy in sent},
-        "minutes_version": {version.minutes_version_id},  # for e-mail that has been blanked
+        "minutes_version": {version.minutes_version_id},  # finds the recipients even if the e-mail's text is erased
     }
     places = dict.fromkeys(minutes.describe_path(version.data, copy.path).partition(",")[0] for copy in version_copies)
     return Finding(
@@ -131,4 +131,4 @@ def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy) -> bool:
     if copy.sha256:  # the copy is in an attachment
         return bool(screening.list_copy_approvals(session, copy.sha256))
     subject_type, _ = receipt.subject
-    return subject_type != "office_message"  # e-mail that the office wrote itself; the rest counts as automatic
+    return subject_type != "office_message"  # any e-mail that the office did not write itself counts as automatic
