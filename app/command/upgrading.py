@@ -1,4 +1,4 @@
-"""``klubba upgrade``: hands over to the new version's installer, which knows the steps that lead to it."""
+"""``klubba upgrade`` replaces its own process with the new version's installer, since only that knows the steps."""
 
 import os
 import sys
@@ -19,6 +19,7 @@ def upgrade(source: Path, *, dry_run: bool, yes: bool) -> None:
     contents: zipfile.Path | Path = zipfile.Path(source) if zipfile.is_zipfile(source) else source
     if not (contents / _INSTALLER).exists():
         raise click.ClickException(f"{source} är varken källkod eller en wheel-fil för en nyare version av Klubba.")
+    # Python runs the ``__main__.py`` of a folder, even if the folder is inside a zip file such as a wheel.
     command = [sys.executable, str((source / _INSTALLER).parent), "upgrade"]
     if dry_run:
         command.append("--dry-run")

@@ -15,7 +15,7 @@ import click
 
 CERTBOT = "certbot"
 _LABEL = r"[a-z0-9]([a-z0-9-]*[a-z0-9])?"
-# The systemd units cannot see the first four. The others belong to the system or are emptied.
+# Not for backups: the systemd units cannot see the first four, and the others belong to the system or are emptied.
 _UNSUITABLE_FOLDERS = re.compile(r"/(home|root|tmp|var/tmp|boot|dev|etc|proc|run|sys|usr|opt/klubba)(/|$)")
 _BACKUP_FOLDER_ENTRY = re.compile(r"klubba-\d{4}-\d\d-\d\d(-\d{6})?|lost\+found|[.#@$].*")  # file servers add some
 
@@ -28,12 +28,12 @@ class Answers:
     smtp_port: int
     smtp_user: str
     sender: str
-    contact: str
+    contact: str  # the technician's e-mail address
     backup_folder: str
-    key: str = ""  # certbot chooses its own
+    key: str = ""  # the path of the certificate's private key; empty with certbot
     smtp_password: bytes = field(default=b"", repr=False)  # empty: keep the stored one
     smtp_ca_file: Path | None = None
-    restore: Path | None = None
+    restore: Path | None = None  # a backup, or a trial's data folder, to start from
 
     @property
     def certificate_files(self) -> tuple[str, str]:
@@ -88,7 +88,7 @@ def parse_backup_folder(text: str) -> str:
 
 
 def check_backup_folder(folder: Path) -> None:
-    """Refuse a folder with other contents: it changes owner, and old entries named klubba-* are deleted."""
+    """Refuse a folder with anything but backups, since Klubba changes its owner and deletes old klubba-* entries."""
     if not folder.exists():
         return
     if not folder.is_dir():

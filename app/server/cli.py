@@ -1,4 +1,4 @@
-"""The installer's two commands, with their options and questions."""
+"""The installer's commands ``install`` and ``upgrade``. Each checks the server, shows a plan of steps, and runs it."""
 
 import fcntl
 import os
@@ -54,6 +54,7 @@ def commands() -> None:
 def install(machine: Machine, /, *, dry_run: bool, yes: bool, restore: Path | None, **options: Any) -> None:
     """Set up this server. Asks for the options that are left out, and can be run again."""
     _lock_server(machine)
+    # The installer saves its answers, so a service without saved answers was set up by hand.
     if machine.path(_WEB_UNIT).exists() and "answers" not in machine.read_state():
         raise click.ClickException("Klubba är redan installerat för hand på servern. Använd upgrade i stället.")
     if restore and not (restore / TRIAL_DATABASE).exists() and not (restore / "manifest.json").exists():
@@ -97,9 +98,10 @@ def _lock_server(machine: Machine) -> None:
     debian_version = machine.path("/etc/debian_version")
     if not debian_version.exists() or not machine.path("/run/systemd/system").is_dir():
         raise click.ClickException("Kommandot kräver Debian med systemd. Följ docs/operations/install.md för hand.")
-    if not os.access(debian_version, os.W_OK):
+    if not os.access(debian_version, os.W_OK):  # only root may write to it
         raise click.ClickException("Kör kommandot som root.")
-    lock = click.get_current_context().with_resource(debian_version.open())  # a dry run must create no file
+    # An existing file serves as the lock, since a dry run must create none.
+    lock = click.get_current_context().with_resource(debian_version.open())
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
@@ -107,6 +109,7 @@ def _lock_server(machine: Machine) -> None:
 
 
 def _ask_questions(machine: Machine, options: dict[str, Any], *, yes: bool) -> dict[str, Any]:
+    """Take each answer from its option, or else ask. With ``yes``, use the last run's answer or the default instead."""
     defaults = _DEFAULTS | machine.read_state().get("answers", {})
     parameters = {parameter.name: parameter for parameter in click.get_current_context().command.params}
     values: dict[str, Any] = {}

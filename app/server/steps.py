@@ -44,7 +44,7 @@ def run_steps(machine: Machine, steps: Sequence[Step]) -> None:
 
 
 def _print_notices(machine: Machine) -> None:
-    for notice in machine.notices:
+    for notice in machine.notices:  # warnings that the steps have collected
         click.echo(f"\nOBS: {notice}", err=True)
 
 
@@ -54,7 +54,7 @@ def start_services(machine: Machine) -> None:
 
 
 def take_backup(machine: Machine) -> None:
-    """Back up through the nightly unit, so that its user and permissions are tested too."""
+    """Back up through the systemd unit of the nightly backup, so that its user and permissions are tested too."""
     if not machine.succeeds("systemctl", "start", "klubba-backup.service"):
         raise StepError(machine.run("journalctl", "--unit=klubba-backup", "--lines=8", "--output=cat"))
 
