@@ -1,4 +1,8 @@
-"""Prepare the demonstration so that a visitor can lock today's minutes and send the next summons without questions."""
+"""Prepare the demonstration so that a visitor can lock today's minutes and send the next summons straight away.
+
+Where Klubba has assumed a value in a document, a margin note asks the office to confirm it first. This module answers
+those notes in advance. Each ``confirm`` must give the same key and value as its note, or the note stays open.
+"""
 
 from sqlalchemy import select
 
@@ -23,7 +27,7 @@ _BACKGROUNDS = {
 
 def prepare_first_steps(player: Player) -> None:
     """Complete today's minutes, and confirm the margin notes on the minutes, summonses and agreements."""
-    cast = player.cast
+    cast = player.cast  # the demonstration's people; ``cast.office`` and ``cast.on`` make a call as the director
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
     set_distance(**cast.on(meeting), basis=_DISTANCE_BASIS)
     player.decide_as_proposed(meeting, backgrounds=_BACKGROUNDS)

@@ -35,10 +35,10 @@ def play_governing(session: Session, office: Actor, today: date) -> None:
 
 
 def bring_before_board(cast: Cast, meeting: Meeting) -> None:
-    """Propose a styrdokument to a meeting, and add a yearly duty that waits for it."""
+    """Propose a new styrdokument to the meeting, and add a yearly duty for the board that is due a week after it."""
     name = "Plan för intern kontroll"
     facts = keeping.DocumentFacts(name, GoverningKind.OTHER, is_public=True)
-    document = keeping.add_document(**cast.office, facts=facts, decided=keeping.DecidedVersion())
+    document = keeping.add_document(**cast.office, facts=facts, decided=keeping.DecidedVersion())  # no version yet
     keeping.propose_version(
         **cast.office,
         document=document,

@@ -24,21 +24,22 @@ _NEXT_POINTS = ("Kön till samverkansteamen", "Nytt från parterna")
 
 
 def play_group_meetings(cast: Cast, today: date) -> None:
+    """Hold a meeting four weeks back and send its notes, then summon the next one, which is already planned."""
     body_id = cast.groups["lsg"].id
     held_on = workday_on_or_before(today - timedelta(days=27))
     with frozen_on(held_on - timedelta(days=7)):
-        last = meetings.create_meeting(**cast.office, body_id=body_id, held_on=held_on)
-        _summon(cast, last, _NOTES)
+        past = meetings.create_meeting(**cast.office, body_id=body_id, held_on=held_on)
+        _summon(cast, past, _NOTES)
     with frozen_on(held_on, 13):
         meetings.save_meeting(
             **cast.office,
-            meeting_id=last.id,
-            version=last.version_id,
-            place=last.place,
+            meeting_id=past.id,
+            version=past.version_id,
+            place=past.place,
             present="\n".join(cast.people[seed.key].name for seed in seed_people.LSG),
-            notes={point: _NOTES[point.heading] for point in summons_queries.list_points(cast.session, last.id)},
+            notes={point: _NOTES[point.heading] for point in summons_queries.list_points(cast.session, past.id)},
         )
-        summoning.send_notes(**cast.office, meeting_id=last.id)
+        summoning.send_notes(**cast.office, meeting_id=past.id)
     coming = select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on > today)
     with frozen_on(workday_on_or_before(today - timedelta(days=3))):
         _summon(cast, cast.session.scalars(coming).one(), _NEXT_POINTS)

@@ -24,7 +24,7 @@ from app.site.handbook import queries as handbook
 from app.site.navigation.domain import Destination, DestinationIndex
 
 _SETTINGS_VIEW = "association.settings"
-_MEETINGS_TRIED = 10  # the nearest ones may be another body's
+_MEETINGS_TRIED = 10  # the user may not be allowed to read the nearest ones
 
 
 def read_catalogue() -> dict[str, Any]:
@@ -40,7 +40,8 @@ def load_index(menu_pages: tuple[Destination, ...]) -> DestinationIndex:
         phrases = tuple(page["words"].split(","))
         destinations.append(Destination(title, page["view"], phrases, subject=page.get("subject", "")))
     for heading, settings in BY_HEADING.items():
-        destinations.append(Destination(heading, _SETTINGS_VIEW, setting=next(iter(settings)), note="Inställningar"))
+        first_setting = next(iter(settings))  # a heading leads to the first setting under it
+        destinations.append(Destination(heading, _SETTINGS_VIEW, setting=first_setting, note="Inställningar"))
         for name, setting in settings.items():
             phrases = tuple(catalogue["settings"].get(name, "").split(","))
             destinations.append(Destination(setting.label, _SETTINGS_VIEW, phrases, setting=name, note=heading))
@@ -49,6 +50,7 @@ def load_index(menu_pages: tuple[Destination, ...]) -> DestinationIndex:
 
 
 def _list_help_sections(words: Mapping[str, Mapping[str, str]], views: Mapping[str, str]) -> Iterator[Destination]:
+    """Yield the handbook's sections. One is offered to users who may open its view, or else its chapter's."""
     for chapter in map(handbook.load_chapter, handbook.list_chapter_names()):
         for section in (chapter.introduction, *chapter.sections):
             view = views.get(f"{chapter.name}#{section.anchor}") or views.get(chapter.name, "handbook.chapter")

@@ -1,8 +1,8 @@
 """Every entry of the menus, in the order shown.
 
-An entry is also the current one on the endpoints in ``lists`` (the same page, as for another year) and ``covers``
-(prefixes of the pages below it). ``listed_for`` shows it to fewer people than may open the page. ``fallback_for`` shows
-it only while that feature is on and the page's own is off.
+A ``Page`` has a label and an endpoint. It is also highlighted on the endpoints in ``lists`` (variants of the same page,
+such as another year's) and on those that begin with a prefix in ``covers``. ``listed_for`` is a further permission that
+is needed to see the entry. ``fallback_for`` shows it only while that feature is on and the page's own feature is off.
 """
 
 from flask import Flask

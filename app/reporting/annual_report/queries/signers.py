@@ -1,4 +1,4 @@
-"""Who may sign an årsredovisning, and whose signature is awaited (rule F22)."""
+"""Who may sign an adopted årsredovisning, and who has yet to (rule F22). "Regulars" are the board's ledamöter."""
 
 from datetime import date
 
@@ -45,9 +45,9 @@ def _list_serving_substitutes(session: Session, document: YearDocument) -> list[
 
 
 def collect_answered_ids(session: Session, document: YearDocument, regulars: list[Signatory]) -> set[int]:
-    """Return those who have signed or are excused, and the regulars whose serving substitute has signed."""
+    """Return the ids of all who have signed or are excused, and of regulars whose serving substitute has signed."""
     answered = {signature.person_id for signature in document.signatures}
-    if answered <= {regular.person_id for regular in regulars}:  # spares loading the minutes
+    if answered <= {regular.person_id for regular in regulars}:  # no substitute has signed, so skip the minutes
         return answered
     for substitute in _list_serving_substitutes(session, document):
         if substitute.person_id in answered and substitute.replaces_id:
@@ -65,15 +65,15 @@ def list_awaited_signers(session: Session, document: YearDocument) -> list[Signa
         return []
     regulars = list_board_regulars(session, db.require(document.adopted_on))
     return domain.list_awaited_signers(
-        regulars,
-        list_board_regulars(session, clock.today()),
-        collect_answered_ids(session, document, regulars),
-        sum(signature.way is not SignatureAnswer.EXCUSED for signature in document.signatures),
+        regulars_at_adoption=regulars,
+        current_regulars=list_board_regulars(session, clock.today()),
+        answered_ids=collect_answered_ids(session, document, regulars),
+        signature_count=sum(signature.way is not SignatureAnswer.EXCUSED for signature in document.signatures),
     )
 
 
 def list_paper_signers(session: Session, document: YearDocument) -> list[Signatory]:
-    """List those whose signature on paper can be registered, with their function on the day of the decision.
+    """List the people whose signature on paper can be registered, with their function on the day of the decision.
 
     The paper may be registered weeks after it was signed, so a term that has ended since does not matter.
     """

@@ -1,4 +1,4 @@
-"""Finds the application and the meetings that the guide leads through. A visitor may have removed any of them."""
+"""Finds the demonstration's application and meetings for the trial's guided tour. A visitor may have removed them."""
 
 from sqlalchemy.orm import Session
 
@@ -29,7 +29,7 @@ def find_opinion(session: Session) -> RequestedOpinionRow | None:
 def find_latest_and_next_meeting(session: Session) -> tuple[Meeting | None, Meeting | None]:
     """Return the board's latest meeting that has been opened, and the one after it."""
     next_meeting = None
-    for meeting in reversed(list_meetings_of_body(session, organisation.get_board(session).id)):
+    for meeting in reversed(list_meetings_of_body(session, organisation.get_board(session).id)):  # the latest first
         if meeting.state not in _COMING_STATES:
             return meeting, next_meeting
         next_meeting = meeting
