@@ -1,4 +1,4 @@
-"""Registers the package of personal links with the application."""
+"""Registers the pages for personal links (secret URLs), and the jobs that revoke any link found in an uploaded file."""
 
 from flask import Flask
 
@@ -16,6 +16,7 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(accounts.list_link_kinds)
     file_uploaded.subscribe(checking.on_file_uploaded)
     worker.long_jobs.subscribe(checking.check_next_file)
-    worker.punctual_jobs.add(checking.check_next_file)  # after an interrupted upgrade, every personal link waits for it
+    # Punctual jobs start at once. After an interrupted upgrade, no personal link works until the files are searched.
+    worker.punctual_jobs.add(checking.check_next_file)
     upgraded.subscribe(checking.check_waiting_files)
     restored.subscribe(checking.check_waiting_files)

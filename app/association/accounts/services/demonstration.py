@@ -1,4 +1,4 @@
-"""Logs a visitor in to the demonstration, and computes the code that its authenticator app would show."""
+"""Logs a visitor in to a demonstration's sample accounts, whose password and authenticator secret are public."""
 
 from sqlalchemy.orm import Session
 

@@ -5,6 +5,7 @@ withholds, by failing to deliver it, gets a placeholder in the inbox and is retr
 the whole message arrives.
 
 A UID is the IMAP server's number for a message. It is valid for one *pass*, that is, one numbering of one folder.
+``row`` is the new, unsaved inbox entry, and ``row.taken`` is its ``TakenMessage``.
 """
 
 from datetime import timedelta
@@ -31,7 +32,7 @@ _record_audit = audit_log.Recorder("inbox")
 def add_message(session: Session, row: InboxMessage, content: bytes, uid: int) -> None:
     """Add a message to the inbox, or complete its placeholder. A duplicate is ignored."""
     if withheld := _find_withheld_without_uid(session, row.taken):
-        if row.taken.is_withheld:
+        if row.taken.is_withheld:  # the server has failed again, but the message has a UID to retry with
             withheld.pass_number = row.taken.pass_number
             schedule_retry(withheld, uid)
         else:
@@ -70,7 +71,7 @@ def complete_message(session: Session, message_id: int, row: InboxMessage, conte
         return
     taken.content_hash = row.taken.content_hash
     taken.arrival_hash = row.taken.arrival_hash
-    # A placeholder that was registered has left the inbox. Only the whole message is worth showing again.
+    # No placeholder means that the office has registered it. The message then returns to the inbox only if it is whole.
     if placeholder or row.is_whole:
         row.was_registered = taken.outcome is Outcome.REGISTERED
         taken.outcome = None
@@ -95,7 +96,7 @@ def _store(session: Session, row: InboxMessage, content: bytes) -> None:
         _point_earlier_versions_at(session, row)
     if row.kind is emails.Kind.BOUNCE:
         note_bounce(session, None, emails.read_message(content))
-    # If the commit fails, the next attempt stores the same bytes and gives them their row.
+    # File storage is outside the transaction. If the commit fails, the next attempt reuses the stored bytes.
     get_storage().put(content)
 
 

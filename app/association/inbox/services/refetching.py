@@ -71,7 +71,7 @@ def retry_due(folder: imap.Folder, seen: MailboxCursor, deadline: float) -> bool
 
 def _retry(folder: imap.Folder, seen: MailboxCursor, message_id: int, uid: int) -> int:
     """Fetch one message again, and return its size in bytes. Stop retrying it if it is no longer in the folder."""
-    arrival = folder.find_arrival(uid)
+    arrival = folder.find_arrival(uid)  # its time and size, according to the server
     if arrival is None:
         with changing(seen) as (session, _):
             taken = session.get_one(TakenMessage, message_id)
@@ -80,7 +80,7 @@ def _retry(folder: imap.Folder, seen: MailboxCursor, message_id: int, uid: int) 
     fetched = downloading.download_message(folder, uid, arrival)
     row = downloading.build_row(fetched, seen.pass_number)
     with changing(seen) as (session, _):
-        replace_returned_links(session, fetched.content, actor=None)
+        replace_returned_links(session, fetched.content, actor=None)  # revokes any personal links that it quotes
         listing.complete_message(session, message_id, row, fetched.content)
     return len(fetched.content)
 
@@ -95,17 +95,18 @@ def _postpone(seen: MailboxCursor, message_id: int, uid: int) -> None:
 def search_for_abandoned(folder: imap.Folder, seen: MailboxCursor, uids: Sequence[int], deadline: float) -> None:
     """Find the messages that release 1.0.0 gave up on, and schedule them for a retry.
 
-    That release stored a placeholder's hash but no UID. For each UID, newest first, compute the hashes that an empty
-    and a headers-only placeholder would have had, and look them up. The cursor keeps the progress.
+    That release stored only a placeholder for an undeliverable message, with a hash but no UID to retry with. For each
+    UID, newest first, compute the hashes that an empty and a headers-only placeholder would have had, and look them up.
+    ``cursor.last_unsearched_uid`` is where the next call continues, and None when the search is finished.
     """
     for uid in reversed(uids):
         blank = downloading.build_blank(seen.source, uid)
         is_same = TakenMessage.content_hash == blank.content_hash
         if not _schedule_matching(seen, uid, is_same) and (headers := _read_headers(folder, seen, uid)):
-            known = downloading.build_row(headers, seen.pass_number).taken
-            is_same = TakenMessage.content_hash == known.content_hash
-            if known.arrival_hash is not None:  # an estimated size may have changed
-                is_same |= TakenMessage.is_withheld & (TakenMessage.arrival_hash == known.arrival_hash)
+            from_headers = downloading.build_row(headers, seen.pass_number).taken
+            is_same = TakenMessage.content_hash == from_headers.content_hash
+            if from_headers.arrival_hash is not None:  # the content hash includes a size that may be estimated
+                is_same |= TakenMessage.is_withheld & (TakenMessage.arrival_hash == from_headers.arrival_hash)
             _schedule_matching(seen, uid, is_same)
         with changing(seen) as (_, cursor):
             cursor.last_unsearched_uid = uid - 1

@@ -71,17 +71,18 @@ class BoardRegister:
     def count_seats(self, day: date) -> BoardSize:
         """Return the number that every quorum of the board is counted against."""
         estimated = self._estimate_by_member(day)
-        held = [tenure.member_id for tenure in self.tenures if tenure.first_day <= day <= tenure.last_day]
+        held_member_ids = [tenure.member_id for tenure in self.tenures if tenure.first_day <= day <= tenure.last_day]
         confirmation = self.find_confirmation(day)
-        seats = max(len(held), confirmation.seats if confirmation else sum(estimated.values()))
+        seats = max(len(held_member_ids), confirmation.seats if confirmation else sum(estimated.values()))
         vacant: list[int] = []
         for member_id, count in estimated.items():
-            vacant += [member_id] * (count - held.count(member_id))
-        vacant.sort(key=held.count)  # a member without any ledamot surely has a vacant seat
-        return BoardSize(seats, confirmation is not None, tuple(vacant[: seats - len(held)]))
+            vacant += [member_id] * (count - held_member_ids.count(member_id))
+        # A confirmed board may have fewer vacancies than estimated. Members with the fewest ledamöter get them first.
+        vacant.sort(key=held_member_ids.count)
+        return BoardSize(seats, confirmation is not None, tuple(vacant[: seats - len(held_member_ids)]))
 
     def list_confirmations(self) -> tuple[Confirmation, ...]:
-        """Return the confirmations. Without any, ``board_seats``, the setting that 1.0.0 used for this, counts."""
+        """Return the confirmations. Release 1.0.0 had only an undated setting, which counts as one if none exist."""
         if self.confirmations or not (self.charter.board_seats and self.settings_saved_on):
             return self.confirmations
         return (Confirmation(self._find_period_start(self.settings_saved_on), self.charter.board_seats),)
@@ -92,7 +93,7 @@ class BoardRegister:
         It lapses when the member organisations change, or when more people hold seats than it allows. One with fewer
         seats than members is never valid (rule F9).
         """
-        latest = self._find_latest(day)
+        latest = self._find_latest_confirmation(day)
         member_ids = self.list_member_ids(day)
         if latest is None or latest.seats < len(member_ids) or member_ids != self.list_member_ids(latest.valid_from):
             return None
@@ -108,6 +109,7 @@ class BoardRegister:
     def find_term_start(self, day: date) -> date:
         """Return the first day of the term that includes a day. Terms follow the general elections (rule F11)."""
         month, day_of_month = (int(part) for part in self.charter.term_starts.split("-"))
+        # A term begins on the first such date after the election: that autumn, or else in the next year.
         first_year = _ELECTION_YEAR if month > _ELECTION_MONTH else _ELECTION_YEAR + 1
         year = day.year if date(day.year, month, day_of_month) <= day else day.year - 1
         years_into_term = (year - first_year) % min(self.charter.term_years, MAX_TERM_YEARS)
@@ -119,7 +121,7 @@ class BoardRegister:
         left = [each.last_day + ONE_DAY for each in self.memberships if each.last_day < day]
         return max([self.find_term_start(day), *joined, *left])
 
-    def _find_latest(self, day: date) -> Confirmation | None:
+    def _find_latest_confirmation(self, day: date) -> Confirmation | None:
         latest = next((each for each in reversed(self.list_confirmations()) if each.valid_from <= day), None)
         return latest if latest and latest.seats else None
 
@@ -132,21 +134,22 @@ class BoardRegister:
         If the office has confirmed a smaller board since then, look back only to that confirmation.
         """
         start = self.find_term_start(self.find_term_start(day) - ONE_DAY)
-        latest = self._find_latest(day)
+        latest = self._find_latest_confirmation(day)
         if latest and latest.valid_from > start:
             since = latest.valid_from
-            seats_every_member = latest.seats >= len(self.list_member_ids(since))
+            has_seat_for_every_member = latest.seats >= len(self.list_member_ids(since))
             estimate_before = sum(self._count_by_member(start, since).values())
-            if seats_every_member and latest.seats < estimate_before:
+            if has_seat_for_every_member and latest.seats < estimate_before:
                 start = since
         return self._count_by_member(start, day)
 
     def _count_by_member(self, start: date, day: date) -> dict[int, int]:
         """Give each member the most seats that it has held at once since ``start``, and at least one (rule F9)."""
-        return {
-            member_id: max(1, _count_most_at_once([t for t in self.tenures if t.member_id == member_id], start, day))
-            for member_id in self.list_member_ids(day)
-        }
+        seats_by_member = {}
+        for member_id in self.list_member_ids(day):
+            own_tenures = [tenure for tenure in self.tenures if tenure.member_id == member_id]
+            seats_by_member[member_id] = max(1, _count_most_at_once(own_tenures, start, day))
+        return seats_by_member
 
 
 def _count_most_at_once(tenures: Sequence[Tenure], first_day: date, last_day: date) -> int:
@@ -158,4 +161,4 @@ def _count_without_handovers(tenures: Sequence[Tenure], day: date) -> int:
     """Count the seats held on a day, leaving out people who are about to leave, unless they begin on that day."""
     staying = {tenure.person_id for tenure in tenures if tenure.first_day <= day + _HANDOVER <= tenure.last_day}
     sitting = [tenure for tenure in tenures if tenure.first_day <= day <= tenure.last_day]
-    return sum(tenure.first_day == day or tenure.person_id in staying for tenure in sitting)
+    return len([tenure for tenure in sitting if tenure.first_day == day or tenure.person_id in staying])

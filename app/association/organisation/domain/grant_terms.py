@@ -26,7 +26,7 @@ USUAL_FINAL_REPORT_DAYS = 60
 
 def parse_report_dates(text: str) -> list[tuple[int, int]]:
     """Read "01-15, 08-15" as pairs of month and day, in the order of the year."""
-    try:  # 2001 is no leap year, so every year has the day
+    try:  # 2001 is not a leap year, so "02-29" is refused: a report date must exist every year
         days = {date.fromisoformat(f"2001-{word}") for word in text.replace(",", " ").split()}
     except ValueError:
         raise DomainError("association.report_dates_unreadable", field="report_dates") from None

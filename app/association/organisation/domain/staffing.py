@@ -1,4 +1,4 @@
-"""Detects when the association is about to have no office staff, or no auditors. Pure."""
+"""Detects when the association is about to have no office staff, or no auditors, so that it can be warned. Pure."""
 
 from collections.abc import Iterable
 from datetime import date, timedelta
@@ -22,16 +22,19 @@ def find_last_unbroken_day(seats: Iterable[SeatFacts], today: date) -> date:
     """Return the last day before the first gap longer than ``BREAK``; yesterday if such a gap has begun."""
     last_day = today - timedelta(days=1)
     for seat in sorted(seats, key=lambda seat: seat.valid_from):
-        if (seat.valid_from - last_day).days - 1 <= BREAK.days:
+        unstaffed_days = (seat.valid_from - last_day).days - 1
+        if unstaffed_days <= BREAK.days:
             last_day = max(last_day, seat.valid_to or date.max)
     return last_day
 
 
 def empties_office(*, before: date, after: date, today: date) -> bool:
-    """Return whether a change moves the last staffed day earlier, to less than ``NOTICE`` from today."""
+    """Return whether the last staffed day ``after`` a change is earlier than ``before`` it, and within ``NOTICE``."""
     return after < min(before, today + NOTICE)
 
 
 def have_auditors_left(seats: Iterable[SeatFacts], day: date) -> bool:
-    """Say whether the association has had auditors, and has none on a day or later."""
-    return date.min < find_last_day(seat for seat in seats if seat.role is Role.AUDITOR) < day
+    """Return whether the association has had auditors, but all their seats ended before ``day``."""
+    last_day = find_last_day(seat for seat in seats if seat.role is Role.AUDITOR)
+    has_had_auditors = last_day > date.min
+    return has_had_auditors and last_day < day

@@ -1,4 +1,4 @@
-"""Which substitute takes the seat of a ledamot who resigns (rule F12). Pure."""
+"""Finds the substitutes, from the same member, who may replace a ledamot who resigns in mid-term (rule F12). Pure."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -32,13 +32,13 @@ def list_entitled_substitutes(seat: SeatFacts, last_day: date, seats: Sequence[S
 
 def _leaves_vacancy(seat: SeatFacts, last_day: date, register: BoardRegister) -> bool:
     """Return whether ending the seat on ``last_day`` would leave it vacant for the rest of the term."""
-    if last_day == date.max:
+    if last_day == date.max:  # the seat has no end
         return False
     next_day = last_day + ONE_DAY
     term_start = register.find_term_start(last_day)
     if register.find_term_start(next_day) != term_start:
         return False  # the term ends anyway
-    tenures = []
+    tenures = []  # everybody's periods in ordinary seats, as they would be if this seat ended on ``last_day``
     for tenure in register.tenures:
         is_this_seat = (tenure.person_id, tenure.first_day) == (seat.person_id, seat.valid_from)
         tenures.append(replace(tenure, last_day=last_day) if is_this_seat else tenure)

@@ -73,10 +73,10 @@ class HandoverForm(ConfirmForm):
     ) -> Self:
         """Build the form. ``answered`` and ``closes`` are the answers already saved for this last day.
 
-        With ``ends_all``, every checkbox is ticked by default. Otherwise a person who has another seat is proposed to
-        keep her duties.
+        ``people`` are the possible successors. With ``ends_all``, every checkbox is ticked by default. Otherwise a
+        person who has a later seat, or one that ``runs_on`` past her last day, is proposed to keep her duties.
         """
-        stays = not ends_all and bool(plan.later_seats or any(row.runs_on for row in plan.seats))
+        keeps_a_seat = not ends_all and bool(plan.later_seats or any(row.runs_on for row in plan.seats))
         fields: dict[str, Any] = {"plan": plan}
         for row in plan.seats:
             if row.runs_on:
@@ -85,12 +85,12 @@ class HandoverForm(ConfirmForm):
             if row.substitute:
                 fields[f"substitute-{row.seat.id}"] = create_stepping_in_field(row.substitute, is_ticked=ends_all)
         for seat in plan.later_seats:
-            if seat.id not in plan.used_seat_ids:
+            if seat.id not in plan.used_seat_ids:  # a seat that has been used cannot be removed
                 label = f"Ta bort uppdraget som {describe_seat(seat)} från {seat.valid_from}"
                 fields[f"seat-{seat.id}"] = BooleanField(label, default=ends_all)
         for duty, _ in plan.open_duties:
-            if duty.slot:
-                default = Answer(Outcome.KEEP) if stays and Outcome.KEEP in duty.outcomes else None
+            if duty.slot:  # only such a duty can be handed over; the page shows advice for the others
+                default = Answer(Outcome.KEEP) if keeps_a_seat and Outcome.KEEP in duty.outcomes else None
                 fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key, default))
         if person.user_id and person.closed_at is None:
             fields["closes_account"] = RadioField(
@@ -124,6 +124,7 @@ class HandoverForm(ConfirmForm):
 def _create_successor_field(
     duty: Duty, plan: Plan, person: PersonRow, people: Sequence[PersonRow], answer: Answer | None
 ) -> SelectField:
+    """Offer the duty's outcomes and the people. Preselect the saved answer, or else the plan's proposed successor."""
     choices = {outcome.value: _OUTCOME_WORDS[outcome].format(name=person.name) for outcome in duty.outcomes}
     choices |= {str(other.id): other.label for other in people if other.user_id or not duty.needs_login}
     proposed = str(plan.successor_id)
@@ -134,4 +135,5 @@ def _create_successor_field(
 
 
 def _parse_answer(value: str) -> Answer:
+    """Parse a posted choice, which is either a successor's id or an ``Outcome``."""
     return Answer(Outcome.HAND_OVER, int(value)) if value.isdigit() else Answer(Outcome(value))

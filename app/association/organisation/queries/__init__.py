@@ -1,4 +1,8 @@
-"""Queries about the association, its members, bodies and notice boards, in a deterministic order."""
+"""Queries about the association, its members, bodies and notice boards, in a deterministic order.
+
+"Board" has two meanings here. ``get_board`` returns the governing body (styrelsen). Elsewhere it is a notice board
+(anslagstavla), and a member with "board duty" is one on whose notice board the association must post its notices.
+"""
 
 from collections.abc import Sequence
 from datetime import date

@@ -23,7 +23,7 @@ def holds_seat_after(person_id: ColumnExpressionArgument[Any], day: Any) -> Colu
 
 
 def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnElement[bool]:
-    """Build the SQL condition that a person's account is closed, or that she has left and kept nothing.
+    """Build the SQL condition that a person's account is closed, or that she has left and has no seat or duty.
 
     An ended seat alone is not enough: an outgoing justerare still signs, and a group member may be an applicant.
     """
@@ -37,7 +37,7 @@ def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnEle
     return is_closed.correlate_except(User) | has_departed.correlate_except(Departure)
 
 
-_TODAY = sa.bindparam("departed_today", callable_=clock.today, type_=sa.Date)
+_TODAY = sa.bindparam("departed_today", callable_=clock.today, type_=sa.Date)  # read anew at each execution
 
 
 def has_given_up(
@@ -49,17 +49,18 @@ def has_given_up(
     ``duty_key``. ``given_at`` is the column that says when she got the row. With it, even a person who has a later seat
     has resigned from the rows that she got before her last day, if the handover covered this duty.
     """
-    seat = Seat.__table__.alias()  # aliased() needs every model, and modules call this as they are imported
+    seat = Seat.__table__.alias()  # not aliased(), which needs all models loaded: this runs during imports
     own_seats = sa.exists().where(seat.c.person_id == Departure.person_id).correlate_except(seat)
     later_seats = own_seats.where(or_(seat.c.valid_to.is_(None), seat.c.valid_to > Departure.last_day))
     handovers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
     handovers = handovers.correlate_except(Handover)
-    is_lost: ColumnElement[bool] = ~later_seats
+    has_lost_duty: ColumnElement[bool] = ~later_seats
     if given_at is not None:
-        is_lost |= handovers & ~(given_at > Departure.last_day)
+        has_lost_duty |= handovers & ~(given_at > Departure.last_day)
     departures = sa.exists().where(Departure.person_id == person_id).correlate_except(Departure)
-    has_gone = departures.where(Departure.last_day < _TODAY, is_lost)
-    return has_gone & ~departures.where(handovers.where(Handover.outcome == Outcome.KEEP))
+    has_gone = departures.where(Departure.last_day < _TODAY, has_lost_duty)
+    keeps_duty = departures.where(handovers.where(Handover.outcome == Outcome.KEEP))
+    return has_gone & ~keeps_duty
 
 
 def list_ids_of_leavers(session: Session) -> set[int]:
@@ -67,9 +68,9 @@ def list_ids_of_leavers(session: Session) -> set[int]:
 
 
 def may_email(session: Session, address: str) -> bool:
-    """Tell whether papers, links, requests and reminders may go to an address. Every such sender asks this.
+    """Return whether documents, links, requests and reminders may be sent to an address. Their senders all check this.
 
-    They may not if everybody who has the address has left. A successor may have inherited it.
+    They may not if everybody who has the address has left. A successor who has the same address keeps it open.
     """
     return bool(address) and address.lower() not in memo.memoize(session, "silenced", lambda: _list_silenced(session))
 

@@ -1,4 +1,4 @@
-"""Queries about seats: who holds which role on a day."""
+"""Queries about seats: who holds which role on a day. Lists of people and every user's rights are built on them."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -46,7 +46,7 @@ class SeatRow(SeatFacts):
 
 @dataclass(frozen=True, slots=True)
 class SeatWithAccount(SeatRow):
-    has_account: bool  # an open one
+    has_account: bool  # the person has a user account that is not closed
 
 
 _RANK = {
@@ -67,7 +67,7 @@ def _seat_valid_on(day: date) -> ColumnElement[bool]:
 
 
 def _select_seats() -> Select[*tuple[Any, ...]]:
-    """Return the statement behind every list of seats: rank, order of call, name."""
+    """Return the statement behind every list of seats, sorted by role, the substitutes' order of call, and name."""
     return (
         select(
             Person.id.label("person_id"),
@@ -186,7 +186,8 @@ def describe_term_gap(session: Session, person_id: int, day: date) -> str:
     seats = list_person_seats(session, person_id)
     ends = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to < day]
     starts = [(seat.valid_from, seat) for seat in seats if seat.valid_from > day]
-    if len(ends) + len(starts) < len(seats):
+    has_current_seat = len(ends) + len(starts) < len(seats)
+    if has_current_seat:
         return ""
     sentences = []
     if ends:

@@ -28,7 +28,7 @@ _PATH = "/forbundet/personer/<int:person_id>/slutar"
 @pages.route(_PATH, methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def last_day(person_id: int) -> ViewResponse:
-    """Ask for a person's last day, and list the departures that can be taken back."""
+    """Ask for a person's last day, and list the departures that can be undone."""
     session = db.session()
     person = accounts.get_person(session, person_id)
     form = LastDayForm(last_day=leaving.find_last_day(session, person_id))
@@ -55,7 +55,8 @@ def hand_over(person_id: int) -> ViewResponse:
         return redirect_to("association.last_day", person_id=person_id)
     plan = leaving.build_plan(session, person_id, day)
     not_offered = {person_id, *departure_queries.list_ids_of_leavers(session)}
-    people = [other for other in accounts.list_people(session) if other.id not in not_offered]
+    possible_successors = [other for other in accounts.list_people(session) if other.id not in not_offered]
+    # If this last day is already recorded, the form is prefilled with the saved choices.
     departure = next(
         (row for row in departure_queries.list_departures(session, person_id) if row.last_day == day), None
     )
@@ -66,7 +67,7 @@ def hand_over(person_id: int) -> ViewResponse:
         closes = "yes" if departure.closes_account else "no"
     # Propose ending every seat, unless choices are already saved or the user came from editing one seat ("uppdrag").
     ends_all = departure is None and "uppdrag" not in request.args
-    form = HandoverForm.of(plan, person, people, answered, closes=closes, ends_all=ends_all)
+    form = HandoverForm.of(plan, person, possible_successors, answered, closes=closes, ends_all=ends_all)
     if form.validate_on_submit() and form.run_service(
         leaving.record_departure, actor=require_actor(), person_id=person_id, last_day=day, choices=form.to_choices()
     ):

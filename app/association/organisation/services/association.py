@@ -69,7 +69,7 @@ def set_up(
     """Create the association, its members, board and director's login, atomically.
 
     Notice boards are made too: the association's digital one, and one for each kommun and region
-    (rule F7). ``next_numbers`` are this year's.
+    (rule F7). ``next_numbers`` says where this year's number series, such as that of the §§, continue.
 
     Raises:
         DomainError: there is an association already, a bad organisation number, the same member
@@ -93,7 +93,8 @@ def set_up(
     add_notice_board(session, actor=actor, name="Digital anslagstavla", place="Förbundets webbplats", digital=True)
     values = SeatValues(user.person_id, Role.DIRECTOR, valid_from=clock.today())
     add_seat(session, actor=actor, values=values)
-    numbers_by_kind, series = next_numbers or {}, list_number_series(session, clock.today().year)
+    numbers_by_kind = next_numbers or {}
+    series = list_number_series(session, clock.today().year)
     series_numbers = [(entry, numbers_by_kind[entry.numbered]) for entry in series if entry.numbered in numbers_by_kind]
     set_next_numbers(session, actor=actor, next_numbers=series_numbers)
     return association
@@ -121,7 +122,7 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     """Save the association's settings; only those that differ from defaults are stored.
 
     Raises:
-        DomainError: a setting that nothing could work with; names its field.
+        DomainError: a setting is invalid; the error names its field.
     """
     settings.check_charter(charter, settings_queries.get_charter(session))
     check_default_pattern_change(session, charter)
@@ -135,7 +136,7 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
         if row.name not in overrides:
             session.delete(row)
         elif row.value == overrides[row.name]:
-            del overrides[row.name]  # it keeps the day on which it was set
+            del overrides[row.name]  # unchanged, so it is not saved again and keeps its ``changed_at``
     for name, value in overrides.items():
         session.merge(models.Setting(name=name, value=value, changed_at=clock.now()))
     association = queries.get_association(session)

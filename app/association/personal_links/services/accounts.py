@@ -1,6 +1,9 @@
 """Declares the two personal links for accounts: the invitation to choose a password, and the link to sign up.
 
-They are declared here because this package imports ``accounts``, which therefore cannot import it.
+A personal link is a secret URL. It is revoked if it turns up in incoming mail, and its owner can then get a new one.
+Each ``LinkKind`` has a function that finds that owner from the token, as a ``Holder`` that can also renew the link.
+
+These two are declared here because this package imports ``accounts``, which therefore cannot import it.
 """
 
 from functools import partial
@@ -49,6 +52,6 @@ def _find_entry_link_holder(session: Session, token: str) -> Holder | None:
 
 
 def _find_target(session: Session, token: str, _actor: Actor | None) -> str:
-    """Return the link's target page if the person has an account, since that page asks for a login; otherwise ""."""
+    """Return where a revoked sign-up link redirects: its target page if the person can log in by now, or else ""."""
     link = entry_links.find_link(session, token)
     return link.target if link and link.person.user and link.person.user.is_activated else ""

@@ -19,7 +19,7 @@ _DECIDING_VERB = re.compile(
     re.IGNORECASE,
 )
 _VERDICT = re.compile(r"((delvis )?bevilja|bifalla|avslå|godkänna ansökan)\b", re.IGNORECASE)
-_TAKING_NOTE = re.compile(
+_ONLY_NOTING = re.compile(
     r"(med godkännande )?lägga .+ till handlingarna|(anteckna|notera|ta del av|tacka för) (?!.*\batt\b).+",
     re.IGNORECASE,
 )
@@ -36,7 +36,7 @@ class FundingCase:
     submitted_on: date | None
     decided_on: date | None
     is_granted: bool
-    is_waiting: bool
+    is_waiting: bool  # for a decision
     is_imported: bool
 
     @property
@@ -45,7 +45,7 @@ class FundingCase:
 
     def was_open_on(self, day: date) -> bool:
         """Return whether a § of that day could affect it: it had been submitted, and was not decided later."""
-        if self.is_imported:
+        if self.is_imported:  # a § on the day of the decision may be the imported decision itself
             return self.decided_on is None or self.decided_on < day
         return all(known_day <= day for known_day in (self.submitted_on, self.decided_on) if known_day)
 
@@ -69,12 +69,12 @@ def _has_phrase(words: str, phrase: str) -> bool:
 
 
 def may_decide_on_money(clauses: Iterable[str]) -> bool:
-    """Tell whether att-satser use a verb that grants, refuses or changes. It is only a reason to read them."""
+    """Return whether any att-sats has a verb that grants, refuses or changes funding, so that it should be reviewed."""
     return any(_DECIDING_VERB.search(clause) for clause in clauses)
 
 
 def states_verdict(clause: str) -> bool:
-    """Tell whether an att-sats begins by granting or refusing, as those of a ruling do."""
+    """Return whether an att-sats begins by granting or refusing, as a decision on an application does."""
     return bool(_VERDICT.match(clause))
 
 
@@ -84,4 +84,4 @@ def only_takes_note(clauses: Iterable[str], name: str) -> bool:
     They are split at punctuation and conjunctions. The grant's ``name`` may contain those, so it is replaced first.
     """
     parts = (part for clause in clauses for part in _PART_SEPARATOR.split(clause.replace(name, "insatsen")))
-    return all(_TAKING_NOTE.fullmatch(part.strip(" .")) for part in parts)
+    return all(_ONLY_NOTING.fullmatch(part.strip(" .")) for part in parts)

@@ -1,6 +1,7 @@
-"""Hooks that keep other packages in step with a record in the register, such as one reported to the board.
+"""Hooks that notify other packages when a record (handling) in the register is moved, reworded, voided or erased.
 
-A package that refers to records declares its column with ``FOLLOWS_RECORD``, and subscribes here.
+The agenda subscribes, to update its list of records that are reported to the board. A foreign key to a record normally
+binds the record to its case. One that is marked ``FOLLOWS_RECORD`` does not, so its package must subscribe here.
 """
 
 from collections.abc import Collection, Mapping
@@ -13,7 +14,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook, QuestionHook
 
 
-class FormerRecord(NamedTuple):
+class FormerRecord(NamedTuple):  # a record's values before the change
     id: int
     number: str
     content: str

@@ -1,7 +1,8 @@
-"""Hooks through which the register and the meetings ask the areas above them, and the functions that ask.
+"""Hooks through which the register and the meetings get data from areas that they may not import, such as funding.
 
-Those areas subscribe in their ``wiring.py``, and run in the caller's transaction. An ``int`` argument is a case's id
-unless the hook says otherwise. The hooks concern the register's pages, links to decisions, agendas, and secrecy marks.
+Those areas subscribe in their ``wiring.py``, and run in the caller's transaction. Calling a ``Hook`` returns a list
+with each subscriber's answer, while a ``QuestionHook`` has one provider and returns its answer. The functions here
+combine the answers. An ``int`` argument is a case's id unless the hook says otherwise.
 """
 
 from __future__ import annotations
@@ -110,7 +111,7 @@ def map_decision_urls(
     # A decision from before Klubba has no record, and is not published.
     with_record = [decision for decision in cited if decision.record_id]
     published = decisions_published(session, with_record) if with_record else []
-    answers = [*published, *decisions_read(session, actor, cited)]
+    answers = [*published, *decisions_read(session, actor, cited)]  # a later answer overrides an earlier one
     return {decision: url for answer in answers for decision, url in answer.items()}
 
 
@@ -141,6 +142,6 @@ def map_recusal_hints(session: Session, case_ids: Collection[int]) -> dict[int, 
     hints_by_case = {}
     for case_id in case_ids:
         hints = [hint for answer in answers for hint in answer.get(case_id, ())]
-        hints.sort(key=lambda hint: hint.is_recorded)
+        hints.sort(key=lambda hint: hint.is_recorded)  # recorded ones last, so that they win in the dict below
         hints_by_case[case_id] = tuple({hint.person_id: hint for hint in hints}.values())
     return hints_by_case

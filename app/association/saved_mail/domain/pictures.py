@@ -4,11 +4,11 @@ from io import BytesIO
 
 from app.kernel.text.emails import Attachment
 
-_LARGEST = ((800, 250), (400, 400))  # pixels, of a banner and of a logotype
+_MAX_SIZES = ((800, 250), (400, 400))  # width and height in pixels, of a banner and of a logotype
 
 
 def is_signature(attachment: Attachment) -> bool:
-    """Judge by size, since screenshots and photos are larger. A signature picture is not saved as a separate file."""
+    """Return whether an attachment is a small inline picture, not worth saving. Screenshots and photos are larger."""
     if not attachment.is_inline:
         return False
     from PIL import Image  # noqa: PLC0415 -- slow to import
@@ -17,4 +17,4 @@ def is_signature(attachment: Attachment) -> bool:
         width, height = Image.open(BytesIO(attachment.content), formats=("PNG", "JPEG", "GIF")).size
     except Exception:  # noqa: BLE001 -- a corrupt file can make a decoder raise anything
         return False
-    return any(width <= widest and height <= highest for widest, highest in _LARGEST)
+    return any(width <= widest and height <= highest for widest, highest in _MAX_SIZES)
