@@ -12,10 +12,10 @@ from itertools import count
 
 from app.kernel.core.actor import is_auditor, is_office, permission
 
-TASK_LEAD_TIME = timedelta(days=30)
+TASK_LEAD_TIME = timedelta(days=30)  # the office gets a task this long before the due day
 MAX_YEARS_BACK, MAX_YEARS_AHEAD = 5, 30
-_QUEUE_LEAD_TIME = timedelta(days=60)
-_LONGEST_BREAK = timedelta(days=120)  # between two meetings
+_QUEUE_LEAD_TIME = timedelta(days=60)  # a duty is queued this long before its meeting, or sooner if that is the next
+_MAX_MEETING_INTERVAL = timedelta(days=120)
 
 
 class Recurrence(StrEnum):
@@ -31,7 +31,7 @@ RECURRENCE_LABELS = {
 }
 _YEARS_BETWEEN = {Recurrence.NEVER: 0, Recurrence.YEARLY: 1, Recurrence.EACH_TERM: 4}
 
-# The heading, how it recurs, and whether it goes to the board.
+# Common duties that the office can pick from: the heading, how it recurs, and whether it goes to the board.
 SUGGESTIONS = (
     ("Plan för intern kontroll", Recurrence.YEARLY, True),
     ("Uppföljning av intern kontroll", Recurrence.YEARLY, True),
@@ -71,17 +71,17 @@ class Schedule:
 def choose_agenda_day(due_on: date, meeting_days: Sequence[date], today: date) -> date | None:
     """Return the day of the meeting to queue a duty for, or None if it is too early to queue it.
 
-    That is the last coming meeting on or before the due day. If there is none, the due day itself is used.
+    That is the last of the coming ``meeting_days`` on or before the due day, or else the due day itself.
     """
     day = max((meeting_day for meeting_day in meeting_days if meeting_day <= due_on), default=due_on)
-    if due_on - day > _LONGEST_BREAK and day == max(meeting_days):
+    if due_on - day > _MAX_MEETING_INTERVAL and day == max(meeting_days):
         return None  # a meeting closer to the due day has yet to be planned
     is_next_meeting = day == min(meeting_days, default=None)
     return day if is_next_meeting or day - today <= _QUEUE_LEAD_TIME else None
 
 
 def is_done_by(clauses: Sequence[str], proposal: Sequence[str]) -> bool:
-    """Return whether a § adopted the duty's standing proposal unchanged, which completes the duty automatically."""
+    """Return whether a § adopted the att-satser that are stored with the duty unchanged, which completes it."""
     return bool(proposal) and set(clauses) == set(proposal)
 
 

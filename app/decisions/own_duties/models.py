@@ -24,7 +24,7 @@ class OwnDuty(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en egen uppgift"))
     note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning om en egen uppgift"))
-    # The fields of ``Schedule``.
+    # Occurrences are numbered from 1. Number ``anchor_number`` is due on ``due_on``; the others are computed from it.
     anchor_number: Mapped[int] = mapped_column(default=1)
     due_on: Mapped[date]
     recurrence: Mapped[Recurrence]
@@ -37,7 +37,7 @@ class OwnDuty(Base):
     responsible: Mapped[Person | None] = relationship()
     case: Mapped[Case | None] = relationship()
     completions: Mapped[list[OwnDutyDone]] = relationship(cascade="all, delete-orphan")
-    matters: Mapped[list[WaitingMatter]] = relationship(viewonly=True)
+    matters: Mapped[list[WaitingMatter]] = relationship(viewonly=True)  # its entries in the queue for agendas
 
     @property
     def schedule(self) -> Schedule:
@@ -49,7 +49,8 @@ class OwnDuty(Base):
     @property
     def next_occurrence(self) -> tuple[int, date]:
         """The number and due day of the first open occurrence, or of the last one if all are done."""
-        return next(iter(self.map_open_days(date.min).items()), (self.anchor_number, self.due_on))
+        first_open = self.map_open_days(through=date.min)  # stops after the first one, so it has at most one entry
+        return next(iter(first_open.items()), (self.anchor_number, self.due_on))
 
 
 class OwnDutyDone(Base):
@@ -63,7 +64,7 @@ class OwnDutyDone(Base):
     number: Mapped[int]
     due_on: Mapped[date]
     done_on: Mapped[date]
-    done_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)  # empty with a §
+    done_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)  # empty if a § completed it
     note: Mapped[str] = mapped_column(default="", info=holds.typed("Resultat av en egen uppgift"))
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
@@ -71,5 +72,6 @@ class OwnDutyDone(Base):
     record: Mapped[Record | None] = relationship()
 
 
+# A duty is confidential while its case is, and so are its entries in the queue.
 secrecy.link(OwnDuty.case_id, OwnDuty.id)
 secrecy.link(WaitingMatter.own_duty_id, WaitingMatter.id)

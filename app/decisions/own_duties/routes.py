@@ -94,6 +94,7 @@ def show(duty_id: int) -> ViewResponse:
         recurrence=domain.RECURRENCE_LABELS[duty.recurrence],
         rows=queries.list_occurrences(session, [duty], clock.today()),
         results={done.number: done.note for done in duty.completions},
+        # Each postponement at a meeting adds a waiting matter to an occurrence's chain. The last is the current one.
         matters={
             number: chain[-1] for number, chain in queries.map_matters(session, duty).items() if number in open_days
         },
@@ -125,13 +126,13 @@ def edit(duty_id: int) -> ViewResponse:
 @requires(KEEP_DUTIES)
 def mark_done(duty_id: int, number: int) -> ViewResponse:
     duty = queries.get_duty(db.session(), duty_id)
-    if request.form.get("do") == "paragraph":
+    if request.form.get("do") == "paragraph":  # the office confirms that the board's signed § completed it
         with db.transaction() as session:
             services.accept_paragraph(session, actor=require_actor(), duty=duty, number=number)
         return flash_and_redirect("Uppgiften är markerad som gjord.", ".show", duty_id=duty_id)
     due_on = services.map_open_days(duty).get(number)
     form = DoneForm(done_on=clock.today())
-    if due_on is None and not form.is_submitted():
+    if due_on is None and not form.is_submitted():  # already done or ended; a submission gets the service's error
         return redirect_to(".show", duty_id=duty_id)
     records = queries.list_record_choices(db.session(), duty)
     form.record_id.choices = {"0": "Ingen"} | {str(row.id): f"{row.number} {row.content[:80]}" for row in records}
@@ -189,6 +190,7 @@ def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         return []
     tasks = []
     for duty in queries.list_active(session):
+        # The intended meeting day of each occurrence that is queued but not yet on an agenda, by its number.
         agenda_days = {matter.part: matter.not_before for matter in duty.matters if matter.waits}
         unanswered = services.map_unanswered(session, duty)
         for number, last_day in services.map_open_days(duty).items():

@@ -67,8 +67,9 @@ def list_recusals(session: Session, case_ids: Collection[int | None], on: date |
 
 
 def _is_released(recusal: Recusal, release: RecusalRelease, on: date | None) -> bool:
-    """A release covers the recusals recorded up to ``recorded_through``. Without ``ceased_on``, they were mistakes."""
+    """Return whether the office has ended the recusal. A release covers those recorded up to ``recorded_through``."""
     is_same = (release.case_id, release.person_id) == (recusal.case_id, recusal.person_id)
+    # A release without ``ceased_on`` says that the recusal was recorded by mistake, so it was never in force.
     has_ceased = on is None or release.ceased_on is None or release.ceased_on <= on
     return is_same and recusal.recorded_on <= release.recorded_through and has_ceased
 
@@ -81,8 +82,8 @@ def list_releases(session: Session, case_ids: Collection[int]) -> Sequence[Recus
 @prepared
 def _select_entries(*, case_ids: Sequence[int]) -> Statement:
     """Select the recusals in minutes, which span a range of §§, together with those in answers per capsulam."""
-    first = aliased(Paragraph)
-    last = aliased(Paragraph)
+    first = aliased(Paragraph)  # the recusal's first §
+    last = aliased(Paragraph)  # its last §; without one it lasts for the rest of the meeting
     covers = and_(first.position <= Paragraph.position, or_(last.id.is_(None), Paragraph.position <= last.position))
     minuted = (
         select(

@@ -1,4 +1,8 @@
-"""The recusals of a case, and the office's note that one does not hold."""
+"""The page that lists the recusals (jäv) in a case, and the panel that links to it from the case's page.
+
+A recorded recusal keeps a person from acting in the case. Here the office can *release* one that has ceased or was
+recorded by mistake, and undo such a release.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +52,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if not actor.may(RELEASE_RECUSAL):
         return CasePanel()
     notes = [recusal.sentence for recusal in list_recusals(session, [case.id])]
-    if not notes and not list_releases(session, [case.id]):
+    if not notes and not list_releases(session, [case.id]):  # a release keeps the panel, so that it can be undone
         return CasePanel()
     note = " ".join(notes) or "Inget jäv gäller längre."
     return CasePanel("Jäv", (PanelLink("Jäv i ärendet", url_for("recusals.index", case_id=case.id), note),))

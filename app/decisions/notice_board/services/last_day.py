@@ -2,6 +2,7 @@
 
 The notices go up on several members' boards, often on different days, and all must stay up to the end of the appeal
 period. This module e-mails that day to the members' registrars, and reports notices that were taken down too early.
+A ``version`` is one of signed minutes, and a ``Posting`` is its notice on one board.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ def notify_registrars(session: Session, version_id: int) -> None:
 
 def notify_all_registrars(session: Session) -> None:
     """Notify registrars periodically, for cases with no triggering event: a member that never posts, or an upgrade."""
-    if not clock_jumps.is_steady():
+    if not clock_jumps.is_steady():  # the system clock has just jumped, so today's date may be wrong
         return
     for version_id, period in queries.map_appeal_periods(session, only_active=True).items():
         if _list_boards_to_notify(session, version_id, period):
@@ -54,6 +55,7 @@ def _list_boards_to_notify(session: Session, version_id: int, period: domain.App
     """List the notice boards whose registrar expects another last day than the period's, and must be notified."""
     if not period.by_members:  # the period is not counted from the members' boards
         return []
+    # The last day that each board's registrar expects, by board id. None means until further notice.
     expected_days: dict[int, date | None] = queries.map_notified_days(session, version_id)
     for posting in queries.list_version_postings(session, version_id):
         if posting.broken_at:  # it was not shown for the whole time, and does not count
@@ -71,7 +73,7 @@ def _list_boards_to_notify(session: Session, version_id: int, period: domain.App
 
 
 def iter_early_notices(session: Session) -> Iterator[tuple[str, int]]:
-    """Yield a sentence and the meeting's case for each version with notices that came down early.
+    """Yield a sentence and the id of the meeting's case, for each version with notices that came down early.
 
     A period that has expired on the members' boards is left out, whenever the association's own notice came down.
     """

@@ -9,13 +9,17 @@ from typing import Any
 from app.decisions.public_minutes.domain import Kind, ParagraphGround, Passage, SecrecyFinding, describe_path
 from app.meetings.minutes.domain.terms import ROSTER_KEYS
 
-KEY_PREFIX = "attendee:"  # of stored decisions
+KEY_PREFIX = "attendee:"  # of a finding's key, under which the reviewer's decision on it is stored
 DETAILS = ("titel", "organisation")  # masked with the name
 _GROUND = "Personen deltog bara i paragrafer som kan omfattas av sekretess. Titel och organisation maskas med namnet."
 
 
 def find_secret_attendees(frozen: Mapping[str, Any], grounds: Sequence[ParagraphGround]) -> Iterator[SecrecyFinding]:
-    """Yield a finding for each such person. ``frozen`` is the minutes' stored JSON, whose keys are Swedish."""
+    """Yield a finding for each such person. ``grounds`` has an entry for each § that may be confidential.
+
+    ``frozen`` is the minutes' stored JSON, with Swedish keys: "namn" is a name, and "tal" is a §'s number.
+    ``ROSTER_KEYS`` are the first page's lists of attendees: those who decide, non-serving substitutes, and others.
+    """
     secret_numbers = {ground.number for ground in grounds}
     if not secret_numbers or "deltagande" not in frozen:
         return
@@ -29,8 +33,9 @@ def find_secret_attendees(frozen: Mapping[str, Any], grounds: Sequence[Paragraph
     for group in ROSTER_KEYS:
         for index, person in enumerate(frozen[group]):
             name = person["namn"]
+            attended_only_secret = name in numbers_by_name and numbers_by_name[name].issubset(secret_numbers)
             # "paragrafer" is set only for a person who attended part of the meeting.
-            if person.get("paragrafer") and name in numbers_by_name and numbers_by_name[name] <= secret_numbers:
+            if person.get("paragrafer") and attended_only_secret:
                 path = f"{group}.{index}.namn"
                 yield SecrecyFinding(
                     KEY_PREFIX + path,

@@ -11,7 +11,7 @@ class Copy(NamedTuple):
     """Words in the minutes that are confidential or masked somewhere else."""
 
     passage: Passage
-    whole_text: str  # at the passage's path
+    whole_text: str  # the text that the passage is a part of
     source: str  # where the text is confidential, in Swedish; completes the sentence "Texten …"
     kind: Kind
     provision: str
@@ -28,6 +28,7 @@ def list_findings(
     ``others`` are the findings of the other checks, and ``decisions`` the reviewer's answers by finding key.
     """
     masks = [decision for decision in decisions.values() if decision.verdict is Verdict.MASK]
+    # A rättelse quotes its §, so masked words are masked there too.
     masked = [mask.passage for mask in (*masks, *masking.iter_correction_masks(snapshot, masks))]
     reported = [finding.passage for finding in others if not finding.passage.whole]
     findings = []
@@ -35,7 +36,7 @@ def list_findings(
         passage = copy.passage
         span = (passage.start, passage.end)
         finding = masking.build_finding(snapshot, passage.path, copy.whole_text, copy.kind, span)
-        # A copy that has its own decision stays in the list although it is masked.
+        # A copy that the reviewer has decided on stays listed, or it would be hidden by its own mask.
         covering = reported if finding.key in decisions else [*reported, *masked]
         if not any(_contains(outer, passage) for outer in covering):
             reported.append(passage)
@@ -44,6 +45,6 @@ def list_findings(
 
 
 def _contains(outer: Passage, inner: Passage) -> bool:
-    if outer.whole:
+    if outer.whole:  # it stands for the entire § at index ``place``; other passages are spans in the text at ``path``
         return outer.place is not None and outer.place == inner.place
     return outer.path == inner.path and outer.start <= inner.start and inner.end <= outer.end
