@@ -20,7 +20,7 @@ _SUMMONED = {"ledamoter": "Ledamöter", "ersattare": "Ersättare", "ovriga": "Ö
 _MANY_PARAGRAPHS = 10
 _LINES_ON_COVER = 24  # the most lines of people and signatures that fit below a letterhead
 _LINES_PER_SIGNATURE = 2
-_LONG_AGENDA = 800  # characters of background
+_LONG_AGENDA = 800  # characters
 
 
 def describe_person(person: Mapping[str, Any]) -> str:
@@ -34,8 +34,9 @@ def describe_person(person: Mapping[str, Any]) -> str:
 def complete_minutes(context: Mapping[str, Value]) -> Mapping[str, Value]:
     """Add the layout fields of minutes, extracts and single §§."""
     attendance = {}
+    # Count the lines of signatures and people, to see whether they fit on the cover ("kort_forsattsblad").
     cover_lines = _LINES_PER_SIGNATURE * len(as_items(context.get("underskrifter")))
-    for name, people in _label_first(context, _ATTENDANCE).items():
+    for name, people in _add_list_labels(context, _ATTENDANCE).items():
         attendance[name] = [{"uppgifter": describe_person(person), **person} for person in people]
         cover_lines += len(people)
     return {
@@ -59,21 +60,21 @@ def _mark_secret_paragraphs(context: Mapping[str, Value]) -> Mapping[str, Value]
 def complete_summons(context: Mapping[str, Value]) -> Mapping[str, Value]:
     """Add the layout fields of a summons."""
     items = as_items(context.get("arenden"))
-    agenda_length = 0
+    agenda_length = 0  # characters in all items' backgrounds, sub-items and att-satser
     for item in items:
         for block in (*as_items(item.get("bakgrund")), *as_items(item.get("punkter")), *as_items(item.get("att"))):
             agenda_length += sum(len(as_text(text)) for text in block.values())
     secret_numbers = join_words(as_text(item.get("nr")) for item in items if item.get("sekretess"))
     return {
         **context,
-        **_label_first(context, _SUMMONED),
+        **_add_list_labels(context, _SUMMONED),
         "langa_arenden": agenda_length > _LONG_AGENDA,
         "sekretess": f"Ärende {secret_numbers}" if secret_numbers else "",
     }
 
 
-def _label_first(context: Mapping[str, Value], labels: Mapping[str, str]) -> dict[str, list[dict[str, Value]]]:
-    """Return the lists of people, each with its label on the first row."""
+def _add_list_labels(context: Mapping[str, Value], labels: Mapping[str, str]) -> dict[str, list[dict[str, Value]]]:
+    """Return the lists of people, with each list's label ("etikett") on its first row only, to be printed once."""
     lists: dict[str, list[dict[str, Value]]] = {}
     for name, label in labels.items():
         if name in context:

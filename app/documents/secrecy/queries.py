@@ -30,8 +30,8 @@ def list_reports_naming(session: Session, names: Collection[str]) -> set[int]:
 
 
 def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return the files that are marked, or have confidential text that nobody has approved."""
-    copies = screening.list_copied_text(session, dict.fromkeys(checksums, ""))
+    """Return the SHA-256 of the files that are marked confidential, or copy confidential text without approval."""
+    copies = screening.list_copied_text(session, dict.fromkeys(checksums, ""))  # no display names are needed
     unapproved = screening.list_unapproved_findings(session, copies)
     return list_marked_files(session, checksums) | {finding.sha256 for finding in unapproved}
 
@@ -39,7 +39,8 @@ def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
 def list_findings(session: Session, checksums: Collection[str], *, place: str, where: str) -> list[SensitiveFinding]:
     """List the reasons why any of the files is secret. A finding gets the identifier ``place`` and the label ``where``.
 
-    Minutes, extracts and summonses instead name the marked § or item that they print (``printed_marks``).
+    For minutes, extracts and summonses, the ``printed_marks`` hook gives a finding for each confidential § or item.
+    Then each legal provision that covers a file gets a finding, unless one of those already cites it.
     """
     if not checksums:
         return []
@@ -65,6 +66,6 @@ def find_approval(session: Session, findings: Iterable[SensitiveFinding]) -> sec
 
 
 def map_kept_marks(session: Session, file_ids: Collection[int]) -> dict[int, str]:
-    """Return the provisions that some files have kept from a removed item or annex, by file id."""
+    """Map file ids to the provision that keeps each confidential after its marked agenda item or annex was removed."""
     marks = session.scalars(select(KeptMark).where(KeptMark.file_version_id.in_(file_ids)))
     return {mark.file_version_id: mark.provision for mark in marks}

@@ -1,6 +1,7 @@
 """Look up how registered scans of signed documents compared with their locked texts.
 
 A scan has a ``PaperCheck`` from its upload, and also a ``PaperRecheck`` if the worker had to finish the comparison.
+A recheck is *settled* when the office has accepted its result, and ``settled_by`` then has the person's name.
 """
 
 from collections.abc import Collection, Sequence
@@ -27,7 +28,7 @@ def describe_confirmed_differences(session: Session, scan_ids: Collection[int]) 
     """List a sentence for each scan that differs from the locked text, and that a person has accepted."""
     sentences = []
     for latest in _map_latest_checks(session, scan_ids).values():
-        # Until the office has accepted the worker's result, only the result at upload is confirmed.
+        # A difference found at upload was confirmed then. Use that check until the worker's result is accepted too.
         check = latest.check if isinstance(latest, PaperRecheck) and not latest.settled_by else latest
         if check and check.outcome is Outcome.DIFFERS:
             sentences.append(check.sentence)
@@ -38,7 +39,7 @@ def _map_latest_checks(session: Session, scan_ids: Collection[int]) -> dict[int,
     """Map each scan to the last comparison of its newest version. The rows are ordered so that the newest one wins."""
     if not scan_ids:
         return {}
-    version = aliased(FileVersion)
+    version = aliased(FileVersion)  # every version of the same document as the scan
     rows = session.execute(
         select(FileVersion.id, PaperCheck, PaperRecheck)
         .join(version, version.document_id == FileVersion.document_id)

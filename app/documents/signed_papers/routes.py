@@ -1,4 +1,8 @@
-"""The task and page for a comparison that the worker has finished."""
+"""The office's task and page for reviewing a scan of a signed document that may differ from the locked text.
+
+A scan is compared at upload. If that takes too long, the worker finishes it later, as a *recheck*. One that differs or
+fails is a task until the office accepts (*settles*) the result or replaces the scan.
+"""
 
 from datetime import date
 

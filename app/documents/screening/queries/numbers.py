@@ -1,4 +1,8 @@
-"""Search the screened files for a personnummer. A ``FileScan`` stores only a keyed hash of each number."""
+"""Search the stored files for a personnummer.
+
+Each file is screened once for sensitive content, and the result is a ``FileScan``. Its ``numbers`` are pairs of a place
+in the file and a keyed hash of a personnummer, so a search hashes the number and looks for that in the JSON.
+"""
 
 import hmac
 from collections.abc import Collection, Sequence
@@ -36,7 +40,7 @@ def awaits_scan(sha256: SQLColumnExpression[str]) -> ColumnElement[bool]:
 
 
 def map_places_of_numbers(session: Session, numbers: Sequence[str]) -> dict[str, Collection[str]]:
-    """Map the SHA-256 of each file that has all these personnummer to where they are: "bilaga 1", or ""."""
+    """Map the SHA-256 of each file with all these personnummer to their places in it, such as "bilaga 1" or ""."""
     hashes = [hash_number(digits) for digits in numbers]
     has_each = [cast(FileScan.numbers, Text).contains(hashed) for hashed in hashes]
     rows = session.execute(select(FileScan.sha256, FileScan.numbers).where(*has_each))

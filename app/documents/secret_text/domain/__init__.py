@@ -5,7 +5,8 @@ confidential sentence is indexed by each run of four distinctive words, so a par
 case, line breaks and small words in between. A sentence with three distinctive words must match all three, and one with
 two must match word for word. One with fewer is ignored.
 
-Names and masked passages are often shorter than that, so they are searched for literally.
+Names and masked passages are often shorter than that, so they are searched for literally. A word's *key* is its
+normalised spelling, and a *mask* is a passage that the office has hidden in published minutes.
 """
 
 import re
@@ -38,7 +39,7 @@ class Passage(NamedTuple):
     table: str = ""
     row_id: int = 0
     field: str = ""  # "table.column"; the table may be a part of the row, such as its clauses
-    provision: str = ""  # of a mask; the secrecy query knows those of the others
+    provision: str = ""  # the legal ground, set only for a mask; for other kinds it is looked up from the row
     before: str = ""
     after: str = ""
 
@@ -48,7 +49,8 @@ class Passage(NamedTuple):
         if self.kind is not PassageKind.SENTENCE:
             return self.kind is PassageKind.MASK
         words = [word for word in split_words(self.text) if is_distinctive(word.key)]
-        return len(words) > _SHORTEST_RUN or all(self.text[word.start].isupper() for word in words)
+        is_capitalised = all(self.text[word.start].isupper() for word in words)  # probably a person's name
+        return len(words) > _SHORTEST_RUN or is_capitalised
 
 
 class Match(NamedTuple):
@@ -107,6 +109,7 @@ class Index:
         for length in range(_SHORTEST_RUN, _RUN + 1):
             for first in range(len(keys) - length + 1):
                 for sentence in self._runs.get(keys[first : first + length], ()):
+                    # A run of two words counts only if the whole sentence is there, word for word.
                     if length > _SHORTEST_RUN or " ".join(list_keys(sentence)) in wording:
                         yield sentence, words[first].start, words[first + length - 1].end
 
@@ -152,11 +155,12 @@ def _has_context(passage: Passage, text: str, start: int, end: int) -> bool:
 def _is_ordinary_use(passage: Passage, written: str) -> bool:
     """Return whether a literal match is probably by chance, as for "nästa steg" or a masked "sjukdom"."""
     keys = list_keys(passage.text)
-    distinctive_count = sum(map(is_distinctive, keys))
+    distinctive_count = len([key for key in keys if is_distinctive(key)])
     if passage.kind is PassageKind.NAME:
         return distinctive_count == 0 and written.islower()
-    if passage.kind is PassageKind.COUNTERPART:  # "Norsjö kommun" is the counterpart of many
+    if passage.kind is PassageKind.COUNTERPART:  # only distinctive words count: many cases have "Norsjö kommun"
         return distinctive_count < max(len(keys), _SHORTEST_RUN)
+    # A mask counts if it is long, or has one distinctive word and a capital letter in both places, as a name does.
     if distinctive_count >= _SHORTEST_RUN or len(keys) > _RUN:
         return False
     return distinctive_count == 0 or passage.text.islower() or written.islower()

@@ -3,6 +3,9 @@
 The scan's pages are put in order (``pages``) and aligned word by word with the locked text (``gaps``), and each
 mismatch is judged (``gap_rules``). This module collects the differences and describes them in Swedish. A scan without
 differences is the same only if every word on both sides is accounted for; otherwise it is partly compared.
+
+``paper`` is the scan. A *gap* is the unmatched words between two runs of matching ones. A page ``is_exact`` if it has a
+text layer and needed no OCR, and a word ``is_sure`` if it was read with high confidence.
 """
 
 import re
@@ -19,7 +22,7 @@ from app.documents.signed_papers.services.locked_text import Block, LockedText, 
 from app.documents.signed_papers.services.pages import Page, PaperWord, is_signing_receipt, list_pages, sort_into_copies
 from app.documents.word.marks import CODE_ALPHABET, CODE_LABEL
 
-_MIN_FOREIGN_WORDS = 40  # on a page, to conclude that the file is another document
+_MIN_UNRELATED_WORDS = 40  # on a page, to conclude that the file is another document
 _CONTEXT = 4  # words
 _MAX_SHOWN = 40  # words
 _PAGE_NUMBERS = 2  # in a header or footer: the page's number and the count of pages
@@ -50,18 +53,18 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
 
     copies = [_align(copy_pages, locked) for copy_pages in sort_into_copies(pages, locked)]
     placed = {page for copy in copies for page in copy.pages}
-    foreign = [page for page in pages if page not in placed and (page.words or page.margin_words)]  # in no copy
+    stray_pages = [page for page in pages if page not in placed and (page.words or page.margin_words)]  # in no copy
     if not copies:
-        return _judge_unrelated_file(locked, foreign, differences)
+        return _judge_unrelated_file(locked, stray_pages, differences)
 
-    paragraphs: set[int] = set()
+    paragraphs: set[int] = set()  # the numbers of the §§ that differ
     for gap in _iter_differing_gaps(copies, paper):
         block = _find_block(gap)
         differences.append(_describe_gap(gap, block))
         if block.paragraph:
             paragraphs.add(block.paragraph)
 
-    is_all_read = len(pages) == len(paper)
+    is_all_read = len(pages) == len(paper)  # ``pages`` lacks those that could not be read
     is_all_legible = is_all_read and all(page.is_legible for page in pages if page.words)
     missing = set.intersection(*(copy.missing for copy in copies))
     # Report text that every copy lacks, unless it may be on an illegible page or only signature pages were scanned.
@@ -71,16 +74,16 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
             differences.append(Difference(f"{_name_place(words, numbers)} saknas", _join(words), ""))
             paragraphs.update(numbers)
 
-    differences += _find_added_pages(foreign)
+    differences += _find_added_pages(stray_pages)
     differences += _find_added_margin_numbers(pages, locked)
     if differences:
         return Comparison(Outcome.DIFFERS, tuple(dict.fromkeys(differences)), tuple(sorted(paragraphs)))
 
-    page_count = max(len(copy.pages) for copy in copies) + len(foreign)
+    page_count = max(len(copy.pages) for copy in copies) + len(stray_pages)
     is_accounted_for = (
         is_all_read
         and not missing
-        and not any(page.words for page in foreign)
+        and not any(page.words for page in stray_pages)
         and all(_has_only_harmless_gaps(copy) for copy in copies)
         and all(_has_expected_margins(page, locked, page_count) for page in pages)
     )
@@ -116,7 +119,7 @@ def _align(pages: list[Page], locked: LockedText) -> _AlignedCopy:
 def _judge_unrelated_file(locked: LockedText, pages: Sequence[Page], differences: list[Difference]) -> Comparison:
     """Judge a file in which no page belongs to the text. It is another document if a page has enough legible words."""
     for page in pages:
-        if page.is_legible and len(page.words) > _MIN_FOREIGN_WORDS:
+        if page.is_legible and len(page.words) > _MIN_UNRELATED_WORDS:
             differences = [*differences, Difference("Hela filen", _join(locked.words), _join(page.words))]
             break
     return Comparison(Outcome.DIFFERS if differences else Outcome.NOT_COMPARED, tuple(dict.fromkeys(differences)))
@@ -147,6 +150,7 @@ def _has_only_signature_pages(copy: _AlignedCopy, locked: LockedText) -> bool:
     if len(copy.pages) == 1:
         # If the text does not show where the signatures are, any one page will do.
         return not signing or not copy.missing.issuperset(signing)
+    # Two pages count only if the break between them falls among the signatures.
     present = [index for index in range(len(locked.words)) if index not in copy.missing]
     first_page_length = len(copy.pages[0].words)
     if len(copy.pages) != 2 or not signing or len(present) <= first_page_length:  # noqa: PLR2004
@@ -170,9 +174,9 @@ def _name_place(words: Sequence[LockedWord], numbers: Sequence[int]) -> str:
     return f"Text i § {numbers[0]}" if numbers else f"Text från och med ”{words[0].block.place}”"
 
 
-def _find_added_pages(foreign: Sequence[Page]) -> Iterator[Difference]:
+def _find_added_pages(stray_pages: Sequence[Page]) -> Iterator[Difference]:
     """Report the legible pages that are no part of the text, except a signing service's receipt."""
-    for page in foreign:
+    for page in stray_pages:
         min_words = 1 if page.is_exact else gap_rules.MIN_ADDED_OCR_WORDS
         if page.is_legible and sum(word.is_sure for word in page.words) >= min_words and not is_signing_receipt(page):
             yield Difference(f"Sida {page.number} i filen", "", _join(page.words))

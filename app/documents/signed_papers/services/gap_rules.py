@@ -29,6 +29,7 @@ _LOOKALIKES = str.maketrans({"0": "o", "5": "s", "8": "b", "u": "ii"} | dict.fro
 
 
 def is_same(gap: Gap) -> bool:
+    """Return whether both sides read alike, and the alignment has not set aside words that it could not verify."""
     return not gap.is_unverified and _is_spelled_alike(gap)
 
 
@@ -36,7 +37,9 @@ def is_missing_page(gap: Gap) -> bool:
     """Return whether more words are lacking at a page break than blurred lines could explain."""
     pages = {word.page for word in gap.neighbours}
     blurred_count = sum(not word.is_sure for page in pages for word in page.margin_words)
-    return gap.is_at_page_break and len(gap.locked) > _MAX_LOST_AT_PAGE_BREAK + len(gap.paper) + 2 * blurred_count
+    # A blurred line at the page's edge may have been taken for a header or footer, so allow more for such words.
+    max_explained = _MAX_LOST_AT_PAGE_BREAK + len(gap.paper) + 2 * blurred_count
+    return gap.is_at_page_break and len(gap.locked) > max_explained
 
 
 def differs(gap: Gap) -> bool:
@@ -46,7 +49,7 @@ def differs(gap: Gap) -> bool:
         added = [word for word in gap.paper if word.is_sure and word.page.is_legible and word.key not in locked_keys]
         return len(added) >= (1 if gap.is_exact else MIN_ADDED_OCR_WORDS)
     if gap.is_exact:
-        # ``gaps`` has removed all its words as expected mismatches, such as list labels and signatures.
+        # The alignment trims expected mismatches, such as list labels and signatures, and may leave the gap empty.
         is_explained = gap.is_trimmed and not gap.locked and not gap.paper
         return not is_explained and not _is_spelled_alike(gap)
     is_legible = all(word.page.is_legible for word in (*gap.paper, *gap.neighbours))
@@ -81,11 +84,11 @@ def _differs_by_ocr(gap: Gap) -> bool:
     added_keys = sure_keys - {word.key for word in gap.locked}
     if added_keys & _NEGATIONS:
         return True
-    if not gap.locked:
+    if not gap.locked:  # words were only added
         return any(_is_significant(key, gap) for key in sure_keys) and _is_mostly_sure(gap.paper)
     if _is_likely_misread(gap):
         return False
-    if not gap.paper:
+    if not gap.paper:  # words were only removed
         return _is_certainly_removed(gap)
     if any(word.key.startswith("§") for word in gap.locked) and len(gap.locked) <= _PARAGRAPH_NUMBER_WORDS:
         return False  # OCR reads the § sign as a digit
@@ -96,7 +99,7 @@ def _is_likely_misread(gap: Gap) -> bool:
     """Return whether the sides differ only in lookalike characters. A § sign may be read as up to two of any kind."""
     locked_text = _fold_lookalikes("".join(word.key for word in gap.locked))
     paper_text = _fold_lookalikes("".join(word.key for word in gap.paper))
-    pieces = re.split("§+", locked_text)[:4]
+    pieces = re.split("§+", locked_text)[:4]  # at most three wildcards in the pattern
     pattern = ".{0,2}".join(map(re.escape, pieces))
     return not locked_text or re.fullmatch(pattern, paper_text) is not None
 
