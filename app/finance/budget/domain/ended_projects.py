@@ -21,14 +21,11 @@ def map_amounts(plan: BudgetPlan, years: Collection[int]) -> dict[Activity, Coun
 
 
 def leave_out(plan: BudgetPlan) -> BudgetPlan:
-    """Return the plan without those amounts. No other row gets them, since that would raise the funding budget."""
-    amounts = {
-        item: tuple(
-            0 if plan.find_ended_project(item, year) else ore
-            for year, ore in zip(plan.years, yearly_amounts, strict=True)
-        )
-        for item, yearly_amounts in plan.amounts.items()
-    }
+    """Return the plan with 0 for projects that have ended. The money is not moved, so the funding budget stays."""
+    amounts = {}
+    for item, yearly_amounts in plan.amounts.items():
+        by_year = zip(plan.years, yearly_amounts, strict=True)
+        amounts[item] = tuple(0 if plan.find_ended_project(item, year) else ore for year, ore in by_year)
     return replace(plan, amounts=amounts)
 
 

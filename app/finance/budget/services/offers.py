@@ -1,4 +1,4 @@
-"""Offer the budget follow-up (Budgetuppföljning) as an annex on agenda items whose heading is about finances."""
+"""Offer the budget follow-up (Budgetuppföljning) as a ready-made annex, suggested for agenda items about finances."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 _HEADING = re.compile(r"\bekonomi(?:n|rapport\w*|uppföljning\w*|ska?)?\b|budgetuppfölj|prognos|utfall", re.IGNORECASE)
-_LAST_MONTH_OF_CLOSING = 3
+_LAST_MONTH_OF_CLOSING = 3  # last year's accounts are closed from January to March
 
 
 def offer_follow_up(session: Session, _meeting: Meeting, items: Sequence[ItemRow]) -> list[ReportOffer]:

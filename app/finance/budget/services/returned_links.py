@@ -1,6 +1,7 @@
 """Recognise a member's personal link to the budget consultation (samråd), so that it can be replaced.
 
-A link is a secret, so it is revoked when it turns up in incoming mail, such as a reply that quotes it.
+A link is a secret, so it is revoked when it turns up in incoming mail, such as a reply that quotes it. The revoked
+link's page then offers the member organisation a new one, through the ``Holder`` that is returned here.
 """
 
 from functools import partial
@@ -21,7 +22,7 @@ def list_link_kinds() -> list[LinkKind]:
 
 def _find_member(session: Session, token: str) -> Holder | None:
     try:
-        view = queries.get_member_view_by_token(session, token)
+        answer_row = queries.get_member_view_by_token(session, token)  # one member's part in the consultation
     except NotFound:
         return None
-    return Holder(view.member.name, view.email, view, partial(replace_token, _PATH, view))
+    return Holder(answer_row.member.name, answer_row.email, answer_row, partial(replace_token, _PATH, answer_row))

@@ -20,7 +20,7 @@ from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import capfirst, format_day
 
 UNKNOWN = "Okänt"
-_LARGE_LEAD = 10  # times the smallest significant deviation, which makes 5 % of the budgeted costs
+_LARGE_LEAD = 10  # in units of the smallest significant deviation, which is 0.5 % of the budgeted costs
 _LARGE_EQUITY_CHANGE = 0.5  # of the opening equity
 
 
@@ -70,13 +70,13 @@ class HeadlineFigure:
 class Standing:
     """A year at a glance, in totals only. Amounts are öre, and None where they cannot be known."""
 
-    outlook: Outlook
+    outlook: Outlook  # the year's table of budget (``plan``), books (up to ``booked_to``) and forecast
     today: date
     opening_equity: int | None
     is_opening_forecast: bool  # last year is not fully booked
     equity_percent: int
     frame: FrameYear | None  # the funding budget, with ``room`` left to grant; None if no applications are taken
-    entered: KeyFigures | None = None  # the result and equity of a past year whose books are not all here
+    entered: KeyFigures | None = None  # typed by the office, for a past year whose books are not all imported
 
     @property
     def is_past(self) -> bool:
@@ -103,7 +103,8 @@ class Standing:
 
     @cached_property
     def equity_limit(self) -> int | None:
-        # Without a forecast, the contributions that are booked so far would give too low a limit.
+        # The limit is a percentage of the members' contributions for the whole year. Without a forecast, use the
+        # decided contributions, since those booked so far would give too low a limit.
         stage = Stage.GRANTED if self.outlook.expected_result is None else Stage.FORECAST
         contributions = sum(row.sum(stage) or 0 for row in self.outlook.rows if is_contribution(row.line.key))
         return compute_equity_limit(contributions, self.equity_percent) if contributions > 0 else None
@@ -128,7 +129,8 @@ class Standing:
         elapsed = count_year_elapsed(self.outlook)
         if whole_year is None or self.booked_result is None or elapsed is None:
             return 0
-        return (self.booked_result - whole_year * elapsed.days // elapsed.of) / compute_least_deviation(self.outlook)
+        expected_so_far = whole_year * elapsed.days // elapsed.of  # ``of`` is the number of days in the year
+        return (self.booked_result - expected_so_far) / compute_least_deviation(self.outlook)
 
     @property
     def is_in_doubt(self) -> bool:
@@ -147,7 +149,8 @@ class Standing:
         lead = self._compute_lead(self.result)
         if lead >= 1:  # extrapolate a significant lead to the whole year
             lead *= elapsed.of / elapsed.days
-        return self.equity <= self.equity_limit < self.equity + lead * compute_least_deviation(self.outlook)
+        equity_by_books = self.equity + lead * compute_least_deviation(self.outlook)
+        return self.equity <= self.equity_limit < equity_by_books
 
     @cached_property
     def _are_books_worse(self) -> bool:
@@ -225,7 +228,7 @@ class Standing:
         """Compare the result with the budget."""
         if self.result is None or self.budgeted_result is None:
             return _Verdict()
-        difference = whole_kronor(self.result) * 100 - self.budgeted_result
+        difference = whole_kronor(self.result) * 100 - self.budgeted_result  # in öre, from the result as it is shown
         budget = self.outlook.budget_name
         if not whole_kronor(difference):
             return _Verdict(f"samma som i {budget}", "done")
@@ -260,7 +263,7 @@ class Standing:
         if self._ungranted:
             outcome += " om inget mer beviljas"
         comparison, mark = self._compare_result()
-        if mark == "info":
+        if mark == "info":  # better than the budget, but more may be granted: quote the budget without a verdict
             return f"{outcome}, mot {_format_result(self.budgeted_result or 0)} i {self.outlook.budget_name}"
         return f"{outcome}, vilket är {comparison}" if comparison else outcome
 
@@ -291,7 +294,7 @@ class Standing:
             return f"ramen för insatser är överskriden med {format_whole_kronor(-room)}"
         if self.is_past:
             return f"{format_whole_kronor(room)} av ramen fördelades inte" if room else "hela ramen fördelades"
-        if room and _is_negative(self.equity):  # there is no money behind it
+        if room and _is_negative(self.equity):  # do not advertise money to grant while the equity is negative
             return ""
         return f"{format_whole_kronor(room) if room else 'inget'} är kvar att fördela"
 
