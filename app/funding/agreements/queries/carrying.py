@@ -1,4 +1,8 @@
-"""Read the carry-overs of an initiative: unused money that a signed extension moves from one year to the next."""
+"""Read the carry-overs of an initiative: unused money that a signed extension moves from one year to the next.
+
+The extension decides which years may be carried over, and a ``CarryOver`` row stores an amount that has been moved.
+A ``Line`` is a budget line, as the pair of a cost's name and a year.
+"""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -15,6 +19,7 @@ from app.kernel.database import memo
 
 
 def _map_signed_changes(initiative: Initiative) -> dict[Application, Change]:
+    """Map the application of each signed extension to the change that it asked for, if it was made as a change."""
     applications = [extension.application for extension in initiative.extensions]
     return {application: change for application in applications if (change := application.form.change)}
 
@@ -30,7 +35,7 @@ def map_carrying_years(session: Session, initiative: Initiative) -> dict[int, Ap
 
 
 def list_carry_overs(session: Session, initiative: Initiative) -> Sequence[CarryOver]:
-    if not _map_signed_changes(initiative):
+    if not _map_signed_changes(initiative):  # only a change can carry money over, so skip the query
         return ()
     query = select(CarryOver).where(CarryOver.application_id.in_(initiative.application_ids)).order_by(CarryOver.id)
     return memo.memoize(session, f"carry-overs {initiative.id}", lambda: session.scalars(query).all())
@@ -48,7 +53,7 @@ def sum_carried_by_line(session: Session, initiative: Initiative) -> dict[Line, 
 def sum_carried_since_agreement(session: Session, initiative: Initiative) -> Counter[Line]:
     """Sum the carry-overs that the latest signed budget does not include.
 
-    The budget of a change includes those that were made before its application was begun.
+    The budget of a change includes those that were made before its application was begun (``change.carried``).
     """
     gains = Counter(sum_carried_by_line(session, initiative))
     if changes := list(_map_signed_changes(initiative).values()):

@@ -33,9 +33,9 @@ def list_application_recusals(session: Session, application: Application) -> lis
 def propose_signatory(session: Session, application: Application, earlier: str = "") -> str:
     """Return the text to prefill the field with, or "" if nobody can be proposed.
 
-    It names the present holder of the office in which the previous signatory signed, or the director if there was none.
-    The previous one is ``earlier``, or else that of the last agreement. A vice chair stands in for a chair who is
-    recused or missing. A text that names no known officer is kept, unless it names a recused person.
+    Start from the previous signatory: ``earlier``, or else that of the last agreement. Find her role, such as chair,
+    and propose the person who has that role today and is not recused. A vice chair stands in for the chair. Without a
+    previous signatory, propose the director. A text that names no known officer is kept, unless its person is recused.
     """
     previous = earlier or queries.get_last_signatory(session)
     seats = _list_signing_seats(session)
@@ -51,12 +51,12 @@ def propose_signatory(session: Session, application: Application, earlier: str =
         if seat.role in roles and covers(seat, clock.today()) and seat.person_id not in recused_ids
     ]
     if any(seat.role is role and mentions_name(previous, seat.name) for seat in available):
-        return previous
+        return previous  # she still has the role, so keep the office's own wording
     return _format_signatory(available[0]) if available else ""
 
 
 def check_signatory(session: Session, application: Application, text: str) -> list[DomainError]:
-    """Refuse a signatory who is recused, or who is named by an office that she has left."""
+    """Refuse a signatory who is recused, or who is given a title, such as "ordförande", that she has had and left."""
     if recused := describe_recused_signatory(session, application, text):
         return [DomainError("recusal.recorded", field="our_signatory", recorded=recused)]
     for office in list_named_offices(text):
@@ -86,7 +86,7 @@ def _load_signing_seats(session: Session) -> list[SeatRow]:
 
 
 def _find_role(text: str, seats: Sequence[SeatRow]) -> Role | None:
-    """Return the office in which a named person signed: the one that the text gives, or else her latest."""
+    """Return the role in which a named person signed: the one that the text gives, or else her latest."""
     her_seats = [seat for seat in seats if seat.valid_from <= clock.today() and mentions_name(text, seat.name)]
     named_roles = {office.role for office in list_named_offices(text)}
     seat = max(her_seats, key=lambda seat: (seat.role in named_roles, seat.valid_from), default=None)

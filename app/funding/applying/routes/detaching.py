@@ -1,4 +1,4 @@
-"""The pages on which the office takes a misfiled attachment off an application, or puts it back."""
+"""The pages on which the office detaches a misfiled attachment from a submitted application, or puts it back."""
 
 from flask import render_template, request
 
@@ -34,11 +34,12 @@ def reattach_file(application: Application, _access: Access, file_id: int) -> Vi
 
 
 def detach_file(application: Application, access: Access, file_id: int) -> ViewResponse:
-    """Show where else an attachment can be read; on POST, detach it and withdraw the ticked copies.
+    """Show where else an attachment can be read; on POST, detach it and end the access that the user has ticked.
 
-    The calling view has checked that the user may handle the application.
+    It has no route. ``drafts.remove_file`` calls it, after checking that the user may handle the application.
     """
     attachment = detaching.get_handled_attachment(db.session(), access, file_id)
+    # An exposure is one place where the file can be read from outside the office, such as an agenda's annex.
     exposures = readers.list_exposures(db.session(), {"file_version": {attachment.file_version_id}})
     elsewhere = [exposure for exposure in exposures if exposure.url_values.get("application_id") != application.id]
     if request.method == "POST":

@@ -47,11 +47,11 @@ def list_follow_ups(session: Session, actor: Actor, incoming: IncomingEmail) -> 
         addresses = {person.email.lower() for person in notifications.list_recipients(session, application)}
         is_match = application.case_id == incoming.case_id or addresses.intersection(incoming.addresses)
         if is_match and actor.may(READ_APPLICATION, application_queries.load_access(session, application)):
-            follow_ups += _offer(session, completion, incoming)
+            follow_ups += _list_answer_options(session, completion, incoming)
     return follow_ups
 
 
-def _offer(session: Session, completion: CompletionRequest, incoming: IncomingEmail) -> list[FollowUp]:
+def _list_answer_options(session: Session, completion: CompletionRequest, incoming: IncomingEmail) -> list[FollowUp]:
     """List the ways to record the answer. If the form has unsent changes, the office must keep or discard them."""
     application = completion.application
     label = f"Kompletteringen av {application.name}"
@@ -83,7 +83,7 @@ def _record_answer(
     if record.case_id != application.case_id:
         raise DomainError("completion.other_case", field="case_id")
     keeps_changes = choice == "with"
-    if not keeps_changes:
+    if not keeps_changes:  # discard any edits in the form that the applicant has not submitted
         completions.restore_last_submission(session, actor=actor, completion=completion)
 
     unusable_names = _attach_email(session, actor, application, record, incoming)
@@ -93,6 +93,7 @@ def _record_answer(
     text = f"Svaret kom med e-post den {format_day(record.dated)} och finns bland ansökans bilagor."
     submission = completions.close_with_answer(session, actor, completion, text)
     completion.is_answered_by_mail = True
+    # Date the answer by the e-mail's arrival, if that is after the request and agrees with the registered day.
     arrived_at = incoming.letter.received_at
     if arrived_at and arrived_at > completion.sent_at and clock.local_date(arrived_at) == record.dated:
         completion.answered_at = arrived_at
@@ -130,12 +131,15 @@ def can_reopen(session: Session, completion: CompletionRequest) -> bool:
     return completion.number == len(application_queries.list_completion_requests(session, completion.application_id))
 
 
+def _load_checksums(session: Session, completion: CompletionRequest, version_number: int) -> set[str]:
+    submission = queries.get_submission(session, completion.application_id, version_number)
+    return {file["sha256"] for file in submission.content["files"]}
+
+
 def _list_emailed_files(session: Session, completion: CompletionRequest) -> list[ApplicationFile]:
     """List the attachments that came by e-mail and are new in the version that answered the request."""
-    before, after = (
-        {file["sha256"] for file in queries.get_submission(session, completion.application_id, number).content["files"]}
-        for number in (completion.before_number, db.require(completion.answer_number))
-    )
+    before = _load_checksums(session, completion, completion.before_number)
+    after = _load_checksums(session, completion, db.require(completion.answer_number))
     attached = application_queries.list_attachments(session, completion.application_id)
     return [row for row in attached if row.file_version.sha256 in after - before and detaching.is_from_post(row)]
 
@@ -167,7 +171,7 @@ def reopen_request(session: Session, *, actor: Actor, application_id: int, numbe
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List a warning for each completion that uses these files, for the pages that move or mark a record."""
+    """List a warning for each completion that uses these files, for the pages that move a record or mark it secret."""
     file_ids = rows.get("file_version", ())
     return [
         Exposure(

@@ -27,11 +27,11 @@ _PAGE = "applications.handled_files"
 
 def list_handled_attachments(session: Session, access: Access) -> list[ApplicationFile]:
     """List the attachments that the office may detach or has detached. An applicant's unsent upload stays private."""
-    effective = application_queries.list_effective_attachments(session, access)
+    current = application_queries.list_effective_attachments(session, access)
     return [
         attachment
         for attachment in application_queries.list_all_attachments(session, access.application_id)
-        if attachment in effective or attachment.detachment or (is_from_post(attachment) and not attachment.removed_at)
+        if attachment in current or attachment.detachment or (is_from_post(attachment) and not attachment.removed_at)
     ]
 
 
@@ -51,6 +51,7 @@ def map_own_provisions(session: Session, application: Application, files: Sequen
 
 
 def is_from_post(attachment: ApplicationFile) -> bool:
+    """Return whether the file came by e-mail, and was not uploaded in the form."""
     return attachment.file_version.document.kind == EMAIL_ATTACHMENT_KIND
 
 
@@ -65,6 +66,7 @@ def set_detached(session: Session, actor: Actor | None, *, application_id: int, 
     if detached == (attachment.detachment is not None):
         return
     if attachment.detachment is None:
+        # Remember whether the applicant had already removed it, so that putting it back does not undo her removal.
         attachment.detachment = DetachedAttachment(was_removed=attachment.removed_at is not None)
         attachment.removed_at = attachment.removed_at or clock.now()
         action, verb = "file_detached", "kopplade bort"
@@ -114,7 +116,7 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
 
 def _name_readers(application: Application, access: Access) -> str:
     readers = ["Den sökande"]
-    if access.body_ids:
+    if access.body_ids:  # the preparatory groups that it is assigned to
         readers.append("gruppen som bereder ansökan")
     if application.state in BOARD_VISIBLE_STATES:
         readers.append("styrelsen")

@@ -2,7 +2,7 @@
 
 The draft may be edited in Klubba meanwhile, so the import is a three-way merge. The download has a signed "stamp" with
 a hash of each answer. Only answers that differ from the stamp are imported. One that has also changed in Klubba is
-"disputed", and is saved only if the user ticks it.
+"disputed", and is saved only if the user ticks it. An answer's *path* is its page's key and its name: "page.name".
 """
 
 from __future__ import annotations
@@ -41,6 +41,7 @@ from app.kernel.core.settings import settings
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
 
+# The fields of the Word template that print answers: short ones, long ones, and tables of two to five columns.
 _ANSWER_FIELDS = ("korta.svar", "lang.svar.stycke", *(f"tabell{n}.rader.k{n}" for n in range(2, 6)))
 
 
@@ -63,10 +64,10 @@ def _list_pages(session: Session, application: Application, content: Content) ->
 def _render(session: Session, application: Application, pages: Sequence[Section], content: Content) -> Rendered:
     """Render the form with the answers. Use the default template if the office's own has no fields for them."""
     context = documents.build_filled_form_context(session, application.form, application.call, pages, content)
-    lacks_answers = any(
+    template_lacks_answers = any(
         files.is_field_omitted(session, ANSOKNINGSBLANKETT, f"delar.fragor.{name}") for name in _ANSWER_FIELDS
     )
-    return files.render_document(session, ANSOKNINGSBLANKETT, context, as_delivered=lacks_answers)
+    return files.render_document(session, ANSOKNINGSBLANKETT, context, as_delivered=template_lacks_answers)
 
 
 def render_filled_form(session: Session, application: Application) -> RenderedFile:
@@ -109,24 +110,26 @@ def read_filled_form(session: Session, *, application_id: int, filename: str, co
     before = _load_content(session, application)
     pages = _list_pages(session, application, before)
     file_texts = word_form.map_answer_texts(pages, blocks)
+    # Klubba also prints the finished application as a Word file. It is recognised by the keywords in its metadata.
     is_printed_application = origin.keywords.startswith(", ".join(ANSOKAN.about.keywords[:2]))
     if is_printed_application or word_form.is_other_document(pages, blocks, file_texts):
         raise DomainError("paper.other_document", field="file")
-    stamped_id, stamped_hashes = stamper.unpack(origin.stamp) or (application_id, None)
+    stamped_id, downloaded_hashes = stamper.unpack(origin.stamp) or (application_id, None)
     if stamped_id != application_id:
         raise DomainError("paper.other_application", field="file")
 
     # The stored answers are rendered and read back, so that they can be compared with the file's as text.
     stored_texts = word_form.map_answer_texts(pages, read_blocks(_render(session, application, pages, before).content))
     changed = {path for path, text in file_texts.items() if text != stored_texts.get(path, "")}
-    if stamped_hashes is None:  # a blank form that has been filled in, or a download whose stamp is lost
+    if downloaded_hashes is None:  # a blank form that has been filled in, or a download whose stamp is lost
         changed = {path for path in changed if file_texts[path]}
+        # Only a download with answers has this instruction. Without its stamp, any stored answer may be the newer.
         has_lost_stamp = documents.FILLED_INSTRUCTION in blocks
         disputed = {path for path in changed if has_lost_stamp and stored_texts.get(path)}
     else:
-        changed = {path for path in changed if stamper.hash_text(file_texts[path]) != stamped_hashes.get(path)}
+        changed = {path for path in changed if stamper.hash_text(file_texts[path]) != downloaded_hashes.get(path)}
         disputed = {
-            path for path in changed if stamper.hash_text(stored_texts.get(path, "")) != stamped_hashes.get(path)
+            path for path in changed if stamper.hash_text(stored_texts.get(path, "")) != downloaded_hashes.get(path)
         }
 
     blank = [  # both versions of the form without answers, so that their own text is not taken for the applicant's
@@ -135,7 +138,7 @@ def read_filled_form(session: Session, *, application_id: int, filename: str, co
     ]
     parsed = word_form.parse_filled_form(pages, blocks, blank=blank, before=before, wanted=changed)
     changes = list(_iter_changes(pages, before, parsed.content, changed, disputed))
-    return FormReading(changes, parsed.left, is_stamped=stamped_hashes is not None)
+    return FormReading(changes, parsed.left, is_stamped=downloaded_hashes is not None)
 
 
 def _iter_changes(
@@ -175,10 +178,11 @@ def save_shown_changes(
         DomainError: ``paper.changed`` if one of those answers has been changed since; as ``save_section``.
     """
     shown = _get_stamper(f"changes of application {application_id}").unpack(packed)
-    if shown is None:
+    if shown is None:  # the signature is invalid
         raise DomainError("paper.changed")
-    answers = (NewAnswer(*each) for each in shown)
-    _save(session, actor, application_id, [each for each in answers if not each.is_disputed or each.path in replacing])
+    answers = [NewAnswer(*fields) for fields in shown]
+    accepted = [answer for answer in answers if not answer.is_disputed or answer.path in replacing]
+    _save(session, actor, application_id, accepted)
 
 
 def import_filled_form(
@@ -206,6 +210,7 @@ def _save(session: Session, actor: Actor, application_id: int, answers: Sequence
         for answer in answers
         if answer.values != printed_answers.pick_values(answer.name, before.get(answer.key, {}))
     ]
+    # ``answer.replaced`` is the hash that the stored answer had when the file was read.
     if any(answer.replaced != _hash_answer(answer.name, before.get(answer.key, {})) for answer in answers):
         raise DomainError("paper.changed")
     for key, page_answers in groupby(answers, lambda answer: answer.key):

@@ -5,19 +5,19 @@ from dataclasses import dataclass
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 
-_MARKS = {ApplicationState.DRAFT: "draft"} | dict.fromkeys(domain.ENDED, "skipped")
+_ICONS = {ApplicationState.DRAFT: "draft"} | dict.fromkeys(domain.ENDED, "skipped")
 
 
 @dataclass(frozen=True, slots=True)
 class StatusFacts:
-    """An application's progress. ``initiative_status`` is set once it is signed, for readers of the initiative."""
+    """An application's progress. A granted one becomes an initiative when its agreement is signed."""
 
     state: ApplicationState
     outcome: ApplicationOutcome | None = None
-    is_declined: bool = False
-    completion_open: bool = False
+    is_declined: bool = False  # the applicant has turned the grant down
+    completion_open: bool = False  # a request for more information (komplettering) is unanswered
     last_decision: DecisionKind | None = None
-    initiative_status: tuple[str, str] | None = None
+    initiative_status: tuple[str, str] | None = None  # the initiative's icon and label, if the user may read it
 
 
 def get_grant_status(facts: StatusFacts, *, for_applicant: bool) -> tuple[str, str]:
@@ -27,11 +27,13 @@ def get_grant_status(facts: StatusFacts, *, for_applicant: bool) -> tuple[str, s
     if facts.is_declined:
         return "skipped", domain.DECLINED_WORD
     if facts.outcome:
-        return "done" if facts.outcome in domain.GRANTED else "rejected", domain.OUTCOME_WORDS[facts.outcome]
+        icon = "done" if facts.outcome in domain.GRANTED else "rejected"
+        return icon, domain.OUTCOME_WORDS[facts.outcome]
     awaits_completion = facts.completion_open and facts.state in domain.PENDING
-    mark = "warning" if awaits_completion else _MARKS.get(facts.state, "current")
+    icon = "warning" if awaits_completion else _ICONS.get(facts.state, "current")
     if for_applicant:
-        return mark, domain.get_applicant_status_label(
+        return icon, domain.get_applicant_status_label(
             facts.state, completion_open=facts.completion_open, last_decision=facts.last_decision
         )
-    return mark, "Väntar på komplettering" if awaits_completion else domain.OFFICE_WORDS[facts.state]
+    label = "Väntar på komplettering" if awaits_completion else domain.OFFICE_WORDS[facts.state]
+    return icon, label

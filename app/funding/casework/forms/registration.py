@@ -44,6 +44,7 @@ class RegistrationForm(NumbersForm):
     late_reason = TextField("Skäl att ta emot den efter sista dagen")
     provision = TextField("Sekretessbestämmelse", description="Fyller du i en bestämmelse markeras hela ärendet.")
     sends_receipt = BooleanField("Skicka kvitto till sökanden med e-post")
+    # Asked when a mistyped amount is corrected after a group has met: which amount did the group go by?
     group_saw = SelectField(
         "Belopp som gruppen utgick från",
         choices={"": "Välj belopp", "right": "Det rätta, som står i filen", "wrong": "Det felregistrerade"},
@@ -51,6 +52,7 @@ class RegistrationForm(NumbersForm):
     )
     version = forms.VersionField()  # the number of the submission that is amended
 
+    # The position that a preparatory group has already taken, if any.
     stance = SelectField(
         "Gruppens ställningstagande",
         choices={"": "Inget ännu"} | {str(key): word for key, word in STANCE_WORDS.items()},
@@ -61,6 +63,7 @@ class RegistrationForm(NumbersForm):
     ore = MoneyField("Tillstyrkt belopp")
     text = forms.ProseField("Gruppens skäl", description="Behövs om gruppen inte tillstyrker hela ansökan.")
 
+    # The next step: a preparatory group, or a meeting of the board.
     body_id = SelectField("Grupp", coerce=coerce_id)
     meets_on = DateField("Gruppens möte", looks_ahead=True)
     meeting_only = BooleanField("Gruppen tar ställning på sitt möte, utan skriftliga yttranden")
@@ -70,13 +73,14 @@ class RegistrationForm(NumbersForm):
     # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
     keeps_no_wordings = "every version of the facts is kept as a submission"
     years: range  # those that have fields for amounts
-    extends_id: int | None = None
+    extends_id: int | None = None  # the granted application that this one would change
     stored: Content = MappingProxyType({})  # the answers that are amended
 
     def offer(
         self, received: Received, *, calls: Mapping[int, str], groups: Mapping[int, str], meetings: Mapping[int, str]
     ) -> None:
         """Set the choices of the lists. If there are several files or groups, none is preselected."""
+        # ``received.files`` are the documents, followed by the e-mail's own text. That can only be the main file.
         names = {number: file.filename for number, file in enumerate(received.files, start=1)} or {1: "Ingen fil"}
         _set_choices(self.main_file, {0: "Välj fil", **names} if len(received.documents) > 1 else names)
         self.other_files.choices = list(names.items())[: len(received.documents)]
@@ -119,6 +123,7 @@ class RegistrationForm(NumbersForm):
             return
         for fault in error.faults:
             self._refused = self._refused or fault.code.endswith(".personal_number")
+            # A fault's path is (page, answer). Each field is named after its answer, except the organisation's name.
             name = "organisation" if fault.path == ("organisation", "name") else fault.path[1]
             if name in self:
                 self[name].errors = [*self[name].errors, fault.text]

@@ -29,18 +29,19 @@ from app.meetings.minutes.queries.writing import get_paragraph
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """The agenda item or § that an application is registered from. It ``is_taken`` if its case cannot be replaced."""
+    """The agenda item or § that an application is registered from. It will be linked to the application's case."""
 
     meeting: Meeting
     heading: str
     annexes: Sequence[Annex]
-    is_taken: bool
+    is_taken: bool  # it cannot be linked: the item already has a case, or the § already has an application's case
     item_id: int | None = None
     paragraph_id: int | None = None
-    position: int = 0
+    position: int = 0  # of the § in the minutes
 
 
 def find_origin(session: Session, *, item_id: int, paragraph_id: int) -> Origin | None:
+    """Return the § or else the item. An id is 0 if the page was not opened from such a row."""
     if paragraph_id:
         row = get_paragraph(session, paragraph_id)
         annexes = list(list_paragraph_annexes(session, row.id))
@@ -56,6 +57,7 @@ def find_origin(session: Session, *, item_id: int, paragraph_id: int) -> Origin 
 
 
 def list_running_grants(session: Session) -> Sequence[Initiative]:
+    """List the unfinished grants that can be extended. A late application may extend one that has recently ended."""
     statement = select(Initiative).where(
         Initiative.application_id.is_not(None),
         Initiative.state.not_in(FINISHED_STATES),
@@ -66,9 +68,10 @@ def list_running_grants(session: Session) -> Sequence[Initiative]:
 
 def list_applications_with_bytes(session: Session, checksums: Collection[str]) -> Sequence[Application]:
     file_ids = session.scalars(select(FileVersion.id).where(FileVersion.sha256.in_(checksums))).all()
-    return list_applications_with(session, (), file_ids)
+    return list_applications_with(session, ids=(), file_ids=file_ids)
 
 
 def has_unsigned_ruling(session: Session, application: Application) -> bool:
     """Return whether a § rules on the application but is not signed yet. It need not have an agenda item."""
+    # A § gets its ``record_id`` when it is signed and registered.
     return any(session.scalars(select(Paragraph.ruling).filter_by(case_id=application.case_id, record_id=None)))

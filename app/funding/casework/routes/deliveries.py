@@ -28,7 +28,8 @@ def list_messages(
         message
         for message in messages
         if file.created_at <= message.created_at <= until
-        and all(attachment["sha256"] == file.sha256 for attachment in message.attachments[:1])  # annexes follow it
+        # The first attachment, if there is one, must be this document. Later ones are annexes.
+        and all(attachment["sha256"] == file.sha256 for attachment in message.attachments[:1])
     ]
 
 
@@ -42,15 +43,15 @@ def add_undelivered(row: Row, messages: Sequence[outbox.OutboxMessage]) -> Row:
     undelivered = [message for message in messages if outbox.get_status(message).state in UNDELIVERED_STATES]
     if not undelivered:
         return row
-    mark, word, _ = describe_mail([outbox.get_status(message) for message in undelivered])
+    mark, state_label, _ = describe_mail([outbox.get_status(message) for message in undelivered])
     note = " ".join(f"{message.recipient}: {outbox.get_status(message).sentence}" for message in undelivered)
-    actions = [*_iter_remedies(undelivered), *row.actions]
-    return replace(row, state=word, mark=mark, note=note, is_done=False, actions=actions)
+    actions = [*_iter_resend_actions(undelivered), *row.actions]
+    return replace(row, state=state_label, mark=mark, note=note, is_done=False, actions=actions)
 
 
-def _iter_remedies(undelivered: Sequence[outbox.OutboxMessage]) -> Iterator[Action]:
+def _iter_resend_actions(undelivered: Sequence[outbox.OutboxMessage]) -> Iterator[Action]:
     for message in undelivered:
-        if not outbox.get_status(message).is_stopped:
+        if not outbox.get_status(message).is_stopped:  # by a confidentiality mark that was set after it was queued
             href = url_for("letters.again", message_id=message.id)
             yield Action(f"Skicka igen till {message.recipient}", href, is_post=True)
     yield Action("Visa e-post som inte kom fram", url_for("letters.index"))

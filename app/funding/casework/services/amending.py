@@ -55,7 +55,7 @@ def amend(
     old_heading, old_organisation = application.heading, application.organisation
     with refreshing_agendas(session, actor, application):
         if received.files:
-            _complete(session, actor, application, received, facts)
+            _add_completion(session, actor, application, received, facts)
         else:
             _correct(session, actor, application, facts)
     # The case's heading and counterpart follow, unless the office has reworded them.
@@ -84,7 +84,7 @@ def _correct(session: Session, actor: Actor, application: Application, facts: Re
     groups_knew_amount = facts.is_known_to_groups
     if before.applied_years == {year: ore for year, ore in years.items() if ore}:  # no amount is corrected
         groups_knew_amount = True
-    # A group has both the file and the office's notes, so only the office can tell which amount it went by.
+    # A group that has met saw the right amount in the file and the wrong one in Klubba. Ask the office which it used.
     for round_ in list_rounds(session, application.id):
         has_met = round_.position or (round_.meets_on and round_.meets_on < clock.today())
         # ``earlier_version`` is set if the group saw an older version, and so not the one that is corrected.
@@ -97,21 +97,22 @@ def _correct(session: Session, actor: Actor, application: Application, facts: Re
     record_audit(session, actor, application, "corrected", f"rättade uppgifterna, version {after.number}", **correction)
 
 
-def _complete(
+def _add_completion(
     session: Session, actor: Actor, application: Application, received: Received, facts: Registration
 ) -> None:
     day = facts.received_on
     submissions.check_arrival_day(day)
     if day < (applied_on := clock.local_date(db.require(application.submitted_at))):
         raise DomainError("registering.before_application", field="received_on", day=str(applied_on))
-    if set(received.stored) & {each.file_version for each in queries.list_attachments(session, application.id)}:
+    attached_files = {attachment.file_version for attachment in queries.list_attachments(session, application.id)}
+    if attached_files.intersection(received.stored):  # these uploads are already registered
         raise DomainError("registering.done", number=application.case_number)
     save_answers(session, actor, application, facts)
     attach_files(session, actor, application, received, facts, f"Komplettering den {format_day(day)}")
     if request := queries.find_open_completion_request(session, application.id):
         completions.close_with_answer(session, actor, request, "", received_on=str(day))
         request.read_at = clock.now()
-        if day < clock.today():
+        if day < clock.today():  # only the day of arrival is known, so use noon
             request.answered_at = datetime.combine(day, time(12), clock.STOCKHOLM)
     else:
         submissions.create_submission(session, actor=actor, application=application, received_on=str(day))

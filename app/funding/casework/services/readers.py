@@ -1,4 +1,7 @@
-"""Warn that a grant is listed by name on the public web, on the pages that mark a case as confidential."""
+"""Warn the office, when it marks a case as confidential, that the case's grant is listed by name on the public web.
+
+The page for marking asks every package where the case's contents can be read. Each answer is an ``Exposure``.
+"""
 
 from sqlalchemy.orm import Session
 
@@ -13,7 +16,7 @@ _READERS = (
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List the grants that are public by name. Subscribes to the register's ``exposures``."""
+    """List the publicly named grants among ``rows`` (ids by table). Subscribes to the register's ``exposures``."""
     ids = sorted(rows.get(Application.__tablename__, ()))
     grants = list_public_grants(session, among=ids) if ids else []
     return [

@@ -1,4 +1,4 @@
-"""Store, read and register the uploaded files or the e-mail that an application came in."""
+"""Store, read and register the uploads or the e-mail from which the office enters an application sent to it."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Received:
     """Uploaded files, or one e-mail. ``sender`` and ``arrived_on`` are set only if the e-mail's headers give them."""
 
     files: Sequence[emails.Attachment]  # those that can be the application; an e-mail's own text comes last
-    stored: Sequence[FileVersion] = ()
+    stored: Sequence[FileVersion] = ()  # the uploads; none for a message in the inbox
     inbox_id: int | None = None
     message: emails.Message | None = None
     message_sha256: str = ""
@@ -81,7 +81,7 @@ def store_uploads(session: Session, *, actor: Actor, uploads: Sequence[emails.At
 
 
 def read_stored(session: Session, stored: Sequence[FileVersion]) -> Received:
-    if any(file.is_erased for file in stored):
+    if any(file.is_erased for file in stored):  # they were not registered in time
         raise DomainError("registering.gone")
     for file in stored:
         if file.document.kind == EMAIL_KIND:
@@ -102,7 +102,7 @@ def _read_message(session: Session, message: emails.Message, arrived_at: datetim
     proposal = saved_mail.propose_record(session, message, arrived_at)
     usable, refusals = [], []
     for file in message.files:
-        if is_signature(file):
+        if is_signature(file):  # a logotype or similar in the sender's signature
             continue
         try:
             files.validate_upload(file.filename, file.content)

@@ -1,4 +1,8 @@
-"""The amounts, planned payments and report days that an initiative's signed agreements grant."""
+"""The amounts, planned payments and report days that an initiative's signed agreements grant.
+
+An initiative has one agreement for the original grant, and one for each extension or change. A later agreement adds to
+the earlier ones, unless it ``restates`` the whole grant. The association's own projects (``is_own``) have none.
+"""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -80,15 +84,11 @@ def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dic
         agreement = reports_by_agreement.setdefault(row.id, _AgreedReports(row.restates, row.signed_on, []))
         if row.due_on:
             agreement.days.append(ReportDayRow(row.due_on, row.final))
-    days = {
-        initiative_id: agreement_domain.merge_report_days(
-            [
-                (row, row.days)
-                for row in agreement_domain.list_effective_agreements([reports_by_agreement[key] for key in keys])
-            ]
-        )
-        for initiative_id, keys in ids.items()
-    }
+    days: dict[int, list[ReportDayRow]] = {}
+    for initiative_id, own_ids in ids.items():
+        agreements = [reports_by_agreement[agreement_id] for agreement_id in own_ids]
+        effective = agreement_domain.list_effective_agreements(agreements)
+        days[initiative_id] = agreement_domain.merge_report_days([(each, each.days) for each in effective])
     for initiative in initiatives:
         # A standing initiative (funded by each year's budget) may have no final report agreed. Once it has finished,
         # a final report replaces its last one.
@@ -139,7 +139,7 @@ def list_granted_lines(session: Session, initiative: Initiative) -> tuple[Grante
     cuts: Counter[Line] = Counter()
     for agreement in agreements:
         cuts.update(agreement.cuts_by_line)
-    cuts.subtract(carrying.sum_carried_since_agreement(session, initiative))
+    cuts.subtract(carrying.sum_carried_since_agreement(session, initiative))  # a line's gain is a negative cut
     signed_lines = agreement_domain.sum_granted_lines(read_budget(agreement.budget) for agreement in agreements)
     return agreement_domain.cut_lines(signed_lines, cuts)
 

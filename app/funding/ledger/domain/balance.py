@@ -25,7 +25,7 @@ class YearBalance:
     cost: YearCost = YearCost(0, 0, 0)  # noqa: RUF009 -- frozen
     has_grant: bool = False
     is_complete: bool = True  # no report is missing for the cost
-    unknown: bool = False  # earlier payments are not entered
+    unknown: bool = False  # the grant is imported, and its earlier payments have not been entered
 
     @property
     def used(self) -> int:
@@ -34,7 +34,7 @@ class YearBalance:
     @property
     def accepted(self) -> int:
         """The accepted cost, as far as the grant covers it."""
-        return self.cost.ore - self.waived
+        return self.cost.ore - self.waived  # the association's cost, ``cost.ore``, includes the waived debt
 
     @property
     def waived(self) -> int:
@@ -50,7 +50,7 @@ class Balance:
     """A grant's years, oldest first."""
 
     years: Sequence[YearBalance]
-    reported_to: date | None  # ``date.max`` once the final report is accepted
+    reported_to: date | None  # the last day that accepted reports cover; ``date.max`` once the final one is accepted
 
     @property
     def ore(self) -> int:
@@ -132,7 +132,7 @@ def compute_balance(ledger: Ledger, activity: Activity, day: date = date.max) ->
 
 
 def _has_grant(ledger: Ledger, year: int, activity: Activity) -> bool:
-    """Return whether money is granted for a year, or was until a claim was repaid after the year's end."""
+    """Return whether the year has granted money, counting money that was returned by a claim after the year's end."""
     returns = ledger.list_at(Stage.RETURNED, activity, year)
     is_returned_later = any(entry.claim_id and entry.day and entry.day.year > year for entry in returns)
     return bool(ledger.committed(year, activity)) or is_returned_later

@@ -1,9 +1,11 @@
 """Compute what an initiative costs the association in a year. In öre.
 
 The cost is the amount that the owner has reported as used, less the costs that the office does not accept and those
-beyond the grant, plus any debt that is waived. The office records unaccepted costs on the report. Earlier releases used
-repayment claims for that, and two kinds of those still count: claims from 1.0.0, which state the disallowed amount, and
-older ones, whose ``disallowed`` is None and has to be estimated. A withdrawn claim counts as far as it was repaid.
+beyond the grant, plus any debt that is waived. The office records the unaccepted (*disallowed*) costs on the report.
+
+Earlier releases recorded them as repayment claims (återkrav), which still count. A claim made in release 1.0.0 stores
+the disallowed amount. An older claim stores only the amount to repay: its ``disallowed`` is None and has to be
+estimated. A withdrawn claim counts as far as it was repaid, and a repayment is a negative payment with a ``claim_id``.
 """
 
 from collections.abc import Sequence
@@ -30,21 +32,24 @@ class YearCost:
         return self.used - self.overspent - self.disallowed + self.waived
 
 
-def _sum_on_claim(entries: Sequence[Entry], claim: Entry, after: int = 0) -> int:
+def _sum_for_claim(entries: Sequence[Entry], claim: Entry, after: int = 0) -> int:
     """Sum the entries that belong to a claim, as a positive amount. With ``after``, only those after that year."""
     of_claim = [entry for entry in entries if entry.claim_id == claim.claim_id]
     return abs(sum(entry.ore for entry in of_claim if entry.day and entry.day.year > after))
 
 
 def _sum_claimed_costs(ledger: Ledger, year: int, activity: Activity, *, in_doubt: bool) -> int:
-    """Sum the costs that claims from 1.0.0 disallow. A cost is ``in_doubt`` if a later report may include it."""
+    """Sum the costs that claims from 1.0.0 disallow: either those that are ``in_doubt``, or the others.
+
+    A claim is in doubt if a later report may already account for its cost, which would then be deducted twice.
+    """
     payments = ledger.list_at(Stage.PAID, activity, year)
     total = 0
     for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year):
         if claim.disallowed and claim.is_in_doubt == in_doubt:
-            is_withdrawn = not claim.counts_on(None)
+            is_withdrawn = not claim.counts_on(None)  # None means now
             claimed = 0 if is_withdrawn else claim.ore
-            total += count_claimed_cost(claim.disallowed, claimed, _sum_on_claim(payments, claim))
+            total += count_claimed_cost(claim.disallowed, claimed, _sum_for_claim(payments, claim))
     return total
 
 
@@ -68,6 +73,7 @@ def compute_cost_so_far(ledger: Ledger, year: int, activity: Activity) -> YearCo
     disallowed = sum(report.disallowed or 0 for report in reports)
     disallowed += _sum_claimed_costs(ledger, year, activity, in_doubt=False)
     accepted = compute_accepted(used, disallowed)
+    # The cost is capped first by each budget line, and then by the year's whole grant.
     within_lines = accepted - sum(report.beyond_lines for report in reports)
     within_grant, assumed = _apply_unexplained_claims(ledger, year, activity, within_lines)
     return YearCost(
@@ -93,13 +99,14 @@ def _apply_unexplained_claims(ledger: Ledger, year: int, activity: Activity, acc
     for claim in ledger.list_ever_at(Stage.CLAIMED, activity, year):
         if claim.disallowed is not None:  # from 1.0.0 or later
             continue
-        repaid_later = _sum_on_claim(payments, claim, after=year)
+        repaid_later = _sum_for_claim(payments, claim, after=year)
         if claim.counts_on(None):
-            repaid_by_year_end = _sum_on_claim(payments, claim) - repaid_later
+            repaid_by_year_end = _sum_for_claim(payments, claim) - repaid_later
             open_at_year_end += max(claim.ore - repaid_by_year_end, 0)
         else:  # withdrawn
             open_at_year_end += repaid_later
-        granted += min(_sum_on_claim(returns, claim, after=year), repaid_later)
+        # Restore the grant and the payments as they were on 31 December, before any later repayment reduced them.
+        granted += min(_sum_for_claim(returns, claim, after=year), repaid_later)
         paid += repaid_later
     within_grant = min(accepted, granted)
     unused = max(paid - within_grant, 0)

@@ -1,4 +1,4 @@
-"""Queries about a preparatory group's meetings and their reports to the board."""
+"""Queries about a preparatory group's meetings, and their reports (``file_version``), which queue for the board."""
 
 from collections.abc import Collection, Sequence
 from datetime import date
@@ -19,7 +19,7 @@ HAS_NOTES = exists().where(GroupSending.meeting_id == GroupMeeting.id, GroupSend
 
 
 def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
-    """Return each present group's latest meeting with a report, on or before a day."""
+    """Return each current group's latest meeting with a report, on or before a day."""
     with_report = select(GroupMeeting).where(GroupMeeting.file_version_id.is_not(None), GroupMeeting.held_on <= until)
     latest = (
         session.scalar(with_report.filter_by(body_id=body.id).order_by(GroupMeeting.held_on.desc()).limit(1))
@@ -35,7 +35,7 @@ def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]
 
 
 def list_group_meetings(session: Session, body_ids: Collection[int] | None = None) -> Sequence[GroupMeeting]:
-    """Return the groups' meetings, the latest first; of some bodies when they are given."""
+    """Return the groups' meetings, the latest first; with ``body_ids``, only those groups'."""
     statement = select_meetings().order_by(GroupMeeting.held_on.desc(), GroupMeeting.id.desc())
     if body_ids is not None:
         statement = statement.where(GroupMeeting.body_id.in_(body_ids))
@@ -48,7 +48,7 @@ def select_meetings() -> Select[GroupMeeting]:
 
 class CalendarRow(NamedTuple):
     meeting: GroupMeeting
-    matters: int
+    matters: int  # the number of applications at the meeting
     has_notes: bool
 
 
@@ -86,7 +86,7 @@ def list_meetings_since(session: Session, body_ids: Collection[int], day: date) 
 
 
 def map_writer_names(session: Session, application_ids: Collection[int]) -> dict[int, list[str]]:
-    """Return the names of those who work on each application."""
+    """Map each application's id to the names of the people who write it for the applicant."""
     statement = select(Collaborator).where(Collaborator.application_id.in_(application_ids)).order_by(Collaborator.id)
     names: dict[int, list[str]] = {application_id: [] for application_id in application_ids}
     for row in session.scalars(statement.options(joinedload(Collaborator.person))):

@@ -1,4 +1,7 @@
-"""Queries about the summons to a group's meeting: its points (agenda items), guests and recipients."""
+"""Queries about the summons to a group's meeting: its points (agenda items), guests and recipients.
+
+A *sending* (``GroupSending``) is one e-mailed version of a meeting's summons, cancellation or notes.
+"""
 
 from collections.abc import Sequence
 from datetime import date, timedelta
@@ -14,7 +17,7 @@ from app.funding.preparation.queries.group_meetings import HAS_NOTES, select_mee
 from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 
-NOTES_TASK_TERM = timedelta(days=30)  # after the meeting
+NOTES_TASK_TERM = timedelta(days=30)  # for this long after a meeting, the office is reminded to send the notes
 
 
 def list_points(session: Session, meeting_id: int) -> list[GroupPoint]:
@@ -50,7 +53,7 @@ def find_sending(session: Session, meeting_id: int, *kinds: SendingKind) -> Grou
 
 
 def find_summons(session: Session, meeting_id: int) -> GroupSending | None:
-    """Return the summons that people hold; none after a cancellation."""
+    """Return the latest summons that was sent, or None if a cancellation was sent after it."""
     latest = find_sending(session, meeting_id, SendingKind.SUMMONS, SendingKind.CANCELLATION)
     return latest if latest and latest.kind is SendingKind.SUMMONS else None
 
@@ -88,5 +91,5 @@ def _may_need_sending(today: date, since: date) -> ColumnElement[bool]:
         exists().where(GroupPoint.meeting_id == GroupMeeting.id),
         ~HAS_NOTES,
     )
-    is_summoned = GroupMeeting.calendar_sequence > 0
+    is_summoned = GroupMeeting.calendar_sequence > 0  # it grows with each calendar invitation or cancellation
     return and_(is_summoned, or_(GroupMeeting.held_on >= today, lacks_notes))

@@ -23,7 +23,7 @@ _record_audit = audit_log.Recorder("group_meeting")
 
 
 class AttendanceLines(NamedTuple):
-    seated: list[str]
+    seated: list[str]  # a line for everybody who has a seat in the group
     present: list[str]
     absent: list[str]
 
@@ -41,11 +41,11 @@ def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> Attendan
     recorded = f"{meeting.present}\n{meeting.absent}".splitlines()
     unrecorded = [line for line in seated if line not in recorded]
 
-    def read_lines(text: str) -> list[str]:
+    def read_with_current_names(text: str) -> list[str]:
         lines = [line for line in text.splitlines() if line.strip()]
         return [line if line in seated else _match_renamed_seat(line, unrecorded) for line in lines]
 
-    return AttendanceLines(seated, read_lines(meeting.present), read_lines(meeting.absent))
+    return AttendanceLines(seated, read_with_current_names(meeting.present), read_with_current_names(meeting.absent))
 
 
 def _format_attendee(seat: SeatRow) -> str:
@@ -54,7 +54,7 @@ def _format_attendee(seat: SeatRow) -> str:
 
 
 def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:
-    """Return the current line for an attendee whose name or member has changed since."""
+    """Return the line of a renamed attendee: one with the same name, or the same organisation and part of the name."""
     name, _, member = line.partition(", ")
     for candidate in candidates:
         candidate_name, _, candidate_member = candidate.partition(", ")
@@ -64,7 +64,8 @@ def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:
 
 
 def takes_regrets(meeting: GroupMeeting) -> bool:
-    """Members answer until the meeting's day has passed, or the office has recorded who was there."""
+    """Return whether members can still decline: until the day has passed, or the office has recorded who was there."""
+    # A consultation (medlemssamråd) summons the member organisations, and not the group's members.
     return meeting.held_on >= clock.today() and not (meeting.present or meeting.is_cancelled or meeting.is_consultation)
 
 
@@ -96,7 +97,7 @@ def record_reply(
         raise DomainError("group.no_reply")
     attendance = read_attendance(meeting, seats)
     before = set(attendance.absent)
-    absent = before | own_lines if declines else before - own_lines
+    absent = before.union(own_lines) if declines else before.difference(own_lines)
     if absent != before:
         meeting.absent = "\n".join(line for line in attendance.seated if line in absent)
         verb = "anmälde" if declines else "återkallade sitt"

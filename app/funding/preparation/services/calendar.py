@@ -1,4 +1,4 @@
-"""The groups' meetings as entries in the calendar and on Översikt."""
+"""Turn the preparatory groups' meetings into entries for the calendar and the start page (Översikt)."""
 
 from datetime import date, time
 
@@ -22,25 +22,26 @@ def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarE
 def _build_entry(row: meeting_queries.CalendarRow) -> CalendarEntry:
     meeting = row.meeting
     has_report = meeting.file_version_id is not None
-    is_on_today = meeting.held_on == clock.today() and not (has_report or row.has_notes)
-    is_coming = not meeting.is_cancelled and (is_on_today or meeting.held_on > clock.today())
+    is_still_to_be_held_today = meeting.held_on == clock.today() and not (has_report or row.has_notes)
+    is_coming = not meeting.is_cancelled and (is_still_to_be_held_today or meeting.held_on > clock.today())
+    is_summoned = meeting.calendar_sequence > 0  # it grows with each calendar invitation or cancellation
     mark, label = choose_meeting_tag(
         is_cancelled=meeting.is_cancelled,
         has_report=has_report,
         has_notes=row.has_notes,
         is_coming=is_coming,
-        is_summoned=meeting.calendar_sequence > 0,
+        is_summoned=is_summoned,
         matters=row.matters,
     )
     matters = pluralize(row.matters, "ett ärende", "ärenden") if row.matters else ""
     return CalendarEntry(
         day=meeting.held_on,
-        starts_at=meeting.starts_at or time.max,
+        starts_at=meeting.starts_at or time.max,  # a meeting without a time sorts last on its day
         name=meeting.name,
         href=f"/ansokningar/grupper/{meeting.id}",
         note=", ".join(filter(None, (meeting.hours, meeting.place, matters))),
         tag=(mark, label),
         is_coming=is_coming,
         is_finished=not is_coming and mark != "missing",  # "missing": its report or its notes are lacking
-        is_summoned=meeting.calendar_sequence > 0,
+        is_summoned=is_summoned,
     )

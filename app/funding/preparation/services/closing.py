@@ -19,9 +19,10 @@ if TYPE_CHECKING:
 
 
 def load_open_work(session: Session, actor: Actor, body: Body) -> OpenWork:
+    """Return the group's unfinished work. Nothing is cancelled here: each meeting only gets a function to cancel it."""
     meetings = [
         ComingMeeting(meeting.held_on, partial(cancel_meeting, session, actor=actor, meeting_id=meeting.id))
         for meeting in meeting_queries.list_meetings_since(session, [body.id], clock.today())
     ]
     names = [round_.application.name for round_ in queries.list_open_rounds(session) if round_.body_id == body.id]
-    return OpenWork(meetings, names)
+    return OpenWork(meetings, applications=names)

@@ -3,6 +3,9 @@
 A fingerprint of the text and the files identifies a version. Sending an unchanged version again reaches only new
 recipients, while a changed one goes to everybody. An application is named only by its case number, since guests and
 recused members get these e-mails too (rule PREP).
+
+A *sending* is one registered version. A *consultation* is a meeting with the member organisations (medlemssamråd).
+``check_typed_text`` refuses a personnummer, and ``require_review`` asks the user about any confidential words.
 """
 
 from __future__ import annotations
@@ -57,7 +60,7 @@ class Draft:
 
     text: str
     names: dict[str, str]  # by address
-    unreachable: list[str]
+    unreachable: list[str]  # the names of recipients who cannot be e-mailed
     fingerprint: str
     earlier: GroupSending | None
 
@@ -114,18 +117,18 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     if meeting.starts_at is None:
         raise DomainError("group.hours_missing")
     draft = draft_summons(session, meeting)
-    names = _require_newcomers(draft)
-    # The digits in a video meeting's link are no personnummer.
+    names = _require_unsent_recipients(draft)
+    # Leave out the video meeting's link, whose digits may look like a personnummer.
     check_typed_text(session, draft.text.replace(meeting.digital_link, ""), field="", about=())
     require_review(session, draft.text, about=meeting)
     dismiss_former(session, meeting)
     already_summoned = recipients.map_holders(session, meeting)
     meeting.calendar_sequence += 1
-    # The organiser stays, or calendars take an update for somebody else's meeting.
+    # Keep the first organiser address. If it changed, calendars would treat an update as another person's meeting.
     meeting.calendar_organiser = (
         meeting.calendar_organiser or organisation.get_association(session).email or "kansliet@klubba.invalid"
     )
-    if draft.earlier and draft.is_sent:
+    if draft.earlier and draft.is_sent:  # an unchanged version for new recipients is not registered again
         sending = draft.earlier
     else:
         title = "Uppdaterad kallelse" if draft.earlier else "Kallelse"
@@ -161,7 +164,7 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
     for row in summons.recipients:
         row.is_dismissed = row.email in former
     session.flush()
-    session.expire(summons, ["recipients"])
+    session.expire(summons, ["recipients"])  # the relationship leaves out dismissed rows when it is loaded again
     if former:
         meeting.calendar_sequence += 1
         _queue(session, summons, _render_cancellation(summons), former, is_cancelled=True)
@@ -205,7 +208,7 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
     if is_too_early_for_notes(meeting):
         raise DomainError("group.notes_too_early")
     draft = draft_notes(session, meeting)
-    names = _require_newcomers(draft) if draft.is_sent else draft.names
+    names = _require_unsent_recipients(draft) if draft.is_sent else draft.names
     texts = [text for point in summons_queries.list_points(session, meeting.id) for text in (point.heading, point.note)]
     texts += [meeting.place, meeting.present, meeting.other_points]
     text = "\n".join(map(spell_out_links, texts))
@@ -233,7 +236,7 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
     return len(names)
 
 
-def _require_newcomers(draft: Draft) -> dict[str, str]:
+def _require_unsent_recipients(draft: Draft) -> dict[str, str]:
     if not draft.newcomers:
         raise DomainError("group.already_sent" if draft.is_sent else "group.no_recipients")
     return draft.newcomers
@@ -329,7 +332,7 @@ def _register_notes(session: Session, actor: Actor, meeting: GroupMeeting, draft
 def _register_files(session: Session, actor: Actor, meeting: GroupMeeting) -> None:
     """Give each new file a record of its own, so that it can be marked or erased alone."""
     for file in summons_queries.list_point_files(session, meeting.id):
-        if file.sent_under is None:
+        if file.sent_under is None:  # the number of the point that it was last sent under
             _register(session, actor, meeting, f"Bilaga till punkt {file.point.position}", file.file_version)
         file.sent_under = file.point.position
 

@@ -1,4 +1,4 @@
-"""The conditions that decisions have put on a grant."""
+"""Read the conditions (villkor) that the board's decisions have put on a grant, each with a citation of its §."""
 
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -25,7 +25,7 @@ class DecidedConditions:
 
 
 def list_conditions_in_effect(session: Session, application_ids: Collection[int]) -> list[DecidedConditions]:
-    """List the conditions of a grant as rättelser and later decisions have left them, oldest first.
+    """List the conditions of a grant that are in force after any rättelser and later decisions, oldest first.
 
     ``application_ids`` are those of its signed agreements. The conditions of a granted change are added from
     the day of its decision, unless the owner declines it.
@@ -50,13 +50,13 @@ def _list_conditions(session: Session, where: ColumnElement[bool]) -> list[Decid
         .where(where, ApplicationDecision.conditions != "")
         .order_by(Application.id)
     ).all()
-    grounds = secrecy.map_grounds(session, Application, [decision.application_id for decision, _ in rows])
+    secrecy_grounds = secrecy.map_grounds(session, Application, [decision.application_id for decision, _ in rows])
     return [
         DecidedConditions(
             decision.id,
             f"{paragraph.paragraph_label} den {format_day(paragraph.meeting_on)}",
             tuple(capfirst(format_as_subclause(text)) for text in decision.conditions.splitlines()),
-            decision.application_id in grounds,
+            is_secret=decision.application_id in secrecy_grounds,
         )
         for decision, paragraph in rows
     ]

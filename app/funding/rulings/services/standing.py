@@ -95,7 +95,7 @@ def set_granted(
         ApplicationDecision(
             moved_in=True,  # stored as an imported decision
             application_id=application.id,
-            round=len(budget_decisions) + 2,  # the first round is the imported decision
+            round=len(budget_decisions) + 2,  # rounds count from 1, and the first is the imported decision
             stage=Stage.DECISION,
             kind=DecisionKind.GRANT,
             reasons=cited,
@@ -106,9 +106,10 @@ def set_granted(
         )
     )
     _update_terms(session, initiative)
-    cuts = -Counter({(WHOLE_AMOUNT, year): change})  # empty for an increase
+    # A cut overlaps with money that the office has already returned to the funding budget, which must not count twice.
+    cuts = -Counter({(WHOLE_AMOUNT, year): change})  # negating keeps only positive counts: empty for an increase
     revising.offset_cuts_against_releases(session, actor, initiative, cuts, day)
-    waivers.lower_groundless_waivers(session, initiative)
+    waivers.lower_groundless_waivers(session, initiative)  # an increase may remove a debt that was waived
     log_text = f"ändrade det beviljade för {year} med {format_kronor(change)} ({cited})"
     record_account_change(session, actor, initiative, "revised", log_text)
 
@@ -130,6 +131,7 @@ def plan_reports(session: Session, initiative: Initiative, *, is_dropped: bool) 
     starts_on, ends_on, rules = initiative.starts_on, initiative.ends_on, get_rules(session)
     reports = build_default_reports(starts_on, ends_on, rules=rules)
     if not is_dropped:
+        # Replace the final report by the first ordinary report that would be due if the grant ran for another year.
         continued = build_default_reports(starts_on, date(ends_on.year + 1, 12, 31), rules=rules)
         next_day = min(report.due_on for report in continued if report.due_on > ends_on)
         reports = (*reports[:-1], PlannedReport(next_day))
