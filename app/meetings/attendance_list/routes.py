@@ -1,4 +1,4 @@
-"""The page that exports a period's attendance as an Excel workbook."""
+"""The page that exports a period's attendance as an Excel workbook, as a basis for paying meeting fees (arvoden)."""
 
 from flask import Blueprint, request
 
@@ -31,5 +31,6 @@ def export() -> ViewResponse:
     last = db.require(form.last.data)
     meetings = queries.list_meetings(session, first, min(last, today), form.body_id.data)
     rows = queries.list_rows(session, meetings)
-    workbook = to_xlsx("Närvaro", HEADER, rows, made_on=today, foot=queries.list_left_out(meetings))
+    unsigned_meetings = queries.list_left_out(meetings)  # they have no rows, and are named below the table
+    workbook = to_xlsx("Närvaro", HEADER, rows, made_on=today, foot=unsigned_meetings)
     return download_xlsx(workbook, f"Närvaro {first} till {last}")

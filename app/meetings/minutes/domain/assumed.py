@@ -14,9 +14,11 @@ from app.meetings.minutes.domain.sentences import closing_sentence
 
 def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -> MinutesFacts:
     """Return the minutes as they will read if the meeting is closed at this time."""
+    # ``closed_on`` is stored only if the meeting ends on a later day than it began.
     closed = replace(facts, closed_at=closed_at, closed_on=closed_on if closed_on != facts.held_on else None)
-    if facts.called_off or not facts.paragraphs:
+    if facts.called_off or not facts.paragraphs:  # one that was adjourned and never resumed gets no closing sentence
         return closed
+    # ``closing`` is the index of the § that gets the closing sentence, and that §'s texts with the sentence added.
     closing = place_closing(facts.paragraphs, closing_sentence(closed_at, closed.hours.other_day))
     paragraphs = list(facts.paragraphs)
     paragraphs[closing.offset] = replace(paragraphs[closing.offset], background=closing.background, notes=closing.notes)
@@ -28,7 +30,7 @@ def notes_nothing(paragraph: ParagraphFacts) -> bool:
     return (
         paragraph.clauses == (NOTED_CLAUSE,)
         and not (paragraph.has_text or paragraph.annexes)
-        and paragraph.deliberation == NO_DELIBERATION
+        and paragraph.deliberation == NO_DELIBERATION  # no motions, votes, reservations or statements
     )
 
 
@@ -37,7 +39,7 @@ def is_opening_as_planned(facts: MinutesFacts) -> bool:
 
 
 def summarize_roster(facts: MinutesFacts) -> str:
-    """Return the attendance, chair, secretary and start time as one string. A confirmation holds until it changes."""
+    """Return a fingerprint of attendance, duties and start time. The office's confirmation lasts until it changes."""
     people = [
         (person.person_id, person.present, person.replaces_id, str(person.mode), person.chairs, person.takes_minutes)
         for person in facts.attendees

@@ -24,8 +24,8 @@ _CHAIR_FOR_THE_DAY = re.compile(
 def are_duties_settled(facts: MinutesFacts) -> bool:
     """Return whether the attesters are chosen and the meeting has moved on since.
 
-    It has if it is closed, a § has been numbered by a lock, or a § from the election of attesters onwards has been
-    edited.
+    It has moved on if it is closed, if a § has been locked (``numbered``), or if the secretary has edited any § from
+    the election of attesters onwards. An unedited § is still ``from_proposal``.
     """
     if not facts.attesters:
         return False
@@ -49,6 +49,7 @@ def changes_settled_duties(
 
 def find_elected_chair_not_leading(facts: MinutesFacts, paragraph: ParagraphFacts) -> Attendee | None:
     """Return a person whom the § elects as chair and who serves at the next §, but is not recorded as chairing any."""
+    # ``facts.table`` says who serves and who chairs at each place, which is a §'s position from 1.
     later_places = facts.table.every[paragraph.place :]
     if not later_places:
         return None
@@ -57,8 +58,8 @@ def find_elected_chair_not_leading(facts: MinutesFacts, paragraph: ParagraphFact
             begins_later = election.first_day is not None and election.first_day > facts.hours.last_day
             if election.office is not Office.CHAIR or begins_later:
                 continue
-            leaders = [facts.table.chair(place) for place in later_places]
+            later_chairs = [facts.table.chair(place) for place in later_places]
             for person in facts.table.servers(later_places[0]):
-                if mentions_name(election.names, person.name) and person not in leaders:
+                if mentions_name(election.names, person.name) and person not in later_chairs:
                     return person
     return None

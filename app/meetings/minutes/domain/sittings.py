@@ -63,11 +63,8 @@ def day_sentences(facts: MinutesFacts, place: int) -> list[str]:
     if (called_off := facts.called_off) and called_off.place <= place:
         start = format_moment(called_off.starts_on, called_off.starts_at)
         planned = format_moment(called_off.resumes_on, called_off.ends_at)
-        return (
-            [f"Sammanträdet ajourneras {start} till {planned}, men återupptas inte."]
-            if called_off.place == place
-            else []
-        )
+        sentence = f"Sammanträdet ajourneras {start} till {planned}, men återupptas inte."
+        return [sentence] if called_off.place == place else []  # only the first § that was never reached says so
     for day_break in facts.day_breaks:
         if day_break.place == place:
             return [f"Sammanträdet ajourneras {format_day_break(day_break)}."]
@@ -88,7 +85,7 @@ def find_disorder(facts: MinutesFacts) -> DayBreak | None:
 def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
     """Yield the problems with an adjourned meeting's days and times, and warn of an unchanged attendance."""
     for paragraph in facts.paragraphs:
-        if facts.is_never_reached(paragraph.place) and paragraph.outcome not in UNDECIDED:
+        if facts.is_never_reached(paragraph.place) and paragraph.outcome not in UNDECIDED:  # withdrawn or untreated
             sentence = "sammanträdet återupptogs inte före paragrafen. Flytta den, eller rätta ajourneringen."
             yield paragraph.problem("never_reached", sentence)
     if not facts.day_breaks:
@@ -117,7 +114,7 @@ def check_seats(facts: MinutesFacts, seated_by_day: Mapping[date, Container[int]
         day = facts.day_of(paragraph.place)
         if day not in seated_by_day:
             continue
-        servers = facts.table.servers(paragraph.place, "")
+        servers = facts.table.servers(paragraph.place, "")  # "" is the § as a whole, not one of its questions
         if names := [person.name for person in servers if person.person_id not in seated_by_day[day]]:
             sentence = (
                 f"{join_words(names)} har inget uppdrag den {format_day(day)} och kan inte tjänstgöra. Rätta närvaron."
@@ -127,6 +124,6 @@ def check_seats(facts: MinutesFacts, seated_by_day: Mapping[date, Container[int]
 
 def build_days_of_paragraphs(minutes_context: Mapping[str, Any], indexes: Iterable[int]) -> dict[str, str]:
     """Return the date fields for a document with only some §§ of an adjourned meeting. Empty for other meetings."""
-    rows = minutes_context["deltagande"]["paragrafer"]
+    rows = minutes_context["deltagande"]["paragrafer"]  # one for each §, with its "dag" if the meeting was adjourned
     days = sorted({rows[index]["dag"] for index in indexes if "dag" in rows[index]})
     return {"datum": days[0], "sammantradesdatum": join_words(days)} if days else {}

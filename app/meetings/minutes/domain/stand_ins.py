@@ -1,6 +1,7 @@
 """Rules for a stand-in, who signs the minutes in the place of an appointed signer who cannot (rule ATT). Pure.
 
-A stand-in must have served at the meeting, and signs only the §§ (``places``) that they served at.
+A stand-in must have served at the meeting, and signs only the §§ (``places``) that they served at. The choice
+is stored on the replaced signer's attendance, as ``signing_stand_in_id``. The checks run before the minutes are locked.
 """
 
 from collections.abc import Iterator, Sequence
@@ -15,7 +16,7 @@ from app.meetings.minutes.domain.freezing import (
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 
-SIGNER_FIELDS = frozenset({"underskrifter", "signatarer"})  # what a stand-in changes in the document
+SIGNER_FIELDS = frozenset({"underskrifter", "signatarer"})  # the template fields that a stand-in changes
 
 SENTENCES = {
     "stand_in.not_signer": "Personen ska inte justera det här protokollet.",
@@ -35,7 +36,7 @@ def list_candidates(facts: MinutesFacts, signer: SignerFacts) -> list[Attendee]:
     for other in list_appointed_signers(facts):
         attendee = facts.by_person(other.person_id)
         taken_ids.add(attendee.id)
-        if other.person_id != signer.person_id:
+        if other.person_id != signer.person_id:  # this signer's own stand-in remains a candidate
             taken_ids.add(attendee.signing_stand_in_id)
     places = set(list_places_to_sign(facts, signer))
     return [

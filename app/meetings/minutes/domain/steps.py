@@ -35,19 +35,20 @@ class StepFacts:
     held_on: date
     item_count: int | None = None  # None for a reader who does not see the office's draft
     summoned_on: date | None = None
-    summon_by: date | None = None  # only while a summons is to be sent
-    resumes_on: date | None = None
+    summon_by: date | None = None  # the deadline for the summons, while it is unsent
+    resumes_on: date | None = None  # set while the meeting is adjourned to a later day
 
 
 def build_steps(facts: StepFacts) -> dict[str, Step]:
-    """Build the steps by key. Each has a note and perhaps a date, shown together as in "skickad" and the day."""
+    """Build the steps by key. Each ``_describe`` function gives a step's note, and a date to show after it, if any."""
     states = dict(zip(STEP_LABELS, _list_states(facts), strict=True))
+    signing_note = {"done": "klar", "current": "pågår"}.get(states["signing"], "")
     notes = {
         "agenda": _describe_agenda(facts),
         "summons": _describe_summons(facts),
         "minutes": _describe_minutes(facts),
-        "signing": ({"done": "klar", "current": "pågår"}.get(states["signing"], ""), None),
-        "after": (_describe_follow_up(facts.state), None),
+        "signing": (signing_note, None),
+        "after": _describe_after(facts.state),
     }
     return {key: Step(STEP_LABELS[key], states[key], day, note) for key, (note, day) in notes.items()}
 
@@ -62,7 +63,7 @@ def _list_states(facts: StepFacts) -> list[str]:
     if done_count < len(states):
         states[done_count] = "current"
     if facts.state in OPENED and facts.summoned_on is None:
-        states[1] = "skipped"  # held without a summons
+        states[1] = "skipped"  # the summons step: the meeting was opened without one
     return states
 
 
@@ -77,7 +78,8 @@ def _describe_summons(facts: StepFacts) -> tuple[str, date | None]:
         return "senast", facts.summon_by
     if facts.summoned_on:
         return "skickad", facts.summoned_on
-    return "inte registrerad" if facts.state in OPENED else "inte skickad", None
+    note = "inte registrerad" if facts.state in OPENED else "inte skickad"
+    return note, None
 
 
 def _describe_minutes(facts: StepFacts) -> tuple[str, date | None]:
@@ -94,7 +96,6 @@ def _describe_minutes(facts: StepFacts) -> tuple[str, date | None]:
             return "låst", None
 
 
-def _describe_follow_up(state: MeetingState) -> str:
-    return {MeetingState.POSTED: "anslaget", MeetingState.FINAL: "klart", MeetingState.CANCELLED: ""}.get(
-        state, "anslag och brev"
-    )
+def _describe_after(state: MeetingState) -> tuple[str, None]:
+    notes = {MeetingState.POSTED: "anslaget", MeetingState.FINAL: "klart", MeetingState.CANCELLED: ""}
+    return notes.get(state, "anslag och brev"), None

@@ -27,15 +27,16 @@ def collect_former_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
 
 
 def count_lawfully_serving(table: PresenceTable, place: int, unseated_ids: Container[int]) -> int:
-    """Count the people who serve at a § and have a seat. With several questions in the §, return the lowest count."""
-    return min(
-        sum(service.person.person_id not in unseated_ids for service in table.serving(place, question))
-        for question in table.questions_at(place)
-    )
+    """Count the people who serve at a § and have a seat. If that differs between its questions, return the lowest."""
+    counts = []
+    for question in table.questions_at(place):
+        serving_ids = [service.person.person_id for service in table.serving(place, question)]
+        counts.append(len([person_id for person_id in serving_ids if person_id not in unseated_ids]))
+    return min(counts)
 
 
 def describe_unseated(table: PresenceTable, place: int, unseated_ids: Container[int], day: date) -> str:
-    """Name those who serve at a § without a seat; empty if nobody does."""
+    """Return a sentence that names the people who serve at a § without a seat, or "" if there are none."""
     names = [person.name for person in table.servers(place) if person.person_id in unseated_ids]
     return f"{join_words(names)} hade inget uppdrag den {format_day(day)} och räknas inte." if names else ""
 
@@ -47,11 +48,12 @@ def check_quorum(
     day = facts.held_on
     if seated_ids := collect_seated_ids(seats, day):
         unseated_ids = {seat.person_id for seat in seats} - seated_ids
-    else:  # the minutes are older than the register of seats
+    else:  # no seat is registered for that day, so the register is incomplete: doubt only those known to have left
         unseated_ids = collect_former_ids(seats, day)
     paragraphs_by_sentence: dict[str, list[ParagraphFacts]] = {}  # §§ with the same message share one error
     for paragraph in paragraphs:
         place = paragraph.place
+        # A § that was signed by itself (omedelbar justering) cannot be changed, so it is not checked.
         is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
         unseated = describe_unseated(facts.table, place, unseated_ids, day)
         if not unseated or is_attested or facts.day_of(place) != day or not needs_quorum(facts, paragraph):

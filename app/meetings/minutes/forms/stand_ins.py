@@ -1,4 +1,4 @@
-"""The form that says who signs the minutes in the place of another."""
+"""The form for choosing a stand-in, who signs the minutes when the chair, secretary or an attester cannot."""
 
 from __future__ import annotations
 
@@ -13,8 +13,9 @@ from app.meetings.minutes.domain.freezing import SignerFacts
 from app.meetings.minutes.domain.terms import ABSENCE_WORDS, SignerAbsence
 from app.meetings.minutes.forms.attendance import coerce_choice_id
 
+# ``ABSENCE_WORDS`` are phrased for a subordinate clause in the minutes. One of them needs another word order here.
 _REASONS = {reason: capfirst(words) for reason, words in ABSENCE_WORDS.items()} | {
-    SignerAbsence.UNREACHABLE: "Går inte att nå"  # the minutes have it in a subordinate clause
+    SignerAbsence.UNREACHABLE: "Går inte att nå"
 }
 
 
@@ -31,13 +32,13 @@ class StandInForm(Form):
 
     @classmethod
     def of(cls, facts: MinutesFacts, signer: SignerFacts) -> StandInForm:
-        """Return the form with those who may sign for a signer, and with what is already chosen."""
+        """Build the form with the possible stand-ins for ``signer``, prefilled with any saved stand-in and reason."""
         replaced = facts.by_person(signer.person_id)
         chosen = facts.attendee(replaced.signing_stand_in_id)
         form = cls(data={"stand_in_id": chosen.person_id, "reason": replaced.unsigned_because} if chosen else None)
         choices = {}
         for person in stand_ins.list_candidates(facts, signer):
-            missed = stand_ins.list_places_missed(facts, signer, person)
+            missed = stand_ins.list_places_missed(facts, signer, person)  # the §§ that this person did not serve at
             note = f" (justerar inte {facts.spans(missed)})" if missed else ""
             choices[str(person.person_id)] = f"{person.name}, {person.role}{note}"
         form.stand_in_id.choices = choices

@@ -1,7 +1,8 @@
 """Build the questions and warnings shown in the margin of minutes before they are locked (rule K6).
 
 A note is blocking, a warning, or a question about a default that Klubba has assumed. The office's answers are stored as
-confirmations under the meeting's *subject* key, and each holds until its note's ``value`` changes.
+confirmations under the meeting's *subject* key, and each holds until its note's ``value`` changes. A note's
+``passages`` are the printed words to highlight, ``within`` is the § to look in, and ``answers`` are its buttons.
 """
 
 from collections import Counter
@@ -80,7 +81,8 @@ def list_notes(
     """List the notes on the first page and on the given §§, including answered ones."""
     # A § with an ``immediate_version`` has been locked by itself, for immediate attestation.
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
-    # A hint of jäv becomes a note only for a substitute who replaces a recused member, so other §§ need no hints.
+    # A hint is a reason to suspect jäv. Only those about a substitute for a recused member become notes here, so hints
+    # are loaded only for §§ that have a recusal.
     case_ids = {
         paragraph.case_id for paragraph in editable if paragraph.case_id and list_recusals_at(facts, paragraph.place)
     }
@@ -132,6 +134,7 @@ def _list_problem_notes(facts: MinutesFacts, problems: Sequence[Problem]) -> Ite
 
 def _find_paragraph(facts: MinutesFacts, problem: Problem) -> ParagraphFacts | None:
     """Return a problem's §, or None if its position refers to the agenda or to another meeting."""
+    # ``held_on`` is set for a problem in another meeting, and ``table.every`` is the range of this one's positions.
     if problem.held_on or problem.place is FixLocation.NEW_PARAGRAPH or problem.position not in facts.table.every:
         return None
     return facts.at(problem.position or 0)
@@ -141,8 +144,9 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
     """Turn a problem from the checks into a note. A few kinds get a title or answers of their own."""
     paragraph = _find_paragraph(facts, problem)
     is_blocking = problem.weight is Severity.ERROR
+    # The key is the code without its prefix and the thing that the problem is about, such as "no_quorum:17".
     key_suffix = paragraph.id if paragraph else (problem.held_on or problem.attendee_id or problem.position)
-    name = problem.code.rpartition(".")[2]
+    _, _, name = problem.code.rpartition(".")
     where = paragraph.label if paragraph else "protokollet"
     fix = Answer("Rätta" if is_blocking else "Ändra", build_fix_url(facts.held_on, problem))
     note = Note(
@@ -157,7 +161,7 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
     )
     if problem.code in {"freeze.earlier_not_frozen", "freeze.earlier_not_held"} and problem.held_on:
         return replace(note, title=f"{note.title}: {format_day(problem.held_on)}")
-    if problem.code == "freeze.link_unused":
+    if problem.code == "freeze.link_unused":  # the meeting had a video link, but nobody is recorded as remote
         url = url_for("minutes.answer_link", day=facts.held_on)
         nobody = Answer("Ange att ingen deltog på distans", url, is_post=True, fields={"remote": "none"})
         everybody = Answer("Ange att alla deltog på distans", url, is_post=True, fields={"remote": "all"})
@@ -239,6 +243,7 @@ def _collect_accepted_sentences(
     session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
 ) -> set[str]:
     """Return the proposals that are whole sentences, but which the office already accepted on the summons page."""
+    # Rebuild that page's notes, with the same keys and values, only to look up their confirmations.
     questions = [
         Note(f"sentence:{paragraph.agenda_item_id}:{number}", NoteKind.WARNING, "", confirm_label=_KEEP, value=clause)
         for paragraph in paragraphs
@@ -250,6 +255,7 @@ def _collect_accepted_sentences(
 
 
 def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts, accepted: set[str]) -> list[Note]:
+    """Warn about att-satser that are written as whole sentences, and so read badly after "att"."""
     clauses = tuple(
         clause for clause in paragraph.clauses if is_whole_sentence(clause) and clause.removesuffix(".") not in accepted
     )
@@ -295,7 +301,7 @@ def _build_empty_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
         text="Paragrafen säger inte vad som togs upp.",
         passages=(NOTED_CLAUSE,),
         within=label_to_anchor(paragraph.label),
-        answers=(write,) if paragraph.numbered else (remove, write),
+        answers=(write,) if paragraph.numbered else (remove, write),  # a § whose number is final stays
         confirm_label=_KEEP,
         value=paragraph.heading,
     )

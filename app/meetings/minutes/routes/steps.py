@@ -50,10 +50,11 @@ def _map_urls(meeting: Meeting, actor: Actor) -> dict[str, str]:
     if meeting.state in _WRITING:
         if actor.may(WRITE_MINUTES, meeting):
             urls["minutes"] = url_for("minutes.edit", day=day)
-    elif meeting.state in OPENED and actor.may(READ_MINUTES, meeting):
+    elif meeting.state in OPENED and actor.may(READ_MINUTES, meeting):  # the minutes are locked or signed
         urls["minutes"] = url_for("minutes.read", day=day)
         urls["signing"] = url_if_allowed("signing.attestation", day=day)
-    if meeting.state in OPENED - NOT_OVER:
+    has_been_held = meeting.state in OPENED and meeting.state not in NOT_OVER
+    if has_been_held:
         urls["after"] = url_for("after.index", day=day)
     return urls
 
@@ -66,11 +67,12 @@ def _load_facts(meeting: Meeting, actor: Actor) -> StepFacts:
     summon_by = None
     if meeting.state in UNSENT and today <= meeting.held_on:
         summon_by = last_summons_day(meeting.held_on, settings_queries.get_charter(session).summons_days)
+    is_adjourned = meeting.resumes_at and today < meeting.hours.last_day
     return StepFacts(
         meeting.state,
         meeting.held_on,
         item_count=outline.item_count if actor.may(PLAN_MEETINGS, meeting) else None,
-        summoned_on=outline.summons_outside_on or sent_on,
+        summoned_on=outline.summons_outside_on or sent_on,  # the former is for a summons sent outside Klubba
         summon_by=summon_by,
-        resumes_on=meeting.ends_on if meeting.resumes_at and today < meeting.hours.last_day else None,
+        resumes_on=meeting.ends_on if is_adjourned else None,
     )

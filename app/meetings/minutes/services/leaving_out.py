@@ -2,6 +2,7 @@
 
 The item was either taken off the agenda before the meeting, or its application was withdrawn. A withdrawn application
 can be resumed, which changes the note again. A *treatment* is an agenda item or unsigned § that may decide a case.
+Its ``ruling`` is the proposed or entered outcome for the application; a § without one does not decide it.
 """
 
 from __future__ import annotations
@@ -52,7 +53,7 @@ def _describe_taken_off(item: ItemRow) -> str:
 
 
 def can_record_withdrawal(session: Session, case_id: int, received_on: date | None = None) -> bool:
-    """Return whether an application is before a meeting, and its withdrawal can still be written in the minutes.
+    """Return whether an application is on an agenda or in a §, and its withdrawal can still be written in the minutes.
 
     It cannot if the minutes or the § are locked, if the withdrawal was received after the meeting, or if the § already
     has another outcome, a motion, a vote or the like.
@@ -61,7 +62,7 @@ def can_record_withdrawal(session: Session, case_id: int, received_on: date | No
     for treatment in treatments:
         paragraph = treatment.paragraph
         if not paragraph or not treatment.ruling or paragraph.outcome is Outcome.UNTREATED:
-            continue
+            continue  # ``record_withdrawal`` writes nothing in these
         if treatment.meeting.state not in WRITING_STATES:
             return False
         if received_on is not None and received_on > treatment.meeting.hours.last_day:

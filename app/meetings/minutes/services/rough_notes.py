@@ -1,4 +1,8 @@
-"""A writer's private note beside a §. It is the same note as in the meeting's papers, and is never printed."""
+"""Save the private notes that the secretary jots down beside each §, and move one into the minutes' text.
+
+A note is never printed. For a § with an agenda item, it is the same note that its author sees beside that item when
+reading the meeting's documents (``meetings.reader``). For a § without one, it is stored against the § itself.
+"""
 
 from __future__ import annotations
 
@@ -22,10 +26,10 @@ if TYPE_CHECKING:
 
 def map_notes(session: Session, facts: MinutesFacts, actor: Actor) -> dict[int, reader_queries.NoteRow]:
     """Return the actor's own notes by the id of their §."""
-    ids_by_item = {each.agenda_item_id: each.id for each in facts.paragraphs if each.agenda_item_id}
+    paragraph_ids_by_item = {each.agenda_item_id: each.id for each in facts.paragraphs if each.agenda_item_id}
     notes = {}
     for note in reader_queries.list_notes(session, meeting_id=facts.meeting_id, person_id=actor.person_id):
-        if paragraph_id := note.paragraph_id or ids_by_item.get(note.item_id or 0):
+        if paragraph_id := note.paragraph_id or paragraph_ids_by_item.get(note.item_id or 0):
             notes[paragraph_id] = note
     return notes
 
@@ -59,7 +63,7 @@ def move_into_text(
     row, _, _ = lock_decision_for_edit(session, meeting, paragraph.id)
     if not text.strip():
         raise DomainError("minutes.note_empty")
-    # Saving it first checks the version, so that a repeated post cannot add the text twice.
+    # Saving it first checks the version, so that a repeated submission cannot add the text twice.
     version = save_note(session, actor=actor, meeting=meeting, paragraph=paragraph, text=text, version=version)
     save_note(session, actor=actor, meeting=meeting, paragraph=paragraph, text="", version=version)
     row.background = RichText.from_text(row.background).append(*parse_notation(text, Notation.NONE))

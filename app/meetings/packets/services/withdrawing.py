@@ -1,6 +1,7 @@
 """Close and rebuild a meeting's packet (all its documents in one PDF) when an annex is withdrawn.
 
-A packet that may contain a withdrawn annex can be read only by the office.
+A packet that may contain a withdrawn annex is *closed*: only the office can read it. A packet's ``fingerprint``
+identifies the documents that it was built from, and it is *shared* if it belongs to a summons that has been sent.
 """
 
 from __future__ import annotations
@@ -46,11 +47,12 @@ def on_readable_annexes_changed(session: Session, actor: Actor | None, meeting: 
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List the packets that contain any of these items or files, with how they are read and who got them by e-mail."""
+    """List the packets with any of ``rows`` (ids by table) and their readers, for the page that marks those secret."""
     exposures = []
     for meeting in shared_annexes.list_meetings_with(session, rows):
         packets = queries.list_shared_packets(session, meeting.id)
         shared = shared_annexes.list_shared_annexes(session, meeting) if packets else ()
+        # The versions of the summons that had any of these annexes.
         versions = {version for annex in shared if annex.is_among(rows) for version in annex.versions}
         if not versions:
             continue

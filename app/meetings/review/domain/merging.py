@@ -1,7 +1,8 @@
 """Combine two people's changes to the same text. Pure.
 
 This is a three-way merge. Each side is compared with the original, first line by line and then word by word.
-Changes conflict unless they are the same or an unchanged word or sign separates them.
+Changes conflict unless they are the same or an unchanged token separates them. It is used for minutes that have been
+edited both in Word and in Klubba. To *fold* text is to normalise its spaces and hyphens for comparison.
 """
 
 import re
@@ -12,7 +13,8 @@ from typing import NamedTuple
 
 from app.kernel.text.rewording import fold_line, pair_lines
 
-# A word or a sign, with the space before it. "150 000", "3,5" and a date are one word, so no new figure can arise.
+# A word or a punctuation mark, with the space before it. "150 000", "3,5" and a date are one token each, so that a
+# merge cannot combine digits from both sides into a number that nobody wrote.
 _TOKEN = re.compile(r"\s*(?:\d+(?:[-.,: \u00a0\u202f\u2011]\d+)+|\w+|\S)")
 _MAX_TOKENS = 2_000  # a longer line takes too long to compare, and counts as changed in full
 _MAX_GUESSED_CHANGES = 8
@@ -34,7 +36,7 @@ class Alignment(NamedTuple):
 
 
 def align(old: Sequence[str], new: Sequence[str]) -> Alignment:
-    alignment = Alignment([], [[]])
+    alignment = Alignment(kept=[], added=[[]])
     for old_index, new_index in pair_lines([*map(fold_line, old)], [*map(fold_line, new)], old, new):
         line = "" if new_index is None else new[new_index]
         if old_index is None:
@@ -53,7 +55,7 @@ def merge_lines(original: Sequence[str], one: Sequence[str], other: Sequence[str
     for index, line in enumerate(original):
         wording = merge_words(line, ours.kept[index], theirs.kept[index])
         our_added, their_added = ours.added[index + 1], theirs.added[index + 1]
-        # A line that is rewritten beyond recognition looks deleted, with new lines after it.
+        # A wholly rewritten line looks deleted, with new lines after it. Two different such rewrites conflict.
         is_rewritten_twice = not (ours.kept[index] or theirs.kept[index]) and our_added != their_added
         if wording is None or is_rewritten_twice:
             return None
@@ -81,14 +83,15 @@ def iter_possible_originals(one: str, other: str) -> Iterator[str]:
     """
     changes = _list_changes(one, other)
     if len(changes) <= _MAX_GUESSED_CHANGES:
-        for chosen in product((False, True), repeat=len(changes)):
+        for chosen in product((False, True), repeat=len(changes)):  # every subset of the changes
             yield _apply_changes(one, list(compress(changes, chosen)))
 
 
 def _list_changes(before: str, after: str) -> list[_Change]:
     if before == after:
         return []
-    old, new = _TOKEN.findall(f" {before}"), _TOKEN.findall(f" {after}")
+    old = _TOKEN.findall(f" {before}")  # the space makes the first word look like any other
+    new = _TOKEN.findall(f" {after}")
     if len(old) + len(new) > _MAX_TOKENS:
         return [_Change(0, len(old), after)]
     # Compare folded tokens. The "|" keeps fold_line from stripping a token's leading space.

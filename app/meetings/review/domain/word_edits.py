@@ -59,7 +59,7 @@ class Edit:
 
     paragraph_id: int
     target: Target
-    text: str  # the review comment's text
+    text: str  # of the review comment that describes it
     identity: str  # depends only on the file, so that a repeated upload is recognised
     old: str = ""
     new: str = ""
@@ -76,7 +76,7 @@ class Present:
     fields: Mapping[Target, Sequence[str]] = field(default_factory=dict)  # the lines of each editable field
     parts: Mapping[str, str] = field(default_factory=dict)  # all its text, by labels such as "Beslut"
     is_attested: bool = False  # signed by itself, before the rest (rule IMM)
-    has_ruling: bool = False
+    has_ruling: bool = False  # it decides a matter, such as an application, with generated att-satser
     proposal: Sequence[str] = ()  # as printed: the lead-in, then the att-satser
 
 
@@ -85,18 +85,18 @@ class Comparison:
     """Everything that an uploaded file is compared with."""
 
     layout: Layout  # the keys (hashes) of the lines that the file had when it was downloaded
-    keys: Keys
+    keys: Keys  # computes a line's key
     known: Mapping[str, Line]  # the line for each key whose text is known
     present: Mapping[int, Present]  # by § id
-    secret_ids: Collection[int]  # of §§
+    secret_ids: Collection[int]  # of the confidential §§
     generated: Collection[str]  # sentences that Klubba keeps up to date inside typed text
     untracked: Sequence[Line] = ()  # the file as it was before its tracked changes
-    decision_words: str = ""  # the charter's lead-in to a decision
+    decision_words: str = ""  # the association's words that introduce a decision, such as "Styrelsen beslutar"
 
 
 def replace_lines(lines: Sequence[str], old: Sequence[str], new: Sequence[str]) -> list[str] | None:
     """Return a field's lines with ``old`` replaced by ``new``, or None unless ``old`` occurs exactly once."""
-    if not old:
+    if not old:  # a pure addition goes last
         return [*lines, *new]
     folded_lines = [fold_line(line) for line in lines]
     folded_old = [fold_line(line) for line in old]

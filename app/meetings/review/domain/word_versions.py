@@ -47,7 +47,8 @@ class SectionVersions:
     """The versions of one §, or of the cover.
 
     ``printed`` and ``returned`` are rebased: a rewording that was made in Klubba after the download is merged into
-    both (see ``rebasing.py``). ``section.keys`` and ``file_lines`` are the same two versions without that.
+    both (see ``rebasing.py``), so that they differ only by the edits made in Word. ``section.keys`` and ``file_lines``
+    are the same two versions before that. ``self.keys.of(line)`` computes a line's key.
     """
 
     def __init__(self, comparison: Comparison, section: Section, file_lines: Sequence[Line]) -> None:
@@ -70,7 +71,7 @@ class SectionVersions:
         self.returned_keys = [self.keys.of(line) for line in self.returned]
 
     def _find_proposal(self, lines: Sequence[Line | None]) -> range:
-        """Return the indexes of the proposal's lines, which may read just like those of the decision."""
+        """Return the indexes of the proposal's lines, to keep them apart from identical lines in the decision."""
         texts = [fold_line(line.text).removesuffix(":") if line else None for line in lines]
         proposal = [fold_line(text) for text in self.today.proposal]
         if not proposal or proposal[0] not in texts:
@@ -92,13 +93,14 @@ class SectionVersions:
         return None if index is None else self.printed[index]
 
     def find_field(self, index: int | None) -> FieldLine:
-        """Return the field that has a printed line today. A line in no editable field must be changed by hand."""
+        """Return the field that has a printed line today. PARAGRAPH and ATTENDANCE mean none: edit by hand."""
         line = self.get_printed(index)
         if index is None or line is None or index in self.printed_proposal:
             return FieldLine(Target.PARAGRAPH)
-        if self.section.paragraph_id and index == self.section.heading_at:
+        if self.section.paragraph_id and index == self.section.heading_at:  # the cover has no id and no heading field
             headings = self.today.fields.get(Target.HEADING)
-            if headings and self.printed_keys[index] in self.today_keys:
+            is_unchanged_in_klubba = self.printed_keys[index] in self.today_keys
+            if headings and is_unchanged_in_klubba:
                 return FieldLine(Target.HEADING, headings[0])
             return FieldLine(Target.PARAGRAPH)
         if field_line := self._find_in_text_fields(line):

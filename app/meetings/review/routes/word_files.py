@@ -32,7 +32,10 @@ if TYPE_CHECKING:
 
 
 def may_comment(actor: Actor | None, obj: object | None) -> bool:
-    """Return whether the actor may comment on meeting ``obj``'s minutes as they are now; without one, if signed in."""
+    """Return whether the actor may comment on the minutes of the meeting ``obj``, whether locked or still a draft.
+
+    ``@requires`` asks without a meeting, and then any signed-in user passes. The view asks again with the meeting.
+    """
     if actor is None or obj is None:
         return actor is not None
     version = minutes.find_current_version(db.session(), getattr(obj, "id", 0))
@@ -47,7 +50,9 @@ RETURN_MINUTES = permission("review.return", may_comment)
 @requires(RETURN_MINUTES)
 def read_word(day: date) -> ViewResponse:
     """Turn the changes and comments in an edited Word file into review comments."""
-    session, actor, form = db.session(), require_actor(), EditedMinutesForm()
+    session = db.session()
+    actor = require_actor()
+    form = EditedMinutesForm()
     meeting = agenda_queries.get_meeting_on(session, day)
     if not actor.may(RETURN_MINUTES, meeting):
         raise NotFound
@@ -60,7 +65,7 @@ def read_word(day: date) -> ViewResponse:
     return form.render(
         "meetings/review/read_word.html",
         meeting=meeting,
-        inside=actor.may(READ_MEETINGS, meeting),
+        inside=actor.may(READ_MEETINGS, meeting),  # False for a guest, such as a signer whose seat has ended
         may_fetch=actor.may(READ_MINUTES, meeting),
         is_locked=is_locked,
         back=url_for(endpoint, day=day),
@@ -78,7 +83,7 @@ def _read_upload(form: EditedMinutesForm, day: date) -> word_files.Reading | Non
                 read_session, meeting=meeting, filename=upload.filename, content=upload.read()
             )
         with db.transaction() as session:
-            session.expire_all()
+            session.expire_all()  # rows may have changed during the comparison
             outcome = word_files.add_edits(session, actor=require_actor(), meeting=meeting, edits=edits)
     return outcome
 
@@ -125,8 +130,9 @@ def apply(day: date, comment_id: int) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def apply_all(day: date) -> ViewResponse:
     """Put every applicable change from Word into its §."""
-    meeting, form = get_meeting_for_minutes(day, WRITE_MINUTES), Form()
-    last_id = request.form.get("last_id", 0, type=int)
+    meeting = get_meeting_for_minutes(day, WRITE_MINUTES)
+    form = Form()
+    last_id = request.form.get("last_id", 0, type=int)  # the last comment that the page showed; later ones are skipped
     result = form.run_for_result(word_files.apply_edits, actor=require_actor(), meeting=meeting, last_id=last_id)
     form.flash_errors()
     if result and result.applied:
@@ -140,7 +146,7 @@ def apply_all(day: date) -> ViewResponse:
 @pages.get("/kommentar/<int:comment_id>/falt")
 @requires(WRITE_MINUTES)
 def open_field(day: date, comment_id: int) -> ViewResponse:
-    """Lead from a change in Word to the page where it is made by hand."""
+    """Redirect to the page where a change from Word is made by hand, or where locked minutes are unlocked first."""
     meeting, comment = _get_comment(day, comment_id)
     facts = minutes.load_minutes(db.session(), meeting.id)
     if not facts.writable:
