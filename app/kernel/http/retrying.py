@@ -1,8 +1,8 @@
 """The Flask class that runs a request again when it has lost a race in the database.
 
-SQLite has one writer at a time, so the second of two concurrent edits reads what the first wrote
-and responds with the edit conflict page. On PostgreSQL, forms that carry a version get the same
-order from a lock, and any other request runs again if it loses a race.
+An edit form carries the version of the row that it shows, and gets the edit conflict page if the stored version has
+changed. That check needs concurrent edits to run one after the other. SQLite has one writer at a time anyway. On
+PostgreSQL, such forms all take one lock. A request that still collides with another is rolled back and run again.
 """
 
 from __future__ import annotations
@@ -32,7 +32,8 @@ class RetryingFlask(Flask):
                     raise
             close_session()
             for file in request.files.values():
-                file.seek(0)
+                file.seek(0)  # the failed attempt may have read the upload
+        # The last attempt lets its error propagate.
         lock_for_versioned_form()
         return super().dispatch_request()
 

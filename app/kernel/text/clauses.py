@@ -17,7 +17,7 @@ _Part = TypeVar("_Part")
 
 
 def format_labelled(label: str, text: str) -> str:
-    """Return typed text as a paragraph of its own."""
+    """Return typed text as a Villkor or Skäl clause: the label, the text on one line, and a final full stop."""
     words = " ".join(text.split())
     return f"{label}{words}" if words.endswith((".", "!", "?")) else f"{label}{words}."
 
@@ -74,7 +74,7 @@ def list_clause_lines(clauses: Iterable[str]) -> list[str]:
 
 
 def join_clauses(clauses: Iterable[str], separator: str = " ") -> str:
-    """Run att-satser together, without a last full stop. ``separator`` comes before and after a paragraph."""
+    """Return "att A; att B. Villkor: C", without a last full stop. ``separator`` sets off a labelled paragraph."""
     text = ""
     follows_paragraph = False
     for clause in clauses:

@@ -1,11 +1,11 @@
-"""Whether text can be read against its background. The readers of PDF, Word and Excel share these limits."""
+"""Detect text hidden by its colours, such as black on black, so that the PDF, Word and Excel parsers leave it out."""
 
 import re
 
 COVERED_MARK = "[övertäckt]"
 """Stands in a file's text for words that its pages do not show."""
 
-BLACK, WHITE = 0, 255
+BLACK, WHITE = 0, 255  # colours are compared by brightness
 MAX_DARK = 64  # the brightness of a dark grey, on which black text looks blacked out
 MAX_SAME = 3  # a difference in brightness that nobody sees; a pale watermark differs more
 
@@ -18,7 +18,7 @@ def parse_brightness(colour: str | None) -> float | None:
     if not colour or not _HEX_COLOUR.fullmatch(colour):
         return None
     red, green, blue = bytes.fromhex(colour[-6:])
-    return (299 * red + 587 * green + 114 * blue) / 1000
+    return (299 * red + 587 * green + 114 * blue) / 1000  # the usual luma weights
 
 
 def is_illegible(text: float | None, background: float | None) -> bool:
@@ -29,10 +29,10 @@ def is_illegible(text: float | None, background: float | None) -> bool:
 
 
 def has_words(text: str) -> bool:
-    """Whether there is anything to conceal. Somebody who redacts safely may type "XXXX" and black that out."""
-    return any(sign.isalnum() and sign not in "xX" for sign in text)
+    """Return whether a text has letters or digits. An X does not count: a safe redaction may be "XXXX" blacked out."""
+    return any(character.isalnum() and character not in "xX" for character in text)
 
 
 def join_marks(text: str) -> str:
-    """Give adjacent covered words one mark."""
+    """Replace each run of adjacent ``COVERED_MARK`` with a single one."""
     return _REPEATED_MARK.sub(COVERED_MARK, text)

@@ -1,7 +1,6 @@
-"""Formulas for the sums in a workbook. Pure. Rows and columns count from 0."""
+"""Build the SUM formulas for the totals in exported Excel workbooks. Pure. Rows and columns count from 0."""
 
 from collections.abc import Iterable, Mapping
-from itertools import groupby
 
 from xlsxwriter.utility import xl_range
 
@@ -9,7 +8,7 @@ from xlsxwriter.utility import xl_range
 def sum_rows(signs_by_row: Mapping[int, int], column: int) -> str:
     """Return a formula that adds or deducts some cells of a column: "=SUM(B4:B6,B9)-SUM(B12)".
 
-    Every cell stands in a SUM, which passes over a dash or a word where "+" would give an error.
+    A row's sign is 1 to add it and -1 to deduct it. SUM ignores a cell with text, where "+" would give an error.
     """
     added = _join_ranges((row for row, sign in signs_by_row.items() if sign > 0), column)
     deducted = _join_ranges((row for row, sign in signs_by_row.items() if sign < 0), column)
@@ -22,9 +21,11 @@ def sum_columns(row: int, columns: range) -> str:
 
 
 def _join_ranges(rows: Iterable[int], column: int) -> str:
-    ranges = []
-    # Adjacent rows have the same difference between their number and their index in the sorted list.
-    for _, pairs in groupby(enumerate(sorted(rows)), key=lambda pair: pair[1] - pair[0]):
-        adjacent = [row for _, row in pairs]
-        ranges.append(xl_range(adjacent[0], column, adjacent[-1], column))
-    return ",".join(ranges)
+    """Return the cells with adjacent rows joined into ranges: "B4:B6,B9"."""
+    runs: list[list[int]] = []
+    for row in sorted(rows):
+        if runs and runs[-1][-1] == row - 1:
+            runs[-1].append(row)
+        else:
+            runs.append([row])
+    return ",".join(xl_range(run[0], column, run[-1], column) for run in runs)

@@ -9,7 +9,7 @@ class Remark:
 
     author: str
     text: str
-    marked: tuple[str, ...] = ()  # the words that it is about, paragraph by paragraph
+    marked: tuple[str, ...] = ()  # the text that the comment is attached to, one string for each paragraph
     replies_to: str | None = None  # the author of the comment that it answers
     is_resolved: bool = False
 
@@ -21,8 +21,8 @@ class Line:
     text: str
     style: str = ""
     is_heading: bool = False
-    label: str = ""  # what automatic numbering puts in front
+    label: str = ""  # the number or bullet that Word generates in front of the text
     remarks: tuple[Remark, ...] = ()
     authors: tuple[str, ...] = ()  # of its tracked changes
-    footnotes: tuple[str, ...] = ()  # and endnotes
-    level: int = 0  # in its list
+    footnotes: tuple[str, ...] = ()  # the texts of its footnotes and endnotes
+    level: int = 0  # how deeply it is nested in a list
