@@ -1,6 +1,8 @@
 """Recovers the recipients of sent e-mail whose address has since been erased from the outbox.
 
-Summonses, extracts and circulated minutes keep their own record of recipients, so a disclosure can still be traced.
+When something is marked as confidential after it was sent, the office must know who got it. The outbox row may be blank
+by then, but summonses, extracts and circulated minutes keep their own record of recipients. A ``Receipt`` is one such
+e-mail with its recipient, and ``rows`` has the ids of the confidential rows by table.
 """
 
 from collections.abc import Iterator
@@ -78,7 +80,7 @@ def _select_recipients() -> Select[*tuple[Any, ...]]:
 
 
 def _iter_attached_summons_ids(session: Session, rows: Rows) -> Iterator[int]:
-    """Yield the summonses that were attached to their e-mail. One with unapproved findings was only linked to."""
+    """Yield the summonses that were attached to their e-mail. For unapproved sensitive content, only a link is sent."""
     for summons in session.scalars(select(Summons).where(Summons.id.in_(rows.get("summons", ())))):
         if not screening.list_unapproved_findings(session, scan_summons(summons.data)):
             yield summons.id
@@ -92,7 +94,7 @@ def _iter_attached_circulation_ids(session: Session, rows: Rows) -> Iterator[int
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .join(Record, Record.case_id == Meeting.case_id)
         .join(RecordFile, RecordFile.record_id == Record.id)
-        .where(RecordFile.file_version_id.not_in(select(Extract.file_version_id)))
+        .where(RecordFile.file_version_id.not_in(select(Extract.file_version_id)))  # an extract is not the minutes
         .where(MinutesVersion.id.in_(rows.get("minutes_version", ())))
         .where(Record.direction == RecordDirection.OUT, RecordFile.file_version_id.in_(rows.get("file_version", ())))
     )
