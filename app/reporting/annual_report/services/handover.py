@@ -6,12 +6,15 @@ from app.reporting.annual_report import domain, queries
 
 
 def list_duties() -> list[Duty]:
+    """Declare this kind of open work. A signature cannot be handed over, so the page only shows the ``advice``."""
     return [
         Duty(
-            "annual_report",
-            "Årsredovisning att underteckna",
-            queries.select_unsigned_by_person,
-            lambda row: PanelLink(domain.format_title(row.kind, row.year), domain.document_path(row.kind, row.year)),
+            key="annual_report",
+            heading="Årsredovisning att underteckna",
+            select_open=queries.select_unsigned_by_person,
+            describe=lambda row: PanelLink(
+                domain.format_title(row.kind, row.year), domain.document_path(row.kind, row.year)
+            ),
             advice="Den som har lämnat styrelsen väntas inte längre. Registrera annars en utebliven underskrift.",
         )
     ]
