@@ -1,6 +1,7 @@
 """Benchmark how long another user's save waits while the office sends everything after a large meeting.
 
-The wait is wall-clock time, and is spent on SQLite's write lock.
+The page "Efter mötet" has a row for each decision letter, extract and so on, and one click sends them all. SQLite has
+one writer at a time, so other saves wait meanwhile. The longest wait, in wall-clock time, must be within ``BUDGET_MS``.
 """
 
 import time
@@ -39,6 +40,8 @@ def create_signed_meeting(session: Session, applications: int, extracts: int) ->
     cast = load_association(session)
     charter = replace(get_charter(session), payment_rhythm=PaymentRhythm.YEAR_IN_ADVANCE.value, report_dates="01-15")
     change_settings(session, actor=cast.director, charter=charter)
+    # The demo's ``Player`` acts out a meeting through the real services. Its ``desk`` handles the applications, which
+    # here are copies of one demo application. Days (-70, -8) are counted from today.
     player = Player(cast)
     player.desk.set_up_frames_and_calls(player.desk.today.year - 1)
     plan = player.desk.plans["vaxtplats"]
@@ -63,7 +66,7 @@ def measure(folder: Path) -> BenchRow:
     with bench.seeding_session(app) as session:
         path = create_signed_meeting(session, APPLICATIONS, EXTRACTS)
     client = bench.log_in_as_director(app)
-    floor_ms = time_save(app)
+    baseline_ms = time_save(app)
     waits_ms = []
     start = time.perf_counter()
     with ThreadPoolExecutor(1) as threads:
@@ -74,7 +77,7 @@ def measure(folder: Path) -> BenchRow:
         rows = submission.result()
     note = f"on the clock; the longest of {len(waits_ms)}; {rows} rows took {time.perf_counter() - start:.1f} s"
     label = f"a save during the press after a meeting: {APPLICATIONS} applications, {EXTRACTS} extracts"
-    return BenchRow(label, floor_ms, max(waits_ms), BUDGET_MS, note)
+    return BenchRow(label, baseline_ms, max(waits_ms), BUDGET_MS, note)
 
 
 def time_save(app: Flask) -> float:
@@ -93,7 +96,7 @@ def _submit_all_rows(client: FlaskClient, path: str) -> int:
         box.checked = True
     while forms := page.xpath("//form[@action=$action]", action=action):
         response = client.post(action, data=MultiDict(forms[0].form_values()), follow_redirects=True)
-        if response.status_code != 200 or "utan åtgärd" in response.text:
+        if response.status_code != 200 or "utan åtgärd" in response.text:  # the page reports skipped rows
             raise RuntimeError(f"the press left rows, and answered {response.status_code}")
         page = html.fromstring(response.text)
     return len(boxes)
