@@ -19,12 +19,12 @@ from app.kernel.core.limits import DAY, Limit
 NEW_LINKS = Limit("new_link", 3, DAY, "Flera nya länkar har redan skickats i dag.")
 SENTENCES = {"personal_link.lapsed": "Det går inte att skicka någon ny länk härifrån."}
 
-_ARGUMENT = re.compile(r"<[^<>]+>")
+_ARGUMENT = re.compile(r"<[^<>]+>")  # in a Flask URL rule, such as <token>
 _TAG = re.compile(r"<[^<>]{1,2000}>")
-_RTF_WORD = re.compile(r"\\'([0-9a-fA-F]{2})|\\(?:[a-z]{1,32}-?\d{0,10} ?)")
-_UTF7_SIGNS = re.compile(r"\+A[A-Za-z0-9+/]{2,10}-")
-_PROOFPOINT = re.compile(r"https?-3A__[\w.-]+", re.ASCII)
-_BASE64_URL = re.compile(r"aHR0c[\w+/-]+", re.ASCII)  # "http"
+_RTF_WORD = re.compile(r"\\'([0-9a-fA-F]{2})|\\(?:[a-z]{1,32}-?\d{0,10} ?)")  # a hex escape or a control word
+_UTF7_SIGNS = re.compile(r"\+A[A-Za-z0-9+/]{2,10}-")  # punctuation as UTF-7 encodes it
+_PROOFPOINT = re.compile(r"https?-3A__[\w.-]+", re.ASCII)  # this gateway writes "/" as "_" and "%" as "-"
+_BASE64_URL = re.compile(r"aHR0c[\w+/-]+", re.ASCII)  # aHR0c is how "http" begins in base64
 _MAX_ESCAPES = 4  # a link that is forwarded through several gateways is escaped by each
 _ALPHABET = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-/"
 _OUTSIDE_ALPHABET = bytes(set(range(256)) - set(_ALPHABET))
@@ -44,7 +44,7 @@ class LinkShape:
 
     @property
     def path_pattern(self) -> str:
-        """A regular expression for the path before the secret."""
+        """A regular expression for the path before the secret. Any earlier argument is a number."""
         *fixed_parts, _ = _ARGUMENT.split(self.rule)
         return r"\d+".join(map(re.escape, fixed_parts))
 
@@ -97,7 +97,7 @@ def _iter_readings(text: str) -> Iterator[str]:
             yield unquote(link.replace("_", "/").replace("-", "%"))
         for link in _BASE64_URL.findall(reading):
             encoded = link.replace("-", "+").replace("_", "/")
-            with suppress(binascii.Error):
+            with suppress(binascii.Error):  # "A==" makes the length decodable, wherever the link was cut off
                 yield _unescape(binascii.a2b_base64(encoded + "A==").decode("ascii", "ignore"))
 
 

@@ -1,4 +1,8 @@
-"""Personal links that were revoked because incoming mail quoted them, and files still to be searched for links."""
+"""Tables of revoked personal links, and of files still to be searched for such links.
+
+A personal link is a URL with a secret key that works without a login. It is revoked ("returned") when incoming mail
+quotes it, since others can read that mail.
+"""
 
 from datetime import datetime
 
@@ -26,5 +30,5 @@ class UncheckedPost(Base):
     sha256: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)  # does not keep the file from erasure
     # True for a file from before this check existed. All personal links are blocked while such a row remains.
     stops_links: Mapped[bool]
-    attempts: Mapped[int]
-    leased_until: Mapped[datetime | None]
+    attempts: Mapped[int]  # searches begun; a file that keeps crashing the worker is given up
+    leased_until: Mapped[datetime | None]  # a worker is searching it, and no other takes it before this time

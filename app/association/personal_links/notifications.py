@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 def queue_new_link(
     session: Session, *, name: str, address: str, purpose: str, link: str, filed_under: HasIdentity
 ) -> None:
-    """``purpose`` says in Swedish what the link is for. The outbox ties the e-mail to the row ``filed_under``."""
+    """``purpose`` says in Swedish what the link is for. ``filed_under`` is the row that the e-mail is about."""
     queue_rendered(
         session,
         render_email("association/personal_links/email/new_link.txt", purpose=purpose, link=link),

@@ -12,7 +12,7 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.text import emails
 
-MAX_ATTEMPTS = 3  # anybody can send a file that ends the worker, and must not keep it down
+MAX_ATTEMPTS = 3  # anybody can e-mail a file that crashes the worker, so such a file is skipped in the end
 
 
 def screen_next_message() -> bool:
@@ -22,8 +22,8 @@ def screen_next_message() -> bool:
     if waiting is None:
         return False
     scan = _scan(waiting.id, waiting.sha256)
-    with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
-        for row in queries.lock_messages(session, [waiting.id]):  # nothing is kept of one that was erased meanwhile
+    with suppress(IntegrityError), db.new_transaction() as session:  # another worker may have saved the same scan
+        for row in queries.lock_messages(session, [waiting.id]):  # no row if the message was erased meanwhile
             row.scan_attempts = 0
             if row.sha256 == waiting.sha256:  # otherwise it was fetched again meanwhile
                 save_scan(session, row.sha256, *scan)

@@ -1,4 +1,4 @@
-"""Saves the addresses of all members at once."""
+"""Saves the e-mail addresses of all member organisations at once, from the one form in which the office enters them."""
 
 from collections.abc import Mapping
 from typing import NamedTuple

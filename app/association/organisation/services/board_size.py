@@ -1,7 +1,8 @@
 """Stores the office's confirmations of how many ordinary seats the board has (rule F13).
 
 Each confirmation has a first day, so that earlier meetings keep the number that their quorum was counted against. The
-number can be entered on its own page or in the settings.
+number can be entered on its own page or in the settings. A confirmation stops being valid when the member organisations
+change, or when more people hold seats than it allows. ``BoardRegister`` holds the confirmations, members and seats.
 """
 
 from dataclasses import replace
@@ -33,9 +34,9 @@ def confirm_board_seats(session: Session, *, actor: Actor | None, seats: int, va
     today = clock.today()
     register = settings_queries.get_board_register(session)
     confirmation = Confirmation(valid_from or register.suggest_first_day(today), seats)
-    most = SETTINGS["board_seats"].most
-    if not 1 <= seats <= most:
-        raise DomainError("association.out_of_range", field="seats", low=1, high=most)
+    max_seats = SETTINGS["board_seats"].most
+    if not 1 <= seats <= max_seats:
+        raise DomainError("association.out_of_range", field="seats", low=1, high=max_seats)
     if not _EARLIEST <= confirmation.valid_from <= today:
         raise DomainError("association.seats_day", field="valid_from", low=_EARLIEST, high=today)
     _require_enough(register, confirmation, confirmation.valid_from, field="seats")
@@ -46,7 +47,7 @@ def confirm_board_seats(session: Session, *, actor: Actor | None, seats: int, va
 
 
 def _require_enough(register: BoardRegister, confirmation: Confirmation, day: date, *, field: str) -> None:
-    """Refuse a number that would not hold on a day."""
+    """Refuse fewer seats than there are member organisations (rule F9), or a number that is not valid on ``day``."""
     members = len(register.list_member_ids(day))
     if confirmation.seats < members:
         raise DomainError("association.seats_below_members", field=field, members=members)
@@ -73,6 +74,7 @@ def follow_setting(session: Session, charter: Charter) -> None:
         first_day = confirmation.valid_from
     else:
         first_day = today
+    # If the number cannot have applied ever since that day, it applies from today.
     if seats and not _is_valid_on(register, Confirmation(first_day, seats), today):
         first_day = today
         _require_enough(register, Confirmation(today, seats), today, field="board_seats")
@@ -80,7 +82,7 @@ def follow_setting(session: Session, charter: Charter) -> None:
 
 
 def _store(session: Session, new: Confirmation) -> Confirmation:
-    """Add a confirmation, and return the latest. A later one is kept only if the new one has lapsed by then."""
+    """Add a confirmation, and return the latest. A later one is kept only if the new one is invalid by then."""
     register = settings_queries.get_board_register(session)
     confirmations = [
         each

@@ -1,4 +1,4 @@
-"""Adds and edits member organisations and bodies."""
+"""Adds and edits the association's member organisations (förbundsmedlemmar) and its bodies, such as the board."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -27,7 +27,7 @@ def add_member(
     """Add a member organisation, last in lists; a kommun or region gets its notice board (rule F7).
 
     Raises:
-        DomainError: when it is there already.
+        DomainError: when the name is taken, or ``outside_region`` is set for anything but a kommun.
     """
     require_unique_name(session, models.MemberOrganisation, name, "association.member_exists")
     _check_outside_region(party_type, outside_region=outside_region)
@@ -45,6 +45,7 @@ def add_member(
 
 
 def _check_outside_region(party_type: domain.PartyType, *, outside_region: bool) -> None:
+    """Only a kommun can be outside every region, as Gotland is."""
     if outside_region and party_type is not domain.PartyType.MUNICIPALITY:
         raise DomainError("association.outside_region_kind", field="outside_region")
 
@@ -61,7 +62,7 @@ def edit_member(
     outside_region: bool = False,
     email: str = "",
 ) -> None:
-    """Update a member organisation; one with a last day remains in the history."""
+    """Update a member organisation; one that has left gets ``left_on`` and is kept."""
     member = queries.get_row(session, models.MemberOrganisation, member_id)
     require_unique_name(session, models.MemberOrganisation, name, "association.member_exists", member_id)
     if joined_on and left_on and left_on < joined_on:
@@ -96,10 +97,10 @@ def add_body(session: Session, *, actor: Actor | None, name: str, kind: domain.B
 def edit_body(
     session: Session, *, actor: Actor, body_id: int, name: str, kind: domain.BodyKind, ended_on: date | None
 ) -> None:
-    """Change a body; the board remains the board.
+    """Change a body. There is always exactly one board.
 
     Raises:
-        DomainError: a name that is taken; a board that would end, or become or cease to be one.
+        DomainError: when the name is taken, the board would end or change kind, or another body would become a board.
     """
     body = queries.get_body(session, body_id)
     require_unique_name(session, models.Body, name, "association.body_exists", body_id)

@@ -1,4 +1,4 @@
-"""A substitute steps in for a ledamot who resigns (rule F12)."""
+"""Lets a substitute from the same member organisation take over the seat of a ledamot who resigns (rule F12)."""
 
 from dataclasses import replace
 from datetime import date
@@ -40,12 +40,13 @@ def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> Sea
 
 
 def propose_substitute_for_leaver(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
-    """Like :func:`propose_substitute`, but as if the holder's later seats were removed too."""
+    """Like :func:`propose_substitute`, for a person who leaves altogether, so their later seats are ignored."""
     seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     seat = next((row for row in seats if row.id == seat_id), None)
     if seat is None:
         return None
     register = settings_queries.get_board_register(session)
+    # The register's ``tenures`` are the periods in which people hold seats. They decide whether a vacancy arises.
     remaining = tuple(row for row in register.tenures if row.person_id != seat.person_id or row.first_day <= last_day)
     return next(iter(list_entitled_substitutes(seat, last_day, seats, replace(register, tenures=remaining))), None)
 
@@ -55,7 +56,7 @@ def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[Ste
     register = settings_queries.get_board_register(session)
     term_start = register.find_term_start(today)
     ended = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to >= term_start]
-    offers: dict[int | None, SteppingIn] = {}  # one for each member at a time
+    offers: dict[int | None, SteppingIn] = {}  # by member organisation; its earliest vacancy is offered first
     for last_day, seat in sorted(ended, key=lambda pair: pair[0]):
         entitled = list_entitled_substitutes(seat, last_day, seats, register)
         if substitute := next((row for row in entitled if (row.valid_to or today) >= today), None):
@@ -75,11 +76,12 @@ def step_in(session: Session, *, actor: Actor, seat_id: int, substitute_seat_id:
     if last_day is None or substitute_seat_id not in {row.id for row in _list_entitled(session, seat_id, last_day)}:
         raise DomainError("association.no_stepping_in")
     substitute_seat = queries.get_row(session, models.Seat, substitute_seat_id)
-    values = db.from_row(SeatValues, substitute_seat, role=Role.REGULAR, valid_from=last_day + ONE_DAY)
+    # Copy the substitute's seat before it is ended, so that the new seat gets its original last day.
+    regular_seat = db.from_row(SeatValues, substitute_seat, role=Role.REGULAR, valid_from=last_day + ONE_DAY)
     edit_seat(
         session,
         actor=actor,
         seat_id=substitute_seat.id,
         values=db.from_row(SeatValues, substitute_seat, valid_to=last_day),
     )
-    return add_seat(session, actor=actor, values=values)
+    return add_seat(session, actor=actor, values=regular_seat)

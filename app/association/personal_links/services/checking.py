@@ -42,7 +42,7 @@ _SECONDS_FOR_AN_UPLOAD = 0.3
 _SECONDS_IN_THE_WORKER = 120.0
 _LARGEST_UPLOAD_AT_ONCE = 2 * 1024 * 1024  # bytes
 _LEASE = timedelta(minutes=5)
-_MAX_ATTEMPTS = 3  # for a file that ends the process
+_MAX_ATTEMPTS = 3  # a file that has crashed the worker this often is skipped
 
 _record_audit = audit_log.Recorder("personal_link")
 
@@ -63,7 +63,7 @@ def _check(session: Session, content: bytes, actor: Actor | None, *, seconds: fl
         _leave_to_worker(session, hashlib.sha256(content).hexdigest())
 
 
-@reusable
+@reusable  # a result computed before the write transaction is reused within it
 def _search(content: bytes, seconds: float) -> unpacking.Search:
     return unpacking.search(content, [kind.shape for kind in list_kinds()], seconds=seconds)
 
@@ -79,10 +79,10 @@ def _revoke_links(session: Session, keys: Collection[str], actor: Actor | None) 
     if not keys:
         return
     rows = [{"key_hash": key_hash, "returned_at": clock.now()} for key_hash in sorted(map(hash_token, keys))]
-    stopped = session.scalars(_build_insert(session, ReturnedLink).returning(ReturnedLink), rows).all()
-    if stopped:
-        links = pluralize(len(stopped), "en personlig länk", "personliga länkar")
-        _record_audit(session, actor, stopped[0], "returned", f"spärrade {links} som stod i mottagen post")
+    newly_revoked = session.scalars(_build_insert(session, ReturnedLink).returning(ReturnedLink), rows).all()
+    if newly_revoked:
+        links = pluralize(len(newly_revoked), "en personlig länk", "personliga länkar")
+        _record_audit(session, actor, newly_revoked[0], "returned", f"spärrade {links} som stod i mottagen post")
 
 
 def _leave_to_worker(session: Session, sha256: str) -> None:
@@ -138,11 +138,13 @@ def check_next_file() -> bool:
         with db.new_transaction() as session:  # an outage must not make us give up on the file
             session.execute(reset_attempts.values(leased_until=None))
         raise
-    except OSError:  # the file is missing: let links work again, but retry for as long as it may be restored
+    except OSError:
+        # The file is missing. If a file version still refers to it, it may be restored, so the search is tried again
+        # later. Meanwhile it must not block all personal links, as a row with ``stops_links`` does.
         with db.new_transaction() as session:
-            is_kept = bool(files.lock_versions_with(session, file.sha256))
+            is_in_use = bool(files.lock_versions_with(session, file.sha256))
             session.execute(
-                reset_attempts.values(stops_links=False) if is_kept else delete(UncheckedPost).where(is_this_file)
+                reset_attempts.values(stops_links=False) if is_in_use else delete(UncheckedPost).where(is_this_file)
             )
         return True
     with db.new_transaction() as session:
@@ -155,7 +157,7 @@ def check_next_file() -> bool:
 
 def _claim_next() -> UncheckedPost | None:
     """Lease the next waiting file, so that no other worker takes it, and count the attempt."""
-    with db.new_session(read_only=True) as session:
+    with db.new_session(read_only=True) as session:  # look first, so that an idle worker takes no write lock
         if queries.find_due_post(session) is None:
             return None
     with db.new_transaction() as session:

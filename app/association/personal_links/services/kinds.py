@@ -25,7 +25,7 @@ class Holder:
     name: str  # empty if the name is unverified, as when it came from a public form
     address: str
     filed_under: HasIdentity  # the row that the outbox ties the e-mail with the new link to
-    renew: Callable[[], str]  # creates a link with the same access and expiry, and returns its URL
+    renew: Callable[[], str]  # creates a new link with the same access and expiry, and returns its URL
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +59,7 @@ class _HasTokenHash(Protocol):
 
 
 def replace_token(path: str, *rows: _HasTokenHash) -> str:
-    """Give the rows one new token, and return its URL under ``path``."""
+    """Create one token, store its hash on every row in place of the old one, and return its URL under ``path``."""
     token = secrets.token_urlsafe(32)
     for row in rows:
         setattr(row, "token_hash", hash_token(token))  # noqa: B010 -- the column is nullable in some tables only

@@ -1,4 +1,4 @@
-"""Sets and removes secrecy marks on cases and records."""
+"""Sets and removes confidentiality marks (sekretessmarkering) on the register's cases and records."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ def mark_case(
     marked.confidentiality_provision = ground["provision"]
     marked.confidentiality_authority = ground["authority"]
     marked.confidentiality_marked_on = mark.marked_on
-    sentence, day = f"satte sekretessmarkering på {label}", mark.marked_on.isoformat()
-    _record_audit(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
+    sentence = f"satte sekretessmarkering på {label}"
+    _record_audit(session, actor, case, "mark_confidential", sentence, **ground, marked_on=mark.marked_on.isoformat())
     if unpublish and actor:
         unpublish_minutes(session, actor, case)
     elif keep_published and actor:
@@ -52,13 +52,13 @@ def mark_case(
 
 
 def unmark_case(session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None) -> None:
-    """Take the mark off a case, or its record with a serial; the log keeps it (rules O3, O4)."""
+    """Remove the mark from a case, or from its record ``serial``. The audit log keeps the provision (rules O3, O4)."""
     case, marked, label = _get_mark_target(session, case_id, serial)
-    if before := marked.confidentiality_provision:
+    if provision := marked.confidentiality_provision:
         marked.confidentiality_provision = marked.confidentiality_authority = ""
         marked.confidentiality_marked_on = None
         sentence = f"tog bort sekretessmarkeringen på {label}"
-        _record_audit(session, actor, case, "unmark_confidential", sentence, provision=before)
+        _record_audit(session, actor, case, "unmark_confidential", sentence, provision=provision)
 
 
 def _get_mark_target(session: Session, case_id: int, serial: int | None) -> tuple[Case, Case | Record, str]:

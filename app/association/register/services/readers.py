@@ -35,8 +35,8 @@ class Exposure:
     ``options`` are further withdrawals, of parts that are meant to be read there. They are never ticked by default.
     """
 
-    what: str
-    readers: str
+    what: str  # the place, in Swedish
+    readers: str  # a Swedish sentence on who can read it there
     withdrawal: Withdrawal | None = None
     endpoint: str = ""
     url_values: Mapping[str, object] = field(default_factory=dict)
@@ -60,7 +60,7 @@ class WithdrawalChoice:
 
 
 exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
-"""Answers with where any of the rows can be read outside the office, or has been e-mailed."""
+"""Subscribers return the places where any of the rows can be read outside the office, or has been e-mailed."""
 
 files_naming: QuestionHook[[Session, Collection[int]], Collection[int]] = QuestionHook()
 """Returns the ids of files that mention these cases' contents, but that a mark on the cases would not cover."""
@@ -82,11 +82,11 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
 
 
 def list_exposures_of(session: Session, row: db.Base, *, with_copies: bool = False) -> list[Exposure]:
-    """List who can read a case, a record, an item, an annex or a file, or what is made from it.
+    """List who can read a case, a record, an agenda item, an annex or a file, or anything made from it.
 
-    Looking for copies of its words means reading all published minutes and the outbox.
+    ``with_copies`` also looks for copies of its text, which means reading all published minutes and the outbox.
     """
-    rows = secrecy.trace(session, row)
+    rows = secrecy.trace(session, row)  # the row, and all that a mark on it would cover
     if with_copies:
         rows |= {kind: set(ids) for kind, ids in copies(session, rows).items()}
     if case_ids := rows.get(Case.__tablename__):

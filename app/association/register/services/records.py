@@ -1,4 +1,7 @@
-"""Registers and corrects the records of a case."""
+"""Registers and corrects the records (handlingar) of a case in the register (diarium).
+
+A record's ``content`` is the line that describes it, not its text. Its ``serial`` is its number within the case.
+"""
 
 from __future__ import annotations
 
@@ -139,9 +142,9 @@ def add_file(record: Record, file: FileVersion) -> None:
 def correct_record(
     session: Session, *, actor: Actor | None, case_id: int, serial: int, facts: domain.RecordFacts
 ) -> None:
-    """Change a record's facts; new content retitles its files and makes it non-public.
+    """Change a record's facts. New content retitles its files, and is not public until it has been reviewed again.
 
-    The log names the fields and keeps no earlier wording.
+    The audit log names the changed fields, but keeps earlier values only of the direction and the date.
 
     Raises:
         DomainError: as :func:`register_record`; ``registry.record_erased``.
@@ -183,7 +186,7 @@ def retitle_files(record: Record, old_title: str, new_title: str) -> None:
     """Retitle the uploaded files whose title was copied from the record's old content."""
     for link in record.files:
         document = link.file_version.document
-        if document.kind == "handling" and document.title == old_title:
+        if document.kind == "handling" and document.title == old_title:  # the kind of a file uploaded to a record
             document.title = new_title
 
 

@@ -39,6 +39,7 @@ class Office:
 
 
 def _split_name(name: str) -> set[str]:
+    """Return a name's words, so that "Berg, Anna" equals "Anna Berg"."""
     return set(name.casefold().replace(",", " ").split())
 
 
@@ -61,7 +62,8 @@ def propose_record(message: Message, office: Office, today: date, arrived_at: da
         reason = "Meddelandet kan vara vidarebefordrad post. Ange själv typ, datum och avsändare eller mottagare."
         return Proposal(facts, letter, reason, _ALL_FACTS)
     is_to_office = any(map(office.has, (*letter.to, *letter.cc)))
-    if not (letter.sender.email or office.has(letter.sender) or is_to_office) and letter.to:
+    is_sender_known = bool(letter.sender.email) or office.has(letter.sender)
+    if letter.to and not is_sender_known and not is_to_office:  # neither end shows which way it went
         reason = "Avsändarens adress saknas. Ange själv om meddelandet kom in eller skickades, och från eller till vem."
         return Proposal(facts, letter, reason, ("direction", "counterpart"))
     if letter is message:
@@ -96,9 +98,9 @@ def _find_letter(message: Message, office: Office) -> Message:
         if not _is_forward_by(office, message) or office.list_outsiders(message):
             break
         quoted = quoting.read_quoted(message) if quoting.is_forward_subject(message.subject) else None
-        if quoted:  # the attachments were that message's
+        if quoted:  # forwarded as quoted text; any attached messages belonged to the quoted one
             message = replace(quoted, forwarded=message.forwarded, message_id=message.in_reply_to)
-        elif len(message.forwarded) == 1:
+        elif len(message.forwarded) == 1:  # forwarded as an attachment
             (message,) = message.forwarded
         else:
             break
@@ -123,6 +125,6 @@ def _read_facts(letter: Message, office: Office, today: date) -> RecordFacts:
 
 
 def _shorten(text: str) -> str:
-    """Mask personnummer first, or half of one could be left."""
+    """Cut a text to the form's length. Personnummer are masked first, since half of one would not be recognised."""
     text = mask_personal_numbers(text)
     return text if len(text) <= _MAX_LENGTH else f"{text[: _MAX_LENGTH - 2].rstrip()} …"

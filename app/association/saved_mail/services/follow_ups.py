@@ -28,11 +28,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class IncomingEmail:
-    """An incoming e-mail. ``addresses`` has its sender and, if it replies to Klubba's e-mail, whom that went to."""
+    """An incoming e-mail, as the subscribers of ``offered`` get it."""
 
-    letter: Message
-    sha256: str  # of the message that is, or forwards, the letter
-    addresses: Collection[str]
+    letter: Message  # the message itself, or the original if the office has forwarded it
+    sha256: str  # of the stored message
+    addresses: Collection[str]  # its sender's and, if it replies to an e-mail from Klubba, that e-mail's recipients'
     case_id: int | None
 
 
