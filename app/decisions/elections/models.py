@@ -1,4 +1,7 @@
-"""Stores whether the staff have entered a signed election of chair or vice chair in the register of seats."""
+"""Stores the staff's answer to an election of chair or vice chair that was found in signed minutes.
+
+The minutes do not change the register of seats. The staff are asked to enter each election there, or to decline.
+"""
 
 from datetime import datetime
 
@@ -16,5 +19,5 @@ class ElectionAnswer(Base):
 
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"), primary_key=True)
     key: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
-    is_entered: Mapped[bool]
+    is_entered: Mapped[bool]  # False: declined
     answered_at: Mapped[datetime]

@@ -47,21 +47,24 @@ class _Row(NamedTuple):
 
     paragraph_id: int
     meeting_id: int
-    day: date
+    day: date  # identifies the meeting in URLs
     held_on: date
-    ends_on: date | None
+    ends_on: date | None  # set if the meeting spans several days
     position: int
     text: str
     is_being_corrected: bool
+    # A rättelse, which replaces the words ``was`` with ``should_be``:
     correction_number: int | None
     was: str
     should_be: str
+    # A stored ``OfficeElection``, with the digest of the clause that was generated from it:
     clause_digest: str | None
     person_id: int
     office: Office
     first_day: date | None
     last_day: date | None
     has_worded_term: bool
+    # The staff's answer:
     key: str | None
     is_entered: bool
 
@@ -92,7 +95,7 @@ def load_elections(session: Session) -> BoardElections:
     rows = db.fetch_all(session, _Row, _select_clauses(since=today - _LONGEST_TERM))
     paragraphs = [list(group) for _, group in groupby(rows, key=lambda row: row.paragraph_id)]
     clauses = (clause for group in paragraphs for clause in _list_corrected_clauses(group))
-    if not any(any(read_elections(clause)) for clause in clauses):
+    if not any(any(read_elections(clause)) for clause in clauses):  # no election, so spare the other queries
         return BoardElections()
     seats = seat_queries.list_body_seats(session, body_id=organisation.get_board(session).id)
     charter = settings_queries.get_charter(session)
@@ -123,6 +126,7 @@ def _read_paragraph(rows: Sequence[_Row], seats: Sequence[SeatRow]) -> list[Elec
     answers = {row.key: row.is_entered for row in rows if row.key}
     elections = [election for clause in _list_corrected_clauses(rows) for election in _read_clause(clause, rows, seats)]
     keys = {election.key for election in elections}
+    # An entered answer whose key no election has any longer belongs to a wording that a rättelse has replaced.
     is_reworded = any(is_entered and key not in keys for key, is_entered in answers.items())
     return [
         replace(election, is_entered=answers.get(election.key), follows_entered_wording=is_reworded)
@@ -163,7 +167,7 @@ def _parse_elected(clause: str, seats: Sequence[SeatRow]) -> Iterator[_Elected]:
     for reading in read_elections(clause):
         named = (seat for seat in seats if seat.role in REGULAR_SEATS and mentions_name(reading.names, seat.name))
         person_ids: Sequence[int | None] = sorted({seat.person_id for seat in named})
-        for person_id in person_ids or [None]:
+        for person_id in person_ids or [None]:  # None: the clause names no known ledamot
             yield _Elected(person_id, reading.office, reading.first_day, reading.last_day)
 
 

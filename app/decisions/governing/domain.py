@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from app.kernel.core.actor import has_meeting_seat, is_auditor, is_board, is_office, is_preparatory_member, permission
 
-FIRST_YEAR, LAST_YEAR = 1990, 2199
+FIRST_YEAR, LAST_YEAR = 1990, 2199  # a date outside these years is refused as mistyped
 
 
 class GoverningKind(StrEnum):
@@ -33,7 +33,7 @@ class Period:
 
 
 def compute_periods(first_days: Sequence[date], repealed_on: date | None) -> list[Period | None]:
-    """Return the period of each version, given in the order of their decisions; None if it never applies.
+    """Return the period in which each version applies. ``first_days`` are in the order of the versions' decisions.
 
     A version ends when any that was decided later begins.
     """
@@ -69,5 +69,5 @@ SENTENCES = {
 }
 
 READ_GOVERNING = permission("governing.read", is_office, has_meeting_seat, is_auditor, is_preparatory_member)
-SEE_IN_MENU = permission("governing.menu", is_office, is_board, is_auditor)  # the others come from Översikt
+SEE_IN_MENU = permission("governing.menu", is_office, is_board, is_auditor)  # other readers get a link on Översikt
 KEEP_GOVERNING = permission("governing.keep", is_office)

@@ -33,7 +33,8 @@ class GoverningDocument(Base):
     proposed_file_id: Mapped[int | None] = mapped_column(ForeignKey(FileVersion.id))
     proposed_from: Mapped[date | None]
     meeting_on: Mapped[date | None]  # while the proposal is on the board's agenda
-    awaiting_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # a signed § with no ruling yet
+    # A signed § is a record in the document's case, and is referred to by that record's id.
+    awaiting_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # a § whose outcome is not yet stated
     settled_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # the last § to adopt or reject
 
     case: Mapped[Case] = relationship()
@@ -70,6 +71,7 @@ class GoverningVersion(Base):
     wording_check: Mapped[OwnDuty | None] = relationship()
 
 
+# A version that a § adopted can be neither changed nor deleted. A corrected file can, since the office added it.
 freeze_once_set(
     GoverningVersion,
     "record_id",
@@ -80,6 +82,7 @@ freeze_once_set(
     unless="is_correction",
 )
 
+# A confidentiality mark on the case covers the document, and through it the proposed and the adopted files.
 secrecy.link(GoverningDocument.case_id, GoverningDocument.id)
 secrecy.link(GoverningDocument.id, GoverningDocument.proposed_file_id)
 secrecy.link(GoverningVersion.document_id, GoverningVersion.file_version_id)

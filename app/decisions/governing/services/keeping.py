@@ -2,6 +2,9 @@
 
 A new version is either proposed to the board, whose signed § then puts it into effect (see ``matter``), or registered
 directly, if it was decided by the members or outside Klubba.
+
+A ``treatment`` is an open agenda item or an unsigned § in the document's case. It has a ``ruling`` if it is about the
+proposed version, and none if it is about something else, such as a review.
 """
 
 from __future__ import annotations
@@ -69,7 +72,7 @@ def add_document(
     document = GoverningDocument(name=facts.name, kind=facts.kind, is_public=facts.is_public, case=case)
     session.add(document)
     record_audit(session, actor, document, "added", "lade till styrdokumentet")
-    if decided != DecidedVersion():
+    if decided != DecidedVersion():  # some field about the decision was filled in
         register_version(session, actor=actor, document=document, decided=decided)
     if review_on:
         own_duties.check_due_day(review_on, "review_on")
@@ -80,6 +83,7 @@ def add_document(
 
 def edit_document(session: Session, *, actor: Actor, document: GoverningDocument, facts: DocumentFacts) -> None:
     GoverningMatter(session, document).lock()
+    # The board can adopt neither a repealed document nor the förbundsordning (CHARTER), which the members adopt.
     if document.proposed_file and (facts.repealed_on or facts.kind is GoverningKind.CHARTER):
         raise DomainError("governing.proposed")
     if facts.kind is GoverningKind.CHARTER and any(version.record_id for version in document.versions):
@@ -104,6 +108,7 @@ def _end_or_resume_reviews(
     """End the document's review duties when it is repealed, or resume those that ended with a repeal that is undone."""
     wording_check_ids = {version.wording_check_id for version in document.versions}
     for duty in list_for_case(session, document.case_id):
+        # ``document.repealed_on`` is still the old value, so a duty that was ended for another reason is skipped.
         if duty.ended_on == document.repealed_on and duty.id not in wording_check_ids:
             own_duties.set_ended(session, actor=actor, duty=duty, is_ended=repealed_on is not None, day=repealed_on)
 
@@ -189,7 +194,7 @@ def remove_version(session: Session, *, actor: Actor, document: GoverningDocumen
 
 
 def _lock_for_proposal(session: Session, document: GoverningDocument) -> GoverningMatter:
-    """Lock the document, unless the board has begun to decide. A treatment is the case's item or § at one meeting."""
+    """Lock the document, unless the board has begun to decide on the proposal or has signed a § about it."""
     matter = GoverningMatter(session, document)
     matter.lock()
     has_begun = any(

@@ -114,8 +114,10 @@ class GoverningMatter(Matter):
 
     def build_proposal(self) -> AgendaMatter:
         file = db.require(self.document.proposed_file)
-        versions = [item.ruling["version"] for item in earlier.list_for_case(self.session, self.case_id) if item.ruling]
-        was_on_agenda = any(version.startswith(f"{file.document_id}:") for version in versions)
+        # An agenda item's ``ruling`` is its proposed decision as JSON, with a key from ``_format_version_key``.
+        earlier_items = earlier.list_for_case(self.session, self.case_id)
+        version_keys = [item.ruling["version"] for item in earlier_items if item.ruling]
+        was_on_agenda = any(key.startswith(f"{file.document_id}:") for key in version_keys)
         return AgendaMatter(
             self.case_id,
             self.title,
@@ -178,6 +180,7 @@ class GoverningMatter(Matter):
         self.document.meeting_on = None
 
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
+        """Carry out a signed § that adopts or rejects the proposal. Either way the proposal ends."""
         document = self.document
         if not self.is_undecided:
             raise DomainError("matter.not_open")
@@ -213,6 +216,7 @@ class GoverningMatter(Matter):
         return signed.record_id == self.document.awaiting_record_id
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
+        """Note that the proposal is off the agenda, and which § is awaited; with None, no § is."""
         self.document.meeting_on = None
         self.document.awaiting_record_id = signed.record_id if signed else None
 

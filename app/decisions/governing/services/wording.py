@@ -37,6 +37,7 @@ def refuse_removal(session: Session, annex: Annex) -> None:
 
 
 def add_check_if_needed(session: Session, document: GoverningDocument, signed: DecisionRecorded) -> OwnDuty | None:
+    """Give the office the duty to compare the file with the §, unless the § adopted it exactly as it was sent out."""
     if signed.paragraph_id and queries.is_adopted_as_sent(session, document, signed.paragraph_id):
         return None
     note = _ADVICE.format(label=signed.paragraph_label)
@@ -49,7 +50,7 @@ def follow_correction(session: Session, actor: Actor, document: GoverningDocumen
     is_corrected = document.has_correction(version)
     checks = (other.wording_check for other in document.versions if other.record_id == version.record_id)
     for check in filter(None, checks):
-        if is_corrected and 1 in own_duties.map_open_days(check):  # a check has a single occurrence, number 1
+        if is_corrected and 1 in own_duties.map_open_days(check):  # its only occurrence, number 1, is not yet done
             note = "En rättad fil är uppladdad."
             own_duties.mark_done(session, actor=actor, duty=check, number=1, done_on=clock.today(), note=note)
         elif check.completions and not is_corrected:

@@ -75,6 +75,7 @@ def list_decisions_between_meetings(session: Session, case_id: int) -> list[Appe
     ]
     decisions = []
     for row in rows:
+        # The decision's own record is the first that has its file.
         first_record = select(func.min(RecordFile.record_id)).filter_by(file_version_id=row.file_version_id)
         if row.decided_on and (record_id := session.scalar(first_record)):
             decisions.append(
@@ -225,7 +226,7 @@ def list_decision_doubts(session: Session, case_id: int, record_id: int | None, 
 def find_court_hold(session: Session, case_id: int | None) -> Doubt | None:
     """Return the annulment or stay that stops the case's decision from being carried out, if there is one."""
     doubts = list_decision_doubts(session, case_id, None, "") if case_id else []
-    return next((doubt for doubt in doubts if doubt.is_from_court and doubt.holds), None)
+    return next((doubt for doubt in doubts if doubt.is_from_court and doubt.holds), None)  # a mere appeal stops nothing
 
 
 def _sort_by_gravity(doubts: Iterable[Doubt]) -> list[Doubt]:
@@ -275,8 +276,5 @@ def map_public_doubts(session: Session, meeting_ids: Collection[int]) -> dict[tu
     appeals_by_paragraph: dict[tuple[int, str], list[Appeal]] = {}
     for appeal, meeting_id in session.execute(statement):
         appeals_by_paragraph.setdefault((meeting_id, appeal.label), []).append(appeal)
-    return {
-        key: replace(doubts[0], reference="")
-        for key, appeals in appeals_by_paragraph.items()
-        if (doubts := _describe_appeals(appeals))
-    }
+    doubts_by_paragraph = {key: _describe_appeals(appeals) for key, appeals in appeals_by_paragraph.items()}
+    return {key: replace(doubts[0], reference="") for key, doubts in doubts_by_paragraph.items() if doubts}

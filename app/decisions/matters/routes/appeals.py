@@ -1,7 +1,7 @@
 """The office's pages and tasks for appealed decisions.
 
 When a court has annulled a decision, the matter is brought back to the board to be put right. That waiting matter is
-called the ``remedy``.
+called the ``remedy``. An appeal's ``course`` is its progress in court: when it was made, any stay, and the outcome.
 """
 
 from __future__ import annotations
@@ -89,7 +89,7 @@ def show(appeal_id: int) -> ViewResponse:
     form = AppealForm(data=asdict(appeal.course), version=appeal.version_id)
     remedy = queries.find_open_remedy(session, appeal)
     if form.run_on_submit(services.update_appeal, appeal_id=appeal.id):
-        if remedy and remedy.dropped_at:
+        if remedy and remedy.dropped_at:  # the update undid the annulment, and so dropped the remedy
             _flash_remedy_status(remedy)
         return flash_and_redirect("Uppgifterna om överklagandet är sparade.", "appeals.show", appeal_id=appeal.id)
     paragraph = minutes.get_paragraph(session, appeal.paragraph_id) if appeal.paragraph_id else None
@@ -121,7 +121,7 @@ def bring_back(appeal_id: int) -> ViewResponse:
 @requires(RECORD_APPEAL)
 def remove(appeal_id: int) -> ViewResponse:
     appeal = queries.get_appeal(db.session(), appeal_id)
-    if VersionForm(version=appeal.version_id).is_stale():
+    if VersionForm(version=appeal.version_id).is_stale():  # the appeal has changed since the page was shown
         return redirect_to("appeals.show", appeal_id=appeal.id)
     back_url = _build_decision_url(db.session(), appeal)
     remedy = queries.find_open_remedy(db.session(), appeal)
@@ -134,7 +134,7 @@ def remove(appeal_id: int) -> ViewResponse:
 
 
 def _flash_remedy_status(remedy: WaitingMatter) -> None:
-    """After an annulment is taken back, say whether its matter for the board was dropped or is still on an agenda."""
+    """After a recorded annulment is undone, say whether its remedy was dropped or is still on an agenda."""
     if remedy.dropped_at:
         flash("Ärendet om rättelse är struket från de väntande ärendena.", "success")
     else:

@@ -1,6 +1,7 @@
 """Audit check that every decision had a quorum (invariant I20). Read-only.
 
-A quorum is more than half of the ordinary seats, vacant ones included.
+A quorum is more than half of the ordinary seats, vacant ones included. The audit of signed decisions runs this on the
+stored minutes, and reports each returned sentence as a finding.
 """
 
 from collections.abc import Iterator, Sequence
@@ -19,6 +20,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.wall import needs_quorum
 
 INVARIANT = "I20"
+# Added to a sentence when the number of seats is only estimated from the register, and the office has not confirmed it.
 ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är inte bekräftat för den dagen."
 
 
@@ -40,7 +42,7 @@ def describe_missing_quorum(
     serving = unseated.count_lawfully_serving(table, place, former_ids)
     if 2 * serving > facts.seats or not needs_quorum(facts, paragraph):
         return ""
-    if evidence.is_overtaken(session, paragraph.case_id, paragraph.id):
+    if evidence.is_overtaken(session, paragraph.case_id, paragraph.id):  # a later ruling has replaced this one
         return ""
     size = BoardSize(facts.seats, is_confirmed=not facts.seats_are_proposed)
     left_out = unseated.describe_unseated(table, place, former_ids, day)
@@ -53,6 +55,7 @@ def list_per_capsulam_without_quorum(session: Session) -> Iterator[tuple[str, in
         day = db.require(decision.decided_on)
         size = settings_queries.count_board_seats(session, day)
         former_ids = unseated.collect_former_ids(seat_queries.list_body_seats(session, body_id=decision.body_id), day)
+        # ``holders`` are the voters who have not been replaced by another, and ``counted`` are their answers.
         voter_ids = {voter.id for voter in decision.holders if voter.person_id not in former_ids}
         answers = sum(answer.voter_id in voter_ids for answer in decision.counted)
         if 2 * answers <= size.seats:
