@@ -1,7 +1,8 @@
 """Look up which margin notes have been confirmed. Each function runs at most one SQL statement.
 
-A confirmation is stored under a subject (such as "minutes:12"), the note's key and a digest of the value. It therefore
-lapses when the value changes.
+A note warns about a value in a document, and a user may answer it by confirming that the value is right. The answer is
+stored under a subject (such as "minutes:12"), the note's key and a digest of the value, so it stops applying when the
+value changes. A note that has a ``subject`` of its own is looked up under that one instead of the page's.
 """
 
 from collections.abc import Mapping, Sequence
@@ -35,7 +36,7 @@ def map_with_answers(session: Session, notes_by_subject: Mapping[str, Sequence[N
 
 
 def list_with_answers(session: Session, subject: str, notes: Sequence[Note]) -> list[Note]:
-    """Return the notes as a page needs them: the answered ones too, so that an answer can be taken back."""
+    """Return the notes as a page needs them: the answered ones too, so that an answer can be undone."""
     return map_with_answers(session, {subject: notes})[subject]
 
 

@@ -27,7 +27,7 @@ Box = tuple[int, int, int, int]  # left, top, right and bottom, in pixels
 _SCALE, _MAX_PIXELS = 1.5, 2000  # pixels to a point, and on the longer side
 _MAX_RULE_WIDTH = 3  # points; a word that is struck through can still be read
 _MIN_SHARE_OF_WORD = 0.35  # of its pixels; low, since a label on the box adds visible ones
-_MAX_COMPARED = 200  # graphics; with more, rendering is quicker
+_MAX_COMPARED = 200  # graphics; with more, rendering is quicker than comparing their bounds with the text's
 _NEARLY_ALL = 0.9
 _MIN_LETTERS = 3  # in the covered part of a word; a scanner also reads specks and edges as a letter or two
 
@@ -73,13 +73,14 @@ def find_covered_characters(page: Any, text_page: Any) -> set[int]:
     objects = [part for part in page.get_objects() if part.type != raw.FPDF_PAGEOBJ_FORM]
     texts = [part for part in objects if part.type == raw.FPDF_PAGEOBJ_TEXT]
     graphics = [part for part in objects if part.type != raw.FPDF_PAGEOBJ_TEXT]
-    rules = list(filter(_is_rule, graphics))
-    shown = _render(page, rules, grayscale=True)
-    background = _render(page, rules + texts, grayscale=True)
-    letters = _render(page, graphics, draw_annots=False, fill_color=(0, 0, 0, 0)).getchannel("A")
+    thin_lines = list(filter(_is_rule, graphics))
+    shown = _render(page, without=thin_lines, grayscale=True)
+    background = _render(page, without=thin_lines + texts, grayscale=True)
+    letters = _render(page, without=graphics, draw_annots=False, fill_color=(0, 0, 0, 0)).getchannel("A")
+    # Black-and-white masks, in which white means yes. ``ink`` has the letters' pixels.
     ink = _threshold(letters, WHITE // 2)
     differs = _threshold(ImageChops.difference(shown, background), MAX_SAME)
-    is_light = _threshold(ImageChops.lighter(shown, background), MAX_DARK)
+    is_light = _threshold(ImageChops.lighter(shown, background), MAX_DARK)  # black on dark grey cannot be read
     visible = ImageChops.darker(differs, is_light)  # on masks, "darker" is a logical and
     unseen = ImageChops.subtract(ink, visible)
 
@@ -88,7 +89,7 @@ def find_covered_characters(page: Any, text_page: Any) -> set[int]:
     modes = {raw.FPDFTextObj_GetTextRenderMode(text.raw) for text in texts}
     covered: list[_Word] = []
     if is_text_under_scan or raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes:
-        scan = _render(page, [part for part in objects if not _is_large_image(part, page)], draw_annots=False)
+        scan = _render(page, without=[part for part in objects if not _is_large_image(part, page)], draw_annots=False)
         covered += [word for word in _iter_words(page, text_page, shown) if _is_covered_in_scan(word, shown, scan)]
     if not is_text_under_scan and unseen.getbbox():
         covered += [word for word in _iter_words(page, text_page, shown) if _is_unseen(word, ink, unseen)]
@@ -132,7 +133,7 @@ def _is_large_image(part: Any, page: Any) -> bool:
 
 
 def _render(page: Any, without: Sequence[Any], **options: Any) -> Image.Image:
-    """Render letters unsmoothed, so that each of their pixels has the text's own colour."""
+    """Render the page without some objects. Letters are unsmoothed, so each of their pixels has the text's colour."""
     scale = min(_SCALE, _MAX_PIXELS / max(page.get_size()))
     for part in without:
         raw.FPDFPageObj_SetIsActive(part.raw, False)

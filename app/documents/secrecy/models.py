@@ -1,7 +1,8 @@
 """Declare how confidentiality spreads between stored files, for the query in ``kernel.database.secrecy``.
 
 A file is confidential if it has a ``KeptMark``, has the same bytes as a confidential file, or is attached to a
-confidential e-mail.
+confidential e-mail. ``secrecy.mark`` declares a column that holds a mark. ``secrecy.link(a, b, *conditions)`` declares
+that row b is confidential while row a is.
 """
 
 from collections.abc import Callable
@@ -27,7 +28,7 @@ class KeptMark(Base):
 
 
 PUBLISHED_FILES: list[Select[Any]] = []
-"""Each selects the ids of files that the association has put on the web. Declared beside the models."""
+"""Queries for the ids of files that the association has put on the web. Other packages' models append theirs."""
 
 
 def spares_published(
@@ -44,7 +45,7 @@ def spares_published(
         copy = FileVersion.__table__.alias("later_copy")
         original = FileVersion.__table__.alias("original")
         export = PdfExport.__table__.alias("original_export")
-        source_id = func.coalesce(export.c.source_id, original.c.id)
+        source_id = func.coalesce(export.c.source_id, original.c.id)  # a PDF is published if its source file is
         return ground.table.not_in(own_tables) & (
             exists()
             .select_from(copy, original.outerjoin(export, export.c.file_version_id == original.c.id))

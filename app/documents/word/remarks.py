@@ -1,4 +1,4 @@
-"""Read the comments and footnotes of a Word file."""
+"""Read the comments and footnotes of a Word file that a reviewer has edited and uploaded again."""
 
 import re
 import zipfile
@@ -28,7 +28,7 @@ def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Rema
     extensions = {extension.get(f"{_W15}paraId"): dict(extension.items()) for extension in extended}
     marked = _map_marked_words(body)
     threads: dict[str, list[Remark]] = {}
-    by_paragraph: dict[str | bytes | None, list[Remark]] = {}
+    by_paragraph: dict[str | bytes | None, list[Remark]] = {}  # each comment's thread, by its last paragraph's id
     for comment in parse_part(archive, "word/comments.xml").iter(f"{W}comment"):
         text = _read_text(comment)
         if not text:

@@ -38,9 +38,12 @@ _DAMAGE = (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError
 
 @dataclass(frozen=True, slots=True)
 class ReturnedFile:
-    """A returned file's lines. An extra first line lists unread content, and has the comments that have no place."""
+    """A returned file's lines.
 
-    origin: Origin
+    An extra first line lists the content that could not be read, and has the comments that belong to no line.
+    """
+
+    origin: Origin  # the file's properties, and the stamp that Klubba put in it when it was downloaded
     lines: Sequence[Line]
     untracked: Sequence[Line]  # as they were before the tracked changes; none if there are no such changes
 
@@ -84,6 +87,7 @@ def _build_marker(kind: str, value: str) -> Element:
 
 
 def _mark_authors(root: Element) -> None:
+    """Put a marker with the author's name after each run of text that is a tracked insertion."""
     for run in list(root.iter(f"{W}r")):
         insertion = next(run.iterancestors(f"{W}ins", f"{W}moveTo", f"{W}ruby"), None)
         if insertion is not None and insertion.get(f"{W}author") and read_run(run).strip(f"{PICTURE}\n"):
@@ -103,6 +107,7 @@ def _mark_references(root: Element) -> None:
 
 
 def _reject_changes(root: Element) -> None:
+    """Swap insertions and deletions. The reader accepts all changes, so it then gives the text from before them."""
     for element in list(root.iter(*(W + name for name in _OPPOSITE_CHANGES))):
         element.tag = W + _OPPOSITE_CHANGES[etree.QName(element).localname]
     _mark_authors(root)  # of the deletions, which are now insertions
@@ -111,6 +116,7 @@ def _reject_changes(root: Element) -> None:
 def _list_lines(
     document: word_reader.Document, threads: Mapping[str, Sequence[Remark]], notes: Mapping[tuple[str, str], str]
 ) -> list[Line]:
+    """List the lines without their markers. A marker in an empty line goes to the line before it."""
     unplaced = dict(threads)
     remarks: dict[int, list[Remark]] = defaultdict(list)  # by line
     footnotes: dict[int, list[str]] = defaultdict(list)
@@ -159,7 +165,7 @@ def _iter_row(row: Sequence[word_reader.Cell]) -> Iterator[Line]:
 
 def _is_layout(cells: Sequence[Sequence[word_reader.Paragraph]]) -> bool:
     """Return whether a row only lays out text, as a template's frame around the §§ does, and holds no table data."""
-    if all(cell[0].style.startswith("tabell") for cell in cells if cell):
+    if all(cell[0].style.startswith("tabell") for cell in cells if cell):  # the paragraph styles of table data
         return False
     has_heading = any(paragraph.heading or paragraph.text.startswith("§") for cell in cells for paragraph in cell)
     has_amount = any(is_amount(_MARKER.sub("", cell[0].text)) for cell in cells[1:] if cell)

@@ -14,6 +14,7 @@ from app.documents.word.ooxml import Element, Parts, find, paragraph_text
 
 NOTICE = "Ett utkast undertecknas inte."
 
+# The signs of a signature line: a template field for a signer, a box for initials, a line to write on, and a label.
 _FIELD = r"\{\{\s*(?:(?:underskrifter|signatarer|bestyrkande)\.\w+|anslag\.underskrift)\s*\}\}"
 _BOX = r"Juster(?:ing|andes|arnas|ares)\s+\(?sign(?:atur(?:er)?)?\b\.?\)?:?|Utdragsbestyrkande:?"
 _RULE = r"_{8,}|\.{12,}|…{4,}"
@@ -27,7 +28,7 @@ _RULED_TABS = "./w:pPr/w:tabs/w:tab[@w:leader = 'underscore']"
 
 def remove_signature_lines(parts: Parts) -> Parts:
     blobs = dict(parts.blobs)
-    for name in parts.stories:
+    for name in parts.stories:  # the XML parts that have text: body, headers, footers and notes
         root = ooxml.parse_story(blobs[name])
         for table in reversed(list(root.iter(ooxml.TABLE))):  # inner tables first
             _clear_table(table)
@@ -47,7 +48,7 @@ def _clear_table(table: Element) -> None:
         ooxml.remove(table)
         return
     for row in signing_rows:
-        if _has_other_content(row) or find(row, ".//w:vMerge"):
+        if _has_other_content(row) or find(row, ".//w:vMerge"):  # removing a row would break a merged cell
             _clear_row(row)
         else:
             ooxml.remove(row)
@@ -83,7 +84,7 @@ def _erase(paragraph: Element, pattern: re.Pattern[str]) -> None:
     erased = {index for match in pattern.finditer(text) for index in range(*match.span())}
     if not erased:
         return
-    characters = enumerate(text)
+    characters = enumerate(text)  # one iterator, from which each element takes its own characters in turn
     for element in ooxml.text_elements(paragraph):
         element_characters = islice(characters, len(element.text or ""))
         element.text = "".join(character for index, character in element_characters if index not in erased)

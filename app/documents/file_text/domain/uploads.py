@@ -13,9 +13,9 @@ from app.kernel.text.contrast import join_marks
 
 MAX_PAGES, MAX_CHARACTERS = 60, 200_000
 MAX_PASSAGES = 400
-"""Of one file's scanned pages; about sixty pages."""
+"""The most passages of OCR text that are shown for one file. That is about sixty pages."""
 
-_FULL_LINE = 55  # characters; a shorter line has ended by itself
+_FULL_LINE = 55  # characters; a shorter line was ended by its author, not by the margin
 _LIST_ITEM = re.compile(r"[•·▪–-]\s|\d+[.)]\s")
 _TRACKED = "Filen har spårade ändringar. Vad som är struket och tillagt visas bara på sidorna."
 _SENTENCE_ENDS = (".", ":", "!", "?")
@@ -38,7 +38,7 @@ class Block(NamedTuple):
     is_heading: bool = False
     is_remark: bool = False
     rows: tuple[tuple[Cell, ...], ...] = ()
-    scanned_page: int = 0  # it stands for that page's text, which the worker reads
+    scanned_page: int = 0  # if set, the block is a placeholder for that page's OCR text
 
     @property
     def size(self) -> int:
@@ -57,7 +57,7 @@ def build_cell(text: str, span: int = 1) -> Cell:
 class Passage(NamedTuple):
     """A few lines of a scanned page."""
 
-    page: str
+    page: str  # "sidan 3"
     text: str
 
 
@@ -78,7 +78,7 @@ class FileText:
     has_scans: bool = False
     problem: str = ""
     may_be_covered: bool = False  # it has shapes that may cover text; only its PDF copy shows whether they do
-    has_covered_words: bool = False  # of a PDF; they are left out
+    has_covered_words: bool = False  # a PDF has words hidden under something; they are left out of the blocks
     has_tracked_changes: bool = False
 
     def fill_in(self, scanned: ScannedText) -> list[Block]:
@@ -166,6 +166,7 @@ def _continues(before: str, line: str) -> bool:
     return line[:1].islower() or not before.endswith(_SENTENCE_ENDS)
 
 
+# A hyphen at the end of a line, except in an expression such as "hälso- och sjukvård".
 _DIVIDED_WORD = re.compile(r"(?<=[a-zåäö]{2})-\n(?!(?:och|eller|samt)\b)(?=[a-zåäö])")
 
 

@@ -13,8 +13,9 @@ _MIN_DISTINCTIVE_WORDS = 3  # an e-mail is full of short everyday sentences
 def list_own_sentences(full_text: str) -> list[str]:
     """List the long sentences, without headers, signature and quoted text, which is often the association's own.
 
-    A "From" header begins each message in the thread. The first message is included, and so is one that an included
-    message forwards.
+    ``full_text`` is the e-mail as text, in which a "From" header begins each message of the thread. The first message
+    is included. The next is included only if this one is and has a forward's subject, such as "VB:". Within a message,
+    the first line of a quotation or a signature ends the included text.
     """
     lines = []
     is_included = False
@@ -33,6 +34,7 @@ def list_own_sentences(full_text: str) -> list[str]:
 
 
 def list_long_sentences(text: str) -> list[str]:
+    """List the sentences with enough distinctive words (not numbers or common words) to be recognised in a copy."""
     sentences = split_sentences(text)
     return [
         sentence for sentence in sentences if sum(map(is_distinctive, list_keys(sentence))) >= _MIN_DISTINCTIVE_WORDS

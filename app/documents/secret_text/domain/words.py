@@ -1,4 +1,4 @@
-"""Split text into words and sentences, and tell distinctive words from common ones. Pure.
+"""Split text into words and sentences, and separate distinctive words from common ones. Pure.
 
 The search for copies of confidential text compares only distinctive words. The common ones are listed in
 ``standard_words.txt``, where a trailing + stands for the usual Swedish endings.
@@ -12,14 +12,15 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 _LETTERS = r"[^\W_][\w\u0300-\u036f]*"  # a Mac may write å as a letter and a ring
-_JOINER = re.compile(r"[\u00ad\u200b-\u200d\u2060\u2010\u2011-](?:\r?\n)?")  # a hyphen may end a line of a PDF
+# A hyphen or an invisible character within a word. A line break may follow it, as in text from a PDF.
+_JOINER = re.compile(r"[\u00ad\u200b-\u200d\u2060\u2010\u2011-](?:\r?\n)?")
 _WORD = re.compile(rf"{_LETTERS}(?:{_JOINER.pattern}{_LETTERS})*")
 _SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÅÄÖ”\"])|\n| \| ")
 _ENDINGS = ("", "a", "ar", "arna", "d", "de", "e", "en", "er", "erna", "et", "n", "na", "r", "t", "te")
 
 
 class Word(NamedTuple):
-    key: str  # without case, hyphens and a genitive s
+    key: str  # the form in which words are compared: lower case, without hyphens and a final (genitive) s
     start: int
     end: int
 

@@ -1,6 +1,8 @@
 """Check outgoing text for copies of confidential passages, before it is e-mailed, published or released.
 
-The passages are read from their own rows in each transaction, so there is no stored copy that would need erasing.
+A passage is a piece of confidential text, such as a sentence from a marked row. A match is a place in the checked text
+that repeats one. The passages are read from their own rows in each transaction, so there is no stored copy that would
+need erasing.
 """
 
 from collections.abc import Collection, Iterable
@@ -20,7 +22,7 @@ from app.kernel.mail.templating import case_numbers
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_personal_numbers
 
 other_passages: Hook[[Session], Collection[Passage]] = Hook()
-"""Answers with confidential words that are no whole field: masked passages, and the names of secret initiatives."""
+"""Subscribers return passages that are not from a marked field: masked words, and the names of secret initiatives."""
 
 _MAX_QUOTE_LENGTH = 80  # characters
 
@@ -98,8 +100,8 @@ def list_text_findings(
 ) -> list[SensitiveFinding]:
     """Check a text, or every string in a document's data. All matches make one finding, and so one question.
 
-    The finding's key depends on the matching words, so an answer lasts until others match. There is no finding if
-    the text is ``about`` a secret row, since its mark withholds the text.
+    The finding's key depends on the matching words, so the user's answer lasts until other words match. There is no
+    finding if the text is ``about`` a secret row, since that row's mark already withholds the text.
     """
     matches = [match for text in iter_strings(data) for match in check.list_matches(text)]
     if is_file:  # ENCLOSED sentences come from received files, and another file may just share their template

@@ -18,9 +18,10 @@ from app.kernel.text.word_runs import read_typed, read_typed_paragraph
 from app.kernel.text.word_styles import Numbering, Styles
 
 _WORD = re.compile(r"[^\W\d_]+|\d+|§+")
-_ACCENTS = re.compile("[\u0300-\u036f\u00ad\u200b-\u200d\u2060]")
+_ACCENTS = re.compile("[\u0300-\u036f\u00ad\u200b-\u200d\u2060]")  # combining accents, and invisible characters
 _PARAGRAPH_NUMBER = re.compile(r"(?:\S+\s)?§\s*(\d+)")
 _HEADING_STYLE = re.compile(r"(?i)heading|rubrik\d")
+# The runs of text that are printed: not hidden (w:vanish), not deleted, and not in a text box.
 _PRINTED = (
     ".//w:r[not(w:rPr/w:vanish[not(@w:val = '0' or @w:val = 'false')])]"
     "[not(ancestor::w:txbxContent or ancestor::w:del)]"
@@ -29,7 +30,7 @@ _COMPUTED = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:foo
 _STYLE_REFERENCE = ".//w:instrText[contains(., 'STYLEREF')] | .//w:fldSimple[contains(@w:instr, 'STYLEREF')]"
 _SIGNATURES = re.compile(r"(?i)underskrift|namnteckning|namnförtydligande|signatur")
 _LAYOUT = re.compile(r"[\s•◦▪■●○·\ue000-\uf8ff]|_{2,}|\.{4,}")  # spaces, bullets, lines to write on, leaders
-_START = "Inledningen"
+_START = "Inledningen"  # the place of text before the first heading
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +148,7 @@ def _read_margin(margin: Element) -> str:
 
 
 def _list_words(body: Element, styles: Styles, numbering: Numbering) -> list[LockedWord]:
+    """List the body's words in order. Their ``place`` is the current §, or before the first § the latest heading."""
     words: list[LockedWord] = []
     heading = ""
     place = _START
@@ -156,6 +158,7 @@ def _list_words(body: Element, styles: Styles, numbering: Numbering) -> list[Loc
         text = " ".join(_read(paragraph).split())
         is_computed = bool(find(paragraph, _COMPUTED))
         match = _PARAGRAPH_NUMBER.match(text)
+        # A § begins at a heading or a lone "§ 54", but not at such a line in the table of contents, which is computed.
         if match and not is_computed and (_is_heading(paragraph) or match[0] == text):
             paragraph_number = int(match[1])
             place = f"§ {paragraph_number}"
@@ -168,7 +171,7 @@ def _list_words(body: Element, styles: Styles, numbering: Numbering) -> list[Loc
             rows[row] = len(rows), _is_for_signing(row, heading)
         row_number, is_for_signing = (None, False) if row is None else rows[row]
         style_chain = styles.list_chain(find_text(paragraph, "w:pPr/w:pStyle/@w:val"))
-        label = numbering.count_paragraph([paragraph, *style_chain])
+        label = numbering.count_paragraph([paragraph, *style_chain])  # its list number or bullet, if it has one
         is_for_signing = is_for_signing or "___" in text
         block = Block(place, paragraph_number, row_number, is_computed, is_for_signing, has_bullet=label == "-")
         words += [LockedWord(key, written, block, is_label=True) for key, written in split_words(f"{label} ")]
