@@ -32,7 +32,7 @@ def make_standing(session: Session, *, actor: Actor, year: int, activity: Activi
     budget_year = lock_budget_year(session, year)
     _require_outside_frames(session, year, activity)
     plan = db.or_404(queries.find_plan(session, year))
-    if activity.project_id:
+    if activity.project_id:  # an own project is replaced by a grant to ``owner``, which its accounts then count as
         if not (plan.adopted and plan.sum_for(activity)):
             raise DomainError("standing.not_adopted", year=year)
         project = db.require(initiatives.find_own_project(session, activity.project_id))
@@ -43,8 +43,10 @@ def make_standing(session: Session, *, actor: Actor, year: int, activity: Activi
     if initiative.budgeted_from or initiative.state in FINISHED_STATES or not is_only_registered(session, initiative):
         raise DomainError("initiative.cannot_stand")
     initiative.budgeted_from = year
-    for item in plan.amounts:  # end the own projects whose budget rows are joined with this activity
-        if item.counts_as == activity and item.activity and (project_id := item.activity.project_id):
+    # End the own projects whose budget rows count as this activity, since the grant takes over their money.
+    for item in plan.amounts:
+        project_id = item.activity.project_id if item.activity else None
+        if project_id and item.counts_as == activity:
             grants.end_project_before(session, db.require(initiatives.find_own_project(session, project_id)), year)
     record_change(session, actor, budget_year, "tied", f"gjorde {initiative.name} till en stående insats från {year}")
     follow_all_budgets(session, actor)
@@ -83,7 +85,8 @@ def follow_budget(session: Session, actor: Actor | None, year: int, day: date) -
     """
     budget = queries.find_adopted_version(session, year)
     for initiative in initiatives.list_standing(session, year):
-        ore, cited = None, f"Budget {year}, inte längre fastställd"
+        ore = None  # without an adopted budget, any grant from an earlier adoption for this year is undone
+        cited = f"Budget {year}, inte längre fastställd"
         if budget:
             plan = queries.load_plan(session, budget)
             ore = plan.sum_for(build_initiative_activity(initiative))

@@ -13,8 +13,9 @@ OVERVIEW_YEARS = 5
 
 
 def drop_missing_equity(figures: KeyFigures) -> KeyFigures:
-    """Mark the equity as unknown, rather than zero, for a booked year that has no balance sheet."""
-    return replace(figures, equity=None) if figures.booked and not (figures.assets or figures.equity) else figures
+    """Mark the equity as unknown, rather than zero, for a year whose imported books have no balance sheet."""
+    has_balance_sheet = bool(figures.assets or figures.equity)
+    return replace(figures, equity=None) if figures.booked and not has_balance_sheet else figures
 
 
 def build_history_chart(
@@ -47,6 +48,6 @@ def build_history_chart(
     table = Table("history", "Resultat och eget kapital, kronor", columns, tuple(rows), remark)
     description = "Staplar för varje års resultat och det egna kapitalet vid årets slut"
     if not limits:
-        return Chart(table, (0, 1), f"{description}.")
+        return Chart(table, series=(0, 1), description=f"{description}.")
     table = replace(table, columns=(*columns, "Gräns för kapitalet"))
-    return Chart(table, (0, 1, 2), f"{description}, och för förbundets gräns.")
+    return Chart(table, series=(0, 1, 2), description=f"{description}, och för förbundets gräns.")

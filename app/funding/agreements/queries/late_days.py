@@ -22,13 +22,14 @@ class LateDays:
 
 
 def find_late_days(session: Session, application: Application, terms: Terms) -> LateDays | None:
-    """Return the dates after the end. The final report is late only after the days that the settings allow for it.
+    """Return the planned dates after the end, or None if there are none or the end is unknown.
 
-    Report dates, and payment dates that a person has chosen, count only if the ruling has been revised, since the end
-    may then have moved. The result is None if the end is unknown or no date is late. If late dates exist but none of
-    them counts, both tuples are empty.
+    The final report is late only after the extra days that the settings allow for it.
+
+    Report dates, and payment dates that a person has chosen, are returned only if the board's decision has been
+    revised, since the end may then have moved. So both tuples may be empty.
     """
-    change = application.form.change
+    change = application.form.change  # set if the application asks to change an existing grant, such as to extend it
     if change:
         ends_on: date | None = ruling_queries.get_grant_after_change(session, application, change).ends_on
     else:
@@ -47,7 +48,8 @@ def find_late_days(session: Session, application: Application, terms: Terms) -> 
 
     decision = ruling_queries.find_decision_in_effect(session, application.id)
     is_revised = bool(decision and decision.cause)  # only a revised decision has a cause
-    # A change's default dates are skipped: they are agreed already, or leave the owner time to write a report.
+    # For a change, skip the dates that Klubba itself would propose with the same payment rhythm. They are agreed
+    # already, or leave the initiative's owner time to write a report.
     if change:
         rhythm = drafts.find_matching_rhythm(session, application, terms)
         defaults = drafts.build_terms_paid_by(session, application, rhythm)

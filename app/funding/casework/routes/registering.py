@@ -72,7 +72,7 @@ def register() -> ViewResponse:
         return redirect_to_page("applications.workspace", amended.id)
     if amended and _get_id("rattar"):
         return _amend(amended, Received((), arrived_on=clock.today()))
-    if origin and origin.is_taken:
+    if origin and origin.is_taken:  # the item or § already has a case that cannot be replaced
         flash("Ärendet har redan ett diarienummer. Ta bort kopplingen om det ska gälla en ny ansökan.", "warning")
         return make_response(redirect(_build_origin_url(origin), HTTPStatus.SEE_OTHER))
     try:
@@ -125,6 +125,7 @@ def _get_id(name: str) -> int:
 
 
 def _build_url(endpoint: str = "registering.register", **changes: Any) -> str:
+    """Build a URL that keeps the page's state, except for ``changes``. None removes an argument."""
     state: dict[str, Any] = {name: request.args.getlist(name) for name in _STATE}
     return url_for(endpoint, **state | changes)
 
@@ -134,7 +135,7 @@ def _find_amended() -> Application | None:
     if not application_id:
         return None
     application, _ = get_application_or_404(application_id, HANDLE_APPLICATION)
-    if not application.has_registered_facts:
+    if not application.has_registered_facts:  # only an application that was registered on this page is amended here
         raise NotFound
     return application
 
@@ -143,12 +144,12 @@ def _amend(application: Application, received: Received) -> ViewResponse:
     answers = get_answers(db.session(), application.id)
     before = application.submissions[-1]
     form: RegistrationForm
-    if change := application.form.change:
+    if change := application.form.change:  # it asks to change an existing grant
         granted_id = db.require(application.extends_id)
         form = ExtensionForm.for_grant(granted_id, change.before, begun=change.begun, answers=answers)
     else:
         form = NewApplicationForm.for_application(application, answers)
-    form.offer(received, calls={}, groups={}, meetings={})
+    form.offer(received, calls={}, groups={}, meetings={})  # an amendment does not choose where the application goes
     if not form.is_submitted():
         form.version.data = before.number
     if not form.validate_on_submit() or not form.run_for_result(
@@ -174,7 +175,7 @@ def _find_origin() -> Origin | None:
 def _find_received(origin: Origin | None) -> Received | None:
     """Return the files or the e-mail that the URL names, or else an item's only annex. ``fil=0`` asks for an upload."""
     session = db.session()
-    if "file" in request.files:
+    if "file" in request.files:  # a new upload replaces what the URL names
         return None
     if message_id := _get_id("meddelande"):
         return read_inbox(session, message_id)
@@ -183,6 +184,7 @@ def _find_received(origin: Origin | None) -> Received | None:
     if not file_ids and len(annex_ids) == 1:
         file_ids = annex_ids
     stored = [get_file_version(session, file_id) for file_id in dict.fromkeys(file_ids) if file_id]
+    # The URL must not give access to just any stored file: only to the origin's annexes, and to received files.
     if any(each.id not in annex_ids and each.document.kind not in {RECEIVED_KIND, EMAIL_KIND} for each in stored):
         raise NotFound
     return read_stored(session, stored) if stored else None
@@ -251,7 +253,7 @@ def _render_form(
         previews=previews.list_previews(received.documents, _get_id("visa")),
         format_size=format_size,
         screening=message and screen_message(session, message, sha256=checksum, size=received.message_size),
-        kinship=message and find_kinship(session, checksum, message),
+        kinship=message and find_kinship(session, checksum, message),  # the same e-mail or thread, in the register
         duplicates=queries.list_applications_with_bytes(session, received.checksums),
         grants=queries.list_running_grants(session),
         continued=continued,

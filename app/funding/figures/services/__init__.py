@@ -80,7 +80,7 @@ def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownCh
     names = {option.name.casefold() for option in others.values() if option.listing is choice.listing}
     if choice.name.casefold() in names:
         raise DomainError("breakdown.twice", field="name")
-    if choice.last_year and not choice.is_asked_in(choice.last_year):
+    if choice.last_year and not choice.is_asked_in(choice.last_year):  # the last year is before the first
         raise DomainError("breakdown.years", field="last_year")
     # ``common`` is the standard class by which years are compared, so changing it would reclassify stored figures.
     if before and before.common is not choice.common and queries.is_breakdown_used(session, choice.key):
@@ -131,9 +131,9 @@ def store_as_word(
     final_pages = _measure_pages(session, build_word_data(session, when_final)) if pages and when_final else []
     data = with_entry_values(data, _PAGE, pages)
     data = with_entry_values(data, _FINAL_PAGE, final_pages)
-    if final_pages:
+    if final_pages:  # the checksum later shows whether the layout, and so these page numbers, are still the same
         data[_LAYOUT] = _render(session, data, marks.EXAMPLE).sha256
-    # "version 1" could be taken for the budget's own version
+    # The first file is labelled "Låst handling", since "version 1" could be mistaken for the budget's own version.
     mark = None if after else files.mark_version(data, None, label="Låst handling")
     return files.render_and_store(
         session, RAPPORT, data, _build_properties(data), actor=actor, filename=filename, after=after, mark=mark
@@ -169,7 +169,7 @@ def _measure_pages(session: Session, data: Block) -> list[str]:
     if measure is None:
         return []
     probe = with_entry_values(data, _IS_PROBE, [True] * len(list_contents(data)))
-    return measure(_render(session, probe, marks.EXAMPLE).content)  # every mark takes the same room
+    return measure(_render(session, probe, marks.EXAMPLE).content)  # any mark will do, since all take equal room
 
 
 def build_word_data(session: Session, document: WholeDocument) -> Block:

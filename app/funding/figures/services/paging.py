@@ -22,6 +22,7 @@ R = TypeVar("R")
 Measure = Callable[[bytes], list[str]]
 
 _MAX_INTERRUPTIONS = 4  # freezing a report measures two layouts, and it may be edited meanwhile
+# The function that turns a probe into page numbers within ``measures_pages`` or ``measuring_in_place``.
 _measure: ContextVar[Measure | None] = ContextVar("measure", default=None)
 
 
@@ -67,7 +68,7 @@ def measures_pages(view: Callable[P, R]) -> Callable[P, R]:
         def look_up(probe: bytes) -> list[str]:
             if probe not in measured and len(measured) < _MAX_INTERRUPTIONS:
                 raise _UnmeasuredError(probe)
-            return measured.get(probe, [])
+            return measured.get(probe, [])  # after too many interruptions, go without page numbers
 
         while True:
             try:

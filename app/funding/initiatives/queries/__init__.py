@@ -2,6 +2,9 @@
 
 An initiative has no list of people of its own. Its *owner's side* is the collaborators on the applications of its
 current owner, the organisation that runs it. An own project has no application, and so no such people.
+
+An *extension* is any later signed application that prolongs or changes the initiative. A collaborator's ``part`` is
+what they may do with an application; FORMER marks the previous owner's people. ``moved_in`` means imported.
 """
 
 from collections.abc import Mapping, Sequence
@@ -29,7 +32,7 @@ from app.kernel.database import audit_log, db, memo, secrecy
 from app.kernel.database.prepared import Statement, execute, prepared
 
 projects_with_money: Hook[[Session, int], Sequence[int]] = Hook()
-"""Answers with the ``activity_id`` of the own projects that are budgeted or booked in a year or later."""
+"""Subscribers return the ``activity_id`` of the own projects that are budgeted or booked in a year or later."""
 
 
 def get_initiative(session: Session, initiative_id: int) -> Initiative:
@@ -53,6 +56,7 @@ def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Seq
     it is therefore listed only if it has money budgeted or booked last year or later.
     """
     today = clock.today()
+    # An own project (no application) that has been described (it has a case) is over when its last day has passed.
     is_over = Initiative.application_id.is_(None) & Initiative.case_id.is_not(None) & (Initiative.ends_on < today)
     ended_last = case((Initiative.state.in_(FINISHED_STATES) | is_over, 1), else_=0)
     statement = select(Initiative).order_by(ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id)

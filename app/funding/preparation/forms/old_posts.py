@@ -4,7 +4,8 @@ A script, or a page left open over an upgrade, may still send them (docs/operati
 one total where today's form has an amount for each year, the meeting's date among its fields, and plain texts.
 
 The fields of one application are a "part", prefixed ``roundN-``. Old parts are recognised by their fields and by their
-version token: a version number, then a space and a hash for each field that the page had.
+version token: a version number, then a space and a hash for each field that the page had. "Post" means an HTTP POST
+here. A round is the group's preparation of one application, and its ``share`` is the position as amounts by year.
 """
 
 from __future__ import annotations
@@ -63,7 +64,8 @@ def _is_old_part(round_id: int) -> bool:
     if f"{prefix}ore" in request.form or _had_field(token, f"{prefix}ore"):
         return True
     if f"{prefix}stance" not in request.form:
-        # Plain texts alone. Today's form would read the missing amounts as erased.
+        # A part with only plain texts is old, since today's form would read its missing amounts as erased.
+        # Today's editor also sends each text's formatting, in a field that ends in "-tree".
         has_formatting = any(name.startswith(prefix) and name.endswith("-tree") for name in request.form)
         return not (_has_amounts_by_year(round_id) or has_formatting)
     # Today's page has a stance too, for an application that cannot be granted in part.
@@ -77,8 +79,10 @@ def _has_amounts_by_year(round_id: int) -> bool:
 
 def _had_field(token: str, name: str) -> bool:
     """Return whether a version token comes from a page that had the field."""
-    key = merging.serialize({name: ""})
-    return any(pair.startswith(key) for pair in token.partition(" ")[2].split("."))
+    # After its number, a token has "hash of the name:hash of the value" for each field, joined by full stops.
+    name_prefix = merging.serialize({name: ""})
+    _, _, pairs = token.partition(" ")
+    return any(pair.startswith(name_prefix) for pair in pairs.split("."))
 
 
 def _get_version_number(token: str) -> str:
@@ -172,13 +176,14 @@ class OldPositionForm(NumbersForm, EditForm):
         is_valid = bool(super().validate(extra_validators))
         stance, ore = self.position
         full_grant = self.round.application.applied_ore if stance is Stance.GRANT else None
+        # An amount is fine if it is the partial grant, the whole sum of a full grant, or the stored one unchanged.
         if self.ore.data and self.ore.data not in {ore, full_grant, self.round.position_ore}:
             self.ore.errors = [*self.ore.errors, domain.SENTENCES["old_post.amount_alone"]]
             return False
         return is_valid
 
     def save(self, session: Session) -> None:
-        """Store the position at once, as those releases did. Amounts by year stay while it is the same."""
+        """Store the position at once, as those releases did. An unchanged position keeps its amounts by year."""
         round_ = self.round
         stance, ore = self.position
         is_same = (stance, ore) == (round_.position, round_.position_ore)

@@ -19,7 +19,7 @@ class OccasionFields(forms.Form):
 
 
 class PlanForm(OccasionFields, forms.EditForm):
-    """The time, the place and each point's heading."""
+    """The time, the place and the heading of each point (an item on the group's agenda)."""
 
     @classmethod
     def for_meeting(cls, meeting: GroupMeeting, points: Sequence[GroupPoint]) -> Self:
@@ -29,8 +29,10 @@ class PlanForm(OccasionFields, forms.EditForm):
         }
         stored = {f"heading{point.id}": point.heading for point in points}
         form = cls.with_fields(fields, obj=meeting, data=stored)
-        form.starts_at.flags.optional = form.ends_at.flags.optional = False  # only a draft can do without
-        for name in stored.keys() - request.form.keys():  # a colleague may have added the point since
+        # The times may be empty in a draft, but the summons needs them, so they are not labelled as optional.
+        form.starts_at.flags.optional = form.ends_at.flags.optional = False
+        # A colleague may have added a point since the page was shown. Its heading is then not posted, nor required.
+        for name in stored.keys() - request.form.keys():
             form[name].validators = ()
         return form
 
@@ -46,7 +48,7 @@ class AdditionsForm(forms.Form):
     @classmethod
     def for_points(cls, points: Sequence[GroupPoint]) -> Self:
         fields = {f"files{point.id}": forms.UploadsField(f"Bilagor till punkt {point.position}") for point in points}
-        return cls.with_fields(fields, meta={"csrf": False})
+        return cls.with_fields(fields, meta={"csrf": False})  # ``PlanForm`` checks the token
 
     def validate_new_points(self, field: forms.LongTextField) -> None:
         limit = forms.TextField.default_limit

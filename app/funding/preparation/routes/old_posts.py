@@ -1,6 +1,8 @@
 """Save a submission from the preparatory groups' forms of releases 0.1.0 to 0.3.0, either whole or not at all.
 
-Today's page has no fields to show such a submission in, so a refusal is an error page that returns the typed texts.
+A script, or a page left open over an upgrade, may still send one. Those forms had one total for each application's
+position, and the meeting's date among their fields. Today's page has no fields to show such a submission in, so a
+refusal is an error page that returns the typed texts.
 """
 
 from __future__ import annotations
@@ -82,6 +84,7 @@ def _saving(form: Form, name: str) -> Iterator[None]:
 
 
 def _build_refusal(form: Form, name: str) -> DomainError:
+    # A summary error is (anchor, message), where the anchor is "#" and its field's id, if it has a field.
     labels = {f"#{field.id}": f"{field.label.text} ({name})" for field in form}
     reasons = [f"{labels.get(anchor or '', name)}: {message}" for anchor, message in form.summary_errors]
     return DomainError("old_post.refused", reasons=reasons)

@@ -58,6 +58,7 @@ def tell_answered(session: Session, application: Application, email: Email) -> i
 
 
 def tell_of_completion(session: Session, application: Application) -> None:
+    """Notify the members that have given an opinion that the application has been supplemented (komplettering)."""
     tell_answered(
         session, application, render_email("funding/preparation/email/completed.txt", application=application)
     )

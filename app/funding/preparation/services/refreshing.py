@@ -24,10 +24,16 @@ from app.meetings.agenda.services.annexes import attach_stored_files
 
 @contextmanager
 def refreshing_agendas(session: Session, actor: Actor, application: Application) -> Iterator[None]:
-    """Wrap a change of the facts. Generated text is then replaced, and text that a person has edited is added to."""
+    """Wrap a change of the facts, and then bring the proposal and the items on open agendas up to date.
+
+    The heading, background and files that the application would give an item are computed before and after the change.
+    An item that still has the old generated text gets the new. If a person has edited its background, the new text is
+    appended instead. New files become annexes.
+    """
     old_heading = application.heading
     old_text = build_default_background(session, application)
     old_file_ids = {paper.file_version_id for paper in list_application_papers(session, application)}
+    # A ruling's wording is built from the application's main facts and from the amounts applied for.
     old_facts = queries.build_matter(application), queries.list_applied_lines(session, application.id)
 
     yield
@@ -37,6 +43,7 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
         _refresh_proposal(session, actor, application)
     text = build_default_background(session, application)
     papers = list_application_papers(session, application)
+    # Each is (title, file, secrecy provision).
     added = [(paper.title, paper.file_version_id, "") for paper in papers if paper.file_version_id not in old_file_ids]
     for item in list_items_about_case(session, get_case_id(application)):
         if item.meeting.state not in AGENDA_OPEN:
@@ -70,5 +77,5 @@ def _refresh_proposal(session: Session, actor: Actor, application: Application) 
         )
     except DomainError as error:
         raise DomainError("registering.proposal", fault=format_error(error)) from error
-    if find_placement(session, application):
+    if find_placement(session, application):  # it is on an agenda
         following.update_item(session, actor=actor, application_id=application.id)

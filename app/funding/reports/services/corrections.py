@@ -21,16 +21,18 @@ def pass_on_correction(session: Session, schedule: queries.Schedule, row: Progre
     """
     session.flush()
     *_, previous, version = row.versions
+    # Costs are öre by (the text of a budget line, year).
     old_costs = queries.map_stated_costs(session, previous)
     new_costs = queries.map_stated_costs(session, version)
     changed_years = {year for (text, year), ore in new_costs.items() if ore != old_costs.get((text, year), 0)}
-    years = {year for year in changed_years if date(year, 12, 31) <= row.ends_on}
+    years = {year for year in changed_years if date(year, 12, 31) <= row.ends_on}  # finished within the report's period
     last_number = max(schedule.sent)
-    if last_number > row.number:
+    if last_number > row.number:  # later reports have already been sent, with the old costs
         # The new version also takes over the years that the previous one corrected.
         corrections = schedule.map_corrections(last_number, schedule.sent[last_number], with_unaccepted=True)
         years |= {year for year, correction in corrections.items() if correction is previous}
         version.corrected_years = [CorrectedYear(year=year, replaces_number=last_number) for year in sorted(years)]
+    # A report's ``answers`` are the values of its form, by field name. "Used" is the field for a line's cost in a year.
     answers = {name_used_field(text, year): ore for (text, year), ore in new_costs.items() if year in years}
     for later in schedule.rows.values():
         if later.number > row.number:
@@ -42,4 +44,4 @@ def restore_answers(session: Session, schedule: queries.Schedule, row: ProgressR
     version = row.versions[-1]
     corrections = schedule.map_corrections(row.number, version, with_unaccepted=True)
     costs = queries.map_corrected_costs(session, corrections)
-    row.answers = version.answers | {name_used_field(*line): ore for line, ore in costs.items()}
+    row.answers = version.answers | {name_used_field(text, year): ore for (text, year), ore in costs.items()}

@@ -46,10 +46,10 @@ def offer_situation(session: Session, _meeting: Meeting, items: Sequence[ItemRow
 def _build_data(session: Session, year: int | None) -> DocumentData:
     """Build the overview without small groups (rule SMALL) and secret names (rule O3), since annexes are passed on."""
     today = clock.today()
-    year = year or queries.load_reporting_years(session, today)[1]
+    year = year or queries.load_reporting_years(session, today).latest  # if the item's heading names no single year
     schedules = queries.list_schedules_since(session, year - 1)
-    least = settings_queries.get_charter(session).smallest_group
-    situation = queries.load_situation(session, schedules, year=year, today=today, least=least)
+    smallest_shown_group = settings_queries.get_charter(session).smallest_group
+    situation = queries.load_situation(session, schedules, year=year, today=today, least=smallest_shown_group)
     if not situation.initiative_years:
         raise DomainError("report.no_initiatives", year=year)
     return documents.build_situation_context(
