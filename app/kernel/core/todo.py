@@ -20,7 +20,7 @@ class Task:
     ``mine``: it waits for this user personally, not just for the office or the board.
     ``others``: another person has to do it, and this user can only remind them.
     ``act``: a button label, for a task that comes before all others.
-    ``whole``: tasks with the same ``whole`` and link are listed as one, which names each ``part``.
+    ``whole``, ``part``: tasks with the same ``whole`` and link are listed as one, with the text "whole: part, part".
     """
 
     text: str
@@ -42,7 +42,7 @@ tasks: Hook[[Session, Actor, date], list[Task]] = Hook()
 
 
 def sort_tasks(all_tasks: list[Task]) -> list[Task]:
-    """Sort the user's own tasks first, then by due date, undated ones last. Drops duplicates."""
+    """Sort the user's own tasks first, then by due date, undated ones last. Drop duplicates, and merge by ``whole``."""
     unique = {(task.text, task.href): task for task in all_tasks}
     ordered = sorted(unique.values(), key=lambda task: (not task.mine, task.due or date.max, task.text))
     groups: dict[tuple[str, str], list[Task]] = {}

@@ -24,7 +24,7 @@ class Pointing(Enum):
 
 
 OFFICE: Info = {_KEY: Pointing.OFFICE}
-"""The row belongs to a position, so it passes to a successor if it is still open."""
+"""The row belongs to a position rather than to the person, so it passes to a successor if the work is still open."""
 
 AWAITED: Info = {_KEY: Pointing.AWAITED}
 """The row is history, but may await an act that no successor can perform, such as a signature."""

@@ -28,7 +28,7 @@ class BoundStatement(NamedTuple):
     values: dict[str, Any]
 
     def where(self, *conditions: ColumnElement[bool]) -> BoundStatement:
-        """Return a copy with extra conditions, leaving the cached statement unchanged."""
+        """Return a copy with extra conditions, leaving the cached statement unchanged. A UNION ignores them."""
         if not conditions or not isinstance(self.statement, Select):
             return self
         return BoundStatement(self.statement.where(*conditions), self.values)
@@ -45,6 +45,7 @@ def prepared(build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
     @lru_cache(maxsize=128)
     def cached_statement(names: tuple[str, ...], *shape: Any) -> Statement:
         values: dict[str, Any] = {name: sa.bindparam(name) for name in names}
+        # Constant IN lists become literals, so that SQLAlchemy need not expand them at each execution.
         return inline_constants(build(*shape, **values))
 
     @wraps(build)

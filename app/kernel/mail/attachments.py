@@ -1,8 +1,8 @@
 """Record the format in which each e-mail attachment is sent. A final Word document is sent as a PDF (ADR 81). Pure.
 
 An entry of ``OutboxMessage.attachments`` always names the stored document by sha256, filename and media_type, so that
-secrecy, screening and erasure can find it. A Word file's entry also has a ``form``, and ``pdf_sha256`` if it was sent
-as a PDF.
+secrecy, screening and erasure can find it. A Word file's entry also has a ``form`` (the format that it is sent in), and
+``pdf_sha256`` if it was sent as a PDF.
 """
 
 from collections.abc import Iterator, Sequence
@@ -27,7 +27,7 @@ class Form(StrEnum):
     KEPT = "kept"  # uploaded, meant to be filled in, or released as it is
     NO_CONVERTER = "no_converter"
     FAILED = "failed"
-    LATE = "late"
+    LATE = "late"  # the PDF was not ready in time
     TOO_LARGE = "too_large"
 
 
@@ -60,7 +60,7 @@ def with_form(attachment: Attachment, form: Form, pdf_sha256: str = "") -> Attac
 
 def mark_undecided(attachment: Attachment) -> Attachment:
     """Let a Word file's form be chosen at sending, if it has none yet or its PDF failed last time."""
-    needs_choice = attachment["media_type"] == _DOCX and attachment.get("form", Form.FAILED) == Form.FAILED
+    needs_choice = attachment["media_type"] == _DOCX and ("form" not in attachment or attachment["form"] == Form.FAILED)
     return with_form(attachment, Form.UNDECIDED) if needs_choice else attachment
 
 

@@ -32,7 +32,7 @@ class ThrottledError(MailboxError):
 
 
 def recognise_reply(reply: str, mailbox: ImapSettings) -> MailboxError | None:
-    """Explain a refusal that means the same whichever command it answers."""
+    """Return the error for a refusal that means the same whichever command it answers; None for any other reply."""
     quotation = f"Svaret var: {reply}"
     if _THROTTLED.search(reply):
         backoff = _BACKOFF.search(reply)
@@ -51,7 +51,7 @@ def recognise_reply(reply: str, mailbox: ImapSettings) -> MailboxError | None:
 
 
 def explain_refused_login(reply: str, mailbox: ImapSettings, client_id: str) -> MailboxError:
-    if not mailbox.password:
+    if not mailbox.password:  # the login used OAuth, as the app ``client_id``
         advice = f"Kontrollera att appen {client_id} har behörigheten IMAP.AccessAsApp och rätt till brevlådan."
     elif mailbox.host.casefold().rstrip(".").endswith(_MICROSOFT_DOMAINS):
         advice = (

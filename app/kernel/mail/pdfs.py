@@ -32,13 +32,13 @@ class PdfOffer(NamedTuple):
 
 
 offers: QuestionHook[[Session, str], PdfOffer] = QuestionHook()
-"""Answers for the file with this SHA-256. It writes nothing."""
+"""Returns the form in which the file with this SHA-256 can be sent now. It writes nothing."""
 
 pdf_wanted: Hook[[Session, str], None] = Hook()
-"""Called with the SHA-256 of a file whose PDF an e-mail lacks, also if it failed for an earlier one."""
+"""Called with a file's SHA-256 to have its PDF made, even if the conversion failed for an earlier e-mail."""
 
 postscripts: QuestionHook[[Session, OutboxMessage], str] = QuestionHook()
-"""Answers with lines to end an e-mail whose forms have been chosen, or ""."""
+"""Returns lines to append to an e-mail once its attachments' forms have been chosen, or ""."""
 
 
 def _get_offer(session: Session, attachment: Attachment) -> PdfOffer:
@@ -46,12 +46,13 @@ def _get_offer(session: Session, attachment: Attachment) -> PdfOffer:
 
 
 def _list_undecided(session: Session, attachments: list[Attachment], *offered: Form) -> list[str]:
+    """List the SHA-256 of the undecided attachments whose current offer is one of the ``offered`` forms."""
     undecided = (attachment for attachment in attachments if get_form(attachment) is Form.UNDECIDED)
     return [attachment["sha256"] for attachment in undecided if _get_offer(session, attachment).form in offered]
 
 
 def hold(session: Session, message: OutboxMessage) -> bool:
-    """Order the PDFs that a claimed message lacks, and put it back. False if it lacks none, or has waited."""
+    """Request the PDFs that a claimed message lacks. Return True if it went back to the outbox to wait for them."""
     # A message is held only once, and never if an earlier attempt may have delivered it (``UNCERTAIN_NOTE``).
     if message.last_error in {AWAITING_PDF_NOTE, UNCERTAIN_NOTE}:
         return False

@@ -39,12 +39,14 @@ class Confirmed:
 class Note:
     """A question or a warning about a passage.
 
-    ``key``: stable within its subject, without spaces or typed text.
-    ``passages``: the printed words to mark. The note stands at the first that is found.
-    ``within``: the id of the element to look in, or of its heading. Without a passage the note stands at that
-    heading, and without either above the document.
-    ``confirm_label``: offers to store a confirmation of ``value``, which holds until the value changes.
-    ``subject``: where that is stored, if not with the page's own subject.
+    A *subject* names the document that the note is about, such as "minutes:12". Confirmations are stored under it.
+
+    ``key``: identifies the note within its subject. It is stable, and has no spaces or typed text.
+    ``passages``: the printed words to highlight. The note is shown beside the first that is found.
+    ``within``: the id of the HTML element to look in, or of its heading. Without a passage the note is shown beside
+    that heading, and without either above the document.
+    ``confirm_label``: the label of a button that confirms ``value``. The confirmation holds until the value changes.
+    ``subject``: set only if the confirmation is stored under another subject than the page's own.
     """
 
     key: str
@@ -56,8 +58,8 @@ class Note:
     answers: tuple[Answer, ...] = ()
     confirm_label: str = ""
     value: str = ""
-    confirms_last: bool = False  # the confirmation follows the answers, since one of them is likelier
-    is_named_at_button: bool = False  # while it is open, its title is repeated at the final button
+    confirms_last: bool = False  # show the confirm button after the answers, since one of them is likelier
+    is_named_at_button: bool = False  # while it is open, its title is repeated at the page's submit button
     subject: str = ""
     confirmed: Confirmed | None = None
 
@@ -75,7 +77,7 @@ class Note:
 
 
 def digest_value(value: str) -> str:
-    """Return what is stored of a confirmed value, which may hold typed text."""
+    """Return the hash that is stored instead of a confirmed value, since the value may contain typed text."""
     return hashlib.sha256(value.encode()).hexdigest()
 
 

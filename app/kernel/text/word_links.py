@@ -1,4 +1,4 @@
-"""The addresses of a Word file's links, and how they are written in plain text."""
+"""Find the addresses of a Word file's links, so that its plain text can show a link as "words (address)"."""
 
 import posixpath
 import re
@@ -13,13 +13,14 @@ from app.kernel.text.word_styles import W
 
 LINK_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 WRITTEN_ADDRESS = re.compile(r" \((?:https?|mailto|tel):\S+\)")
+# A link's field code: HYPERLINK "address" \l "anchor"
 _FIELD = re.compile(r'\s*HYPERLINK\s+"?([^"\s][^"\\]*)"?(?:\s*\\l\s+"([^"]*)")?')
 _SHOWN_ADDRESS = re.compile(r"@|://|www\.")
 _MAX_LENGTH = 2_083  # Word's own limit
 
 
 def format_address(words: str, address: str) -> str:
-    """Return the text that follows a link's words; none if they are an address, or the link leads to a local file."""
+    """Return " (address)" to follow a link's words; "" if they already show an address, or it is a local file."""
     if not address or not words.strip() or _SHOWN_ADDRESS.search(words):
         return ""
     address = normalize_link(address[:_MAX_LENGTH])
@@ -28,14 +29,19 @@ def format_address(words: str, address: str) -> str:
 
 
 def read_targets(archive: zipfile.ZipFile, path: str) -> dict[str | None, str]:
+    """Map the relationship ids of the part at ``path`` to their addresses. A w:hyperlink has only such an id."""
     folder, name = posixpath.split(path)
     links = parse_part(archive, f"{folder}/_rels/{name}.rels").iterchildren("*")
     return {link.get("Id", ""): link.get("Target", "")[:_MAX_LENGTH] for link in links}
 
 
 def iter_addresses(runs: Iterable[etree._Element], targets: Mapping[str | None, str]) -> Iterator[str]:
-    """Yield the address of each run in a paragraph. A link is an element around its runs, or a field among them."""
-    codes: list[str] = []  # of the open fields
+    """Yield the address of each run of text in a paragraph, or "" for a run outside any link.
+
+    A link is either an element around its runs (w:hyperlink or w:fldSimple), or a field among them. Such a field
+    reaches from a "begin" to an "end" w:fldChar, has its code in pieces of w:instrText, and may contain other fields.
+    """
+    codes: list[str] = []  # of the fields that have begun but not ended, the outermost first
     for run in runs:
         for child in run.iterchildren(f"{W}fldChar", f"{W}instrText"):
             step = child.get(f"{W}fldCharType")

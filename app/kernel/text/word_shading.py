@@ -1,4 +1,8 @@
-"""Finds the text of a Word file that cannot be read against its highlight or shading."""
+"""Finds the text of a Word file that cannot be read against its highlight or shading, as when it is blacked out.
+
+Such text is probably meant to be hidden, so the Word reader leaves it out. Colours are compared as brightnesses, from
+``BLACK`` to ``WHITE``. None is an automatic or unknown colour, and ``is_illegible`` takes that as legible.
+"""
 
 from collections.abc import Iterable
 
@@ -21,9 +25,10 @@ def is_covered(run: etree._Element, paragraph: etree._Element, styles: Styles) -
         return is_illegible(colour or BLACK, parse_brightness(_HIGHLIGHTS.get(highlight)))
     if (shading := _find_shading(sources, "rPr")) is not None:
         return is_illegible(colour or BLACK, shading)
-    if colour is None:  # automatic, which turns white on a dark band
+    if colour is None:  # automatic colour, which Word shows as white on a dark paragraph or cell
         return False
     shading = _find_shading([paragraph, *paragraph_styles], "pPr")
+    # Go outwards through cells and tables until one is shaded. A text box does not show the shading around it.
     for container in paragraph.iterancestors(f"{W}tc", f"{W}tbl", f"{W}txbxContent"):
         if shading is not None or container.tag == f"{W}txbxContent":
             break
@@ -37,6 +42,7 @@ def _find_shading(sources: Iterable[etree._Element], properties: str) -> float |
         shading = find_property(source, f"{properties}/shd")
         if shading is None:
             continue
+        # w:val is the pattern: "pct25" is 25 % of w:color over w:fill, and "nil" is no shading at all.
         pattern = shading.get(f"{W}val", "").replace("solid", "pct100")
         fill = parse_brightness(shading.get(f"{W}fill"))
         if not pattern.startswith("pct"):

@@ -4,11 +4,11 @@ import re
 
 UNKNOWN_MARK = "[okänt tecken]"
 _PRIVATE_START = 0xF000  # Word stores a symbol's code either as it is or added to this
-_CODED = re.compile("[!-\x9f\xa1-\xff\uf020-\uf0ff]")
+_CODED = re.compile("[!-\x9f\xa1-\xff\uf020-\uf0ff]")  # the codes in either range, except ordinary spaces
 
 
 def _map_codes(series: dict[int, str]) -> dict[int, str]:
-    """Expand series of signs, each given by its first code."""
+    """Map each code to its sign. ``series`` maps a first code to the signs for it and the codes that follow."""
     signs = {0x20: " "}
     for start, characters in series.items():
         signs.update(enumerate(characters, start))
@@ -43,7 +43,7 @@ def translate_text(text: str, font: str) -> str:
 
 
 def translate_code(code: str, font: str) -> str:
-    """Return the sign with a hexadecimal code in a font."""
+    """Return the sign for a hexadecimal code in a font, which is how Word stores an inserted symbol (w:sym)."""
     if not re.fullmatch(r"[0-9A-Fa-f]{1,4}", code):
         return UNKNOWN_MARK
     sign = translate_text(chr(int(code, 16)), font)

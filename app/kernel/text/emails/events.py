@@ -11,7 +11,7 @@ _YEARS = range(1980, 2200)
 
 
 def read_event(content: bytes) -> Event | None:
-    """Read a calendar that holds one meeting. Any other, or a damaged one, is only a file."""
+    """Read a calendar that holds one meeting. Return None for any other calendar, or a damaged or large one."""
     try:
         return _read(content) if len(content) <= _MAX_SIZE else None
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
@@ -23,10 +23,11 @@ def _read(content: bytes) -> Event | None:
 
     calendar = Calendar.from_ical(content)
     events = calendar.events
-    if len({str(event.get("uid")) for event in events}) != 1:
+    if len({str(event.get("uid")) for event in events}) != 1:  # a recurring meeting may have several, with one uid
         return None
     event = events[0]
     method = str(calendar.get("method", "")).upper()
+    # PARTSTAT is an attendee's answer, such as ACCEPTED. A reply has only the attendee who answers.
     answers = [str(attendee.params.get("PARTSTAT", "")).upper() for attendee in event.attendees]
     return Event(
         start=_localize(event.start) if "dtstart" in event else None,
@@ -40,7 +41,7 @@ def _read(content: bytes) -> Event | None:
 
 
 def _localize(moment: date) -> date | None:
-    """A time without a zone is taken as Swedish."""
+    """Give a time without a zone the Swedish one, and leave a plain date. Return None for an implausible year."""
     if moment.year not in _YEARS:
         return None
     return moment.replace(tzinfo=moment.tzinfo or clock.STOCKHOLM) if isinstance(moment, datetime) else moment
