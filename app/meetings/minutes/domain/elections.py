@@ -19,7 +19,8 @@ _OFFICE = re.compile(
     r"(?i)\b(?:till|som) (?:(?:ny|styrelsens|förbundets|först[ae]|andr[ae]|[12]:[ae]) )*(?P<vice>vice |v\. ?)?"
     r"(?:styrelse|förbunds)?ordförande\b"
 )
-# The chair of something else: "i LSG", "för dagens sammanträde".
+# Words after the office that make it the chair of something else: "i LSG", "för dagens sammanträde". The lookahead
+# excepts the board, the association, and the beginnings of a term of office.
 _ELSEWHERE = re.compile(
     r"(?i) (?:i|för|vid|på|under) (?!styrelsen\b|\w*förbundet|tiden|\w*period|mandat|rest|åter|år|verksamhetsår|"
     r"kommande|innevarande|stället|ett år|\w+ år|\d)"
@@ -50,7 +51,9 @@ def read_elections(clause: str) -> Iterator[Reading]:
     verb = _VERB.search(text)
     if not (verb and mentions):
         return
-    names_follow = mentions[0].start() < verb.start() or not text[verb.end() : mentions[0].start()].strip()
+    # The names follow the office in "till ordförande välja A", and in "välja till ordförande A".
+    is_office_before_verb = mentions[0].start() < verb.start()
+    names_follow = is_office_before_verb or not text[verb.end() : mentions[0].start()].strip()
     # The text before and after each mention of an office reaches to the neighbouring mentions.
     starts = [verb.end(), *(mention.end() for mention in mentions[:-1])]
     ends = [*(mention.start() for mention in mentions[1:]), len(text)]

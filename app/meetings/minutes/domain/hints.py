@@ -1,6 +1,7 @@
 """Find the members who serve at a § although its case suggests that they have jäv (a conflict of interest). Pure.
 
-A hint is shown to the secretary and never printed.
+A ``RecusalHint`` comes from the package that owns the case, and names a person with a tie to it. It is shown to the
+secretary and never printed. ``Attendee.id`` is a row in this meeting's attendance, and ``person_id`` is the person.
 """
 
 from collections.abc import Mapping, Sequence
@@ -29,10 +30,11 @@ def list_open_hints(facts: MinutesFacts, paragraph: ParagraphFacts, hints_by_cas
     place = paragraph.place
     considered_ids = {person.id for person, _ in list_recusals_at(facts, place)}
     open_hints: dict[int, OpenHint] = {}
+    # ``facts.table`` says who serves where. A § may have questions in which other people serve than in the rest of it.
     for question in facts.table.questions_at(place):
-        for service in facts.table.serving(place, question):
-            person = service.person
+        for serving in facts.table.serving(place, question):
+            person = serving.person
             if person.person_id in hints and person.id not in considered_ids:
-                replaces_recused = service.replaces is not None and has_recusal(service.replaces, place, question)
+                replaces_recused = serving.replaces is not None and has_recusal(serving.replaces, place, question)
                 open_hints.setdefault(person.id, OpenHint(person, hints[person.person_id], replaces_recused))
     return list(open_hints.values())

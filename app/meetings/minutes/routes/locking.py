@@ -39,7 +39,7 @@ def freeze(day: date) -> ViewResponse:
     """Show the minutes as they would be locked, with their notes."""
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     if meeting.state not in WRITING_STATES and queries.find_current_version(db.session(), meeting.id) is not None:
-        return redirect_to("signing.attestation", day=day)
+        return redirect_to("signing.attestation", day=day)  # they are already locked
     return _render_freeze_page(meeting, _build_freeze_form(meeting))
 
 
@@ -89,13 +89,15 @@ def _build_freeze_form(meeting: Meeting) -> FreezeForm:
 def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.load_minutes(session, meeting.id)
-    _association = organisation.get_association(session)  # the reference keeps it in the session's cache
+    # The session caches a row only while it is referenced, so this spares the calls below from loading it again.
+    _association = organisation.get_association(session)
     problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
-    problems += freezing.warn_of_unseated(session, facts)
+    problems += freezing.warn_of_unseated(session, facts)  # attendees whose seat has been ended since the opening
     if isinstance(form, CloseAndFreezeForm):  # this form asks for the closing time, so that is not a problem
         problems = [problem for problem in problems if problem.place is not FixLocation.CLOSING]
     is_blocked = bool(filter_blocking(problems))
     context = access.build_current_context(session, facts)
+    # ``context`` is the data that the minutes are printed from. Its hash lets only the previewed text be locked.
     form.version.data = freezing.hash_context(context)
     notes = list_notes(session, facts, problems, facts.paragraphs)
     if isinstance(form, CloseAndFreezeForm) and facts.paragraphs:
@@ -103,6 +105,7 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         has_closing_time = form.closed_at.data is not None and not form.errors
         closed = with_closing(facts, form.closed_at.data, form.closed_on.data) if has_closing_time else facts
         context = access.build_current_context(session, closed)
+        # A one-click confirmation closes the meeting. It is offered only if nothing else needs attention first.
         can_confirm = has_closing_time and not (form.opened_at.data or facts.lacks_quorum)
         notes.append(build_closing_note(facts, closed, can_confirm=can_confirm))
     signers = list_signers(facts)

@@ -86,6 +86,7 @@ def _build_leftover_note(facts: MinutesFacts, paragraph: ParagraphFacts, leftove
 
 
 def _build_proposal_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
+    """Ask whether the decision only rewords the proposal. If so, the minutes need not print both."""
     url = url_for("minutes.mark_reworded", day=facts.held_on, **_get_return_args(paragraph))
     fields = {"paragraph": str(paragraph.id), "digest": compute_decision(facts, paragraph).digest}
     proposal = list_printed_proposal(paragraph)

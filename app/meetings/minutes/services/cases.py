@@ -31,11 +31,11 @@ CASE_FIELD = "paragrafens-arende"
 
 def map_case_choices(session: Session, actor: Actor, current_id: int | None) -> dict[int, str]:
     """Map case ids to labels. A secretary from outside the office sees no secret case, except the §'s own by number."""
-    secret_ids = set() if is_office(actor, None) else set(secrecy.map_grounds(session, "case_file"))
+    hidden_ids = set() if is_office(actor, None) else set(secrecy.map_grounds(session, "case_file"))  # the cases' table
     return {
-        case.id: case.number if case.id in secret_ids else f"{case.number} {case.heading}"
+        case.id: case.number if case.id in hidden_ids else f"{case.number} {case.heading}"
         for case in register_queries.list_case_choices(session)
-        if case.id not in secret_ids or case.id == current_id
+        if case.id not in hidden_ids or case.id == current_id
     }
 
 
@@ -52,8 +52,9 @@ def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: 
         raise DomainError("minutes.case_is_proposed", field="case_id")
     if any(motion.ruling for motion in paragraph.deliberation.motions):
         raise DomainError("minutes.case_is_moved", field="case_id")
-    draft = paragraph.draft
-    replaced = [("Att-sats", text) for text in (draft.ruling.clauses if draft.ruling else ())]
+    draft = paragraph.draft  # the §'s decision, as it is being written
+    removed_clauses = draft.ruling.clauses if draft.ruling else ()
+    replaced = [("Att-sats", text) for text in removed_clauses]  # the audit log keeps them
     row.case = register_queries.get_case(session, case_id) if case_id else None
     store_decision(session, row, replace(draft, ruling=None, ruling_if_rejected=None, confirmation=None))
     sentence = f"kopplade paragrafen till ärende {row.case.number}" if row.case else "tog bort paragrafens ärende"

@@ -56,13 +56,14 @@ def set_duties(
     _check_duties(chair, secretary, attesters)
     if attestation_on is not None and attestation_on < meeting.held_on:
         raise DomainError("minutes.attested_before", field="attestation_on")
-    is_rewritten = changes_settled_duties(
+    is_replaced_late = changes_settled_duties(
         queries.load_minutes(session, meeting.id),
         chair_id=chair_id,
         secretary_id=secretary_id,
         attester_ids=[row.id for row in attesters],
     )
-    minutes.has_unexplained_duties = not is_slip and (is_rewritten or minutes.has_unexplained_duties)
+    # This flag causes the warning at freezing. It stays set through later changes, until one is stated to be a slip.
+    minutes.has_unexplained_duties = not is_slip and (is_replaced_late or minutes.has_unexplained_duties)
     old_wording = _AttesterWording.of(minutes, [row for row in rows.values() if row.attests])
     for row in rows.values():
         row.chairs, row.takes_minutes = row is chair, row is secretary
@@ -94,7 +95,7 @@ def _check_duties(chair: Attendance | None, secretary: Attendance | None, attest
 
 def _comes_later(row: Attendance) -> bool:
     """Return whether a person who is marked as absent arrives later, or attends some §§."""
-    return any(c.kind in {ChangeKind.ARRIVED, ChangeKind.PRESENT} for c in row.changes)
+    return any(change.kind in {ChangeKind.ARRIVED, ChangeKind.PRESENT} for change in row.changes)
 
 
 class _AttesterWording(NamedTuple):
@@ -126,11 +127,12 @@ def _write_attesters(
         # ``from_proposal`` means that nobody has edited the decision. A § that is locked by itself must not change.
         is_generated = row.from_proposal or generated_clauses.intersection(clauses)
         if is_generated and not frozen.has_immediate_version(session, row.id):
+            # If no clause was a generated one, the agenda's own proposal is replaced as a whole.
             new_clauses = new_clauses if new_wording.clause in new_clauses else [new_wording.clause]
             if clauses != new_clauses:
                 replace_typed_clauses(session, row, new_clauses)
             proposed_background = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
             if row.background in {"", proposed_background}:
                 row.background = new_wording.background
-            elif old_wording.background:  # what somebody has written around it stays
+            elif old_wording.background:  # replace only the generated sentence, and keep the text typed around it
                 row.background = row.background.replace(old_wording.background, new_wording.background)

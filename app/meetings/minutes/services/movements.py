@@ -1,6 +1,10 @@
 """Record that a person arrives or leaves at a §, and seat a substitute if one is free (rule SUB).
 
 Who served at earlier §§ never changes. ``domain/movements.py`` computes the changes, and this module stores them.
+
+An attendance row says whether a person is present, and whom a substitute replaces, for the whole meeting. Its
+``changes`` are exceptions from some § on. ``facts`` is a read-only copy of the minutes, whose ``table`` says who is
+present and serves at each §.
 """
 
 from __future__ import annotations
@@ -35,9 +39,9 @@ def set_presence_from(
     person = or_404(facts.attendee(attendance_id))
     paragraph = or_404(facts.paragraph(paragraph_id))
     changed = movements.with_presence_from(person, paragraph.place, present=present)
-    if changed is None:
+    if changed is None:  # another recorded change contradicts this one
         raise DomainError("attendance.has_exception", name=person.name, label=paragraph.label)
-    if changed is person:
+    if changed is person:  # nothing changes
         return
 
     # Make the stored changes match the computed ones.
@@ -69,7 +73,7 @@ def record_movement(
     from_paragraph_id: int,
     at: time | None = None,
 ) -> None:
-    """Record an arrival before a § or a departure after it. It replaces the same movement if a tick has entered one."""
+    """Record an arrival before a § or a departure after it. It replaces the same one from ``set_presence_from``."""
     row = access.get_meeting_attendance(session, meeting, attendance_id)
     row.changes = [each for each in row.changes if (each.kind, each.from_paragraph_id) != (kind, from_paragraph_id)]
     changes.add_change(
@@ -92,10 +96,10 @@ def _seat_substitute(session: Session, meeting: Meeting, attendance_id: int, pla
     """Fill an empty seat from a § on, after the person's presence has changed there."""
     session.flush()
     facts = queries.load_minutes(session, meeting.id)
-    if place not in facts.table.every:
+    if place not in facts.table.every:  # the person left after the last §
         return
     person = or_404(facts.attendee(attendance_id))
-    was_present_earlier = any(facts.table.presence[person.id][: place - 1])
+    was_present_earlier = any(facts.table.presence[person.id][: place - 1])  # one flag for each §
     if place == 1 or (person.substitute and not was_present_earlier):
         # This seats substitutes for the whole meeting, which is safe here since no earlier § is affected.
         attendance.seat_substitutes(session, meeting, {attendance_id})

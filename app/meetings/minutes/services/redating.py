@@ -1,4 +1,4 @@
-"""Correcting the day of a meeting that has been opened.
+"""Correct the date of a meeting that has been opened, when it was in fact held on another day than the stored one.
 
 ``facts.day_breaks`` are its adjournments to another day, and ``facts.called_off`` is one after which it never resumed.
 """
@@ -54,23 +54,23 @@ def correct_day(
     hours = _compute_hours(facts, meeting, held_on, ends_on)
     if hours == meeting.hours:
         return
-    if not is_moved:
+    if not is_moved:  # only the last day changes
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
         return
     _validate_day(session, facts, held_on)
     has_default_roster = roster.is_roster_untouched(session, meeting, facts)
     first_break = facts.day_breaks[0] if facts.day_breaks else facts.called_off
-    with sitting.rewriting_closing(session, meeting) as minutes:
+    with sitting.rewriting_closing(session, meeting) as minutes:  # then updates the sentence on the closing
         shift = held_on - meeting.held_on
         if minutes.closed_on and not facts.day_breaks:
             minutes.closed_on += shift
         for row in writing.list_adjournments(session, meeting.id):
-            if row.planned_ends_on:
+            if row.planned_ends_on:  # the meeting's last day before it was adjourned to another day
                 row.planned_ends_on += shift
             if row.starts_on and first_break and first_break.id == row.id:
                 row.starts_on += shift
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
-    if has_default_roster:
+    if has_default_roster:  # nobody has edited the attendance list, so nothing is lost
         roster.rebuild_roster(session, meeting)
     elif roster.seats_differ(_list_seats(session, facts, held_on), facts):
         roster.sync_roster_with_seats(session, actor=actor, meeting=meeting)

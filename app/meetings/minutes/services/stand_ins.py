@@ -2,6 +2,9 @@
 
 The recorded duties and the §§ do not change. The signers' names are part of the signed document, so minutes or §§ that
 are locked are unlocked and then locked again. That is done only if nothing else in them would differ.
+
+A ``MinutesVersion`` is the locked text of the whole minutes or, with a ``paragraph_id``, of one § that is attested
+immediately. Its ``waiting`` are the signers who have not yet signed it.
 """
 
 from __future__ import annotations
@@ -94,7 +97,7 @@ def _change_signer(
     row.signing_stand_in_id, row.unsigned_because = choice
     access.record_audit(session, actor, meeting, "stand_in", f"angav att {event}", person_id=person_id)
     session.flush()
-    relocked = [_relock(session, actor, meeting, version) for version in versions]
+    relocked = [_relock(session, actor, meeting, version) for version in versions]  # try all, even if one fails
     return all(relocked)
 
 
@@ -127,6 +130,7 @@ def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: Min
 
 
 def _reads_the_same(version: MinutesVersion, context: Mapping[str, Any], ignored: frozenset[str]) -> bool:
+    """Compare the data that a version was printed from with today's, apart from the ``ignored`` template fields."""
     names = version.data.keys() - ignored - {"sekretess"}  # a secrecy mark is not part of the decisions
     before = freezing.hash_context({name: version.data[name] for name in names})
     return before == freezing.hash_context({name: context.get(name) for name in names})

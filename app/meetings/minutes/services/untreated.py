@@ -1,4 +1,4 @@
-"""Leaving the rest of the agenda untreated when the quorum is lost (rule F13)."""
+"""Record that the rest of the agenda was not treated because the quorum was lost, or undo that (rule F13)."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ if TYPE_CHECKING:
 def leave_untreated(session: Session, *, actor: Actor | None, meeting: Meeting, from_paragraph_id: int) -> None:
     """Leave a §, and the later ones that lack a quorum, without a decision.
 
-    Their matters return when the minutes are signed. Each keeps its draft, so that this can be undone.
+    When the minutes are signed, their matters wait for a later meeting. Each § keeps the draft of its decision, so that
+    this can be undone.
 
     Raises:
         DomainError: ``untreated.has_quorum`` on ``from_paragraph_id``; ``minutes.not_open``.
@@ -34,13 +35,13 @@ def leave_untreated(session: Session, *, actor: Actor | None, meeting: Meeting, 
         raise DomainError("untreated.has_quorum", field="from_paragraph_id")
     for paragraph in paragraphs:
         set_untreated(session, meeting, paragraph.id, is_untreated=True)
-    spans = facts.spans(paragraph.place for paragraph in paragraphs)
+    spans = facts.spans(paragraph.place for paragraph in paragraphs)  # the §§' numbers, as ranges
     sentence = f"antecknade att {spans} inte behandlades, eftersom för få var närvarande"
     access.record_audit(session, actor, meeting, "left_untreated", sentence)
 
 
 def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
-    """Give every § that lacked a quorum its decision back, to be read again.
+    """Undo ``leave_untreated``: restore the decision that each such § had before.
 
     Raises:
         DomainError: ``minutes.not_open``.
@@ -56,9 +57,8 @@ def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting)
     for paragraph in paragraphs:
         set_untreated(session, meeting, paragraph.id, is_untreated=False)
     if paragraphs:
-        sentence = (
-            f"ångrade anteckningen om att {facts.spans(paragraph.place for paragraph in paragraphs)} inte behandlades"
-        )
+        spans = facts.spans(paragraph.place for paragraph in paragraphs)
+        sentence = f"ångrade anteckningen om att {spans} inte behandlades"
         access.record_audit(session, actor, meeting, "treatment_resumed", sentence)
 
 

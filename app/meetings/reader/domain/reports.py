@@ -53,7 +53,7 @@ class ReportPart:
     level: int = 0
     blocks: list[Block] = field(default_factory=list)
     caption: str = ""
-    repeats_heading: bool = False
+    repeats_heading: bool = False  # the caption only repeats the heading above it
     grid: Grid | None = None
     remark: str = ""
     picture: str = ""
@@ -98,7 +98,7 @@ def _read_part(block: Block, numbers: Mapping[int, str]) -> ReportPart:
 
 def _read_gauge(bar: Sequence[int]) -> Gauge | None:
     """Read a row's ``stapel``: (start, length) for a plain bar, or (start, length, outline, mark) for a gauge."""
-    return Gauge(bar[1], bar[2], bar[3] or None) if bar[2:] else None
+    return Gauge(filled=bar[1], outline=bar[2], mark=bar[3] or None) if bar[2:] else None
 
 
 def _read_table(table: Block) -> Grid:

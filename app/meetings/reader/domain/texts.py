@@ -29,7 +29,7 @@ def embed(html: str, prefix: str, level: int) -> str:
     html = _ID.sub(rf"\g<1>{prefix}-", html)
     html = _LINK_WITHIN_KLUBBA.sub(r"\1", html)
     html = _TABLE.sub(_let_wide_table_scroll, html)
-    return re.sub(r"\n\s+", "\n", html)
+    return re.sub(r"\n\s+", "\n", html)  # drop the template's indentation, to make the page smaller
 
 
 def _add_table_of_contents(html: str) -> str:
@@ -52,5 +52,6 @@ def _let_wide_table_scroll(match: re.Match[str]) -> str:
     if len(_CELL.findall(table.partition("</tr>")[0])) <= _MAX_NARROW_COLUMNS:
         return table
     caption = _CAPTION.search(table)
-    name = (caption and caption[1].strip()) or "Tabell"
+    caption_text = caption[1].strip() if caption else ""
+    name = caption_text or "Tabell"
     return f'<div class="exhibit-wide" role="group" aria-label="{name}" tabindex="0">{table}</div>'

@@ -3,7 +3,7 @@
 A Word file that Klubba generated is shown as HTML, rendered from its stored data. Any other file is shown as page
 images together with its extracted text.
 
-Nothing here checks rights. The annexes come from the functions that also guard their files.
+Nothing here checks rights. The caller gets the annexes from the same functions that guard the downloads of their files.
 """
 
 from __future__ import annotations
@@ -83,11 +83,12 @@ def read_annex(meeting: Meeting, annex: AnnexRow) -> ListedPaper:
 def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *, level: int) -> list[ListedPaper]:
     """Build the papers in two passes, so that the text of all scanned pages is loaded in one SQL statement."""
     files_by_id = queries.map_annex_files(db.session(), [annex.file_version_id for annex in annexes])
-    deadline = file_texts.compute_deadline()
+    deadline = file_texts.compute_deadline()  # limits the time that one request spends on extracting text
     papers = []
     texts_by_file = {}  # for the files that are shown as pages; None if the text cannot be read yet
     for annex in annexes:
         file = files_by_id[annex.file_version_id]
+        # The PDF that the page images are made from: the annex itself, or ``file.copy``, its conversion to PDF.
         pdf_sha256 = annex_pages.get_pdf_sha256(annex, file.copy)
         paper = ListedPaper(
             annex,
@@ -124,7 +125,7 @@ def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *
 def _find_document(annex: AnnexRow, file: queries.AnnexFile, level: int) -> Markup | None:
     """Return a generated Word file as HTML, or None if that might show something else than the file does."""
     if file.data is None or file.edited_by_hand or annex.media_type != files.DOCX:
-        return None  # an erased file is no longer a Word file
+        return None  # the media type excludes an erased file, which gets another one
     template = current_app.jinja_env.get_template("meetings/reader/_document.html")
     document = _render_document(template, file.kind, file.data, annex.number, level)
     with suppress(OSError):  # the file is missing, which its download link reports

@@ -34,12 +34,13 @@ _HASH_LENGTH = 4  # characters for each annex: a proxy limits the size of a head
 
 
 def may_be_saved(meeting: Meeting) -> bool:
-    is_ahead = domain.may_keep_offline(meeting.hours.last_day, clock.today())
-    return is_ahead and meeting.state is not MeetingState.CANCELLED
+    """Return whether a device may keep the meeting's documents: through its last day, unless it is cancelled."""
+    is_not_over = domain.may_keep_offline(meeting.hours.last_day, clock.today())
+    return is_not_over and meeting.state is not MeetingState.CANCELLED
 
 
 def build_receipt(meeting: Meeting, papers: agenda_queries.Papers, *, user_id: int, login_id: int) -> str:
-    version = papers.sent.version if papers.sent else 0
+    version = papers.sent.version if papers.sent else 0  # of the summons that is shown; 0 for an unsent agenda
     hashes = "".join(_list_hashes(papers.annexes, papers.sent))
     content = f"{user_id}.{login_id}.{meeting.id}.{meeting.day.slug}.{version}.{hashes}"
     return f"{content}.{_sign(content)}"
@@ -59,10 +60,12 @@ def may_stay(session: Session, receipt: str) -> bool:
     meeting = queries.find_meeting(session, int(meeting_id))
     if person_id is None or meeting is None or meeting.day.slug != day or not may_be_saved(meeting):
         return False
+    # The device may have no session, so the reader's present rights are rebuilt from the receipt's ids.
     actor = seat_queries.load_seats(session, Actor(int(user_id), person_id, ""), clock.today())
     if not (actor.may(READ_MEETINGS, meeting) and actor.may(READ_AGENDA, meeting)):
         return False
     papers = agenda_queries.load_papers(session, meeting, as_draft=actor.may(PLAN_MEETINGS, meeting))
+    # The copy may be of an earlier version of the summons, whose annexes count as long as they can still be read.
     sent = find_sent_papers(session, meeting, int(version)) if int(version) else None
     sent_annexes = sent.annexes if sent else ()
     readable_hashes = set(_list_hashes((*papers.annexes, *sent_annexes), sent))

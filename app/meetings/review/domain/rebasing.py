@@ -45,7 +45,7 @@ def iter_rebased(
 
     today_indexes = _match_lines(printed, originals, today, keys)
     for printed_index, returned_index in _match_lines(printed, originals, returned, keys).items():
-        if printed_index not in today_indexes:
+        if printed_index not in today_indexes:  # it has been deleted in Klubba, or rewritten beyond recognition
             continue
         today_line = today[today_indexes[printed_index]]
         if today_line not in changed_today:

@@ -67,8 +67,10 @@ def list_editable(paragraph: ParagraphFacts, decision: Decision, elections: Coll
     ``elections`` has the digests of the clauses that elect somebody to an office.
     """
     is_undecided = paragraph.draft.outcome in endings.UNDECIDED
+    # An undecided § has no att-sats, a ballot is about the present wording, and the attesters' § is generated.
     if is_undecided or paragraph.deliberation.ballots or paragraph.standing is StandingPart.ATTESTERS:
         return None
+    # A clause's ``key`` is its id within the §. A motion (yrkande) refers to clauses by their keys.
     keys_in_motions = {key for motion in paragraph.deliberation.motions for key in motion.keys}
     editable: dict[str, Clause] = {}  # a repeated text is printed once
     for clause in decision.clauses:
@@ -103,6 +105,8 @@ def replace_clauses(typed: Sequence[Clause], old: Sequence[str], new: Sequence[s
 
     An added clause has the key None.
     """
+    # ``kept[i]`` is the new wording of ``old[i]``, or "" if it was deleted. ``added[i]`` are the new clauses before it,
+    # and ``added[-1]`` those after the last.
     alignment = align(old, new)
     clauses: list[tuple[int | None, str]] = []
     for clause in typed:
