@@ -28,7 +28,7 @@ from app.records.exposure.domain import Finding, span
 from app.records.exposure.queries import reasons, topics, web
 from app.records.exposure.queries.topics import Topic
 
-_TO_THE_APPLICANT = frozenset({"application", "initiative"})  # the subjects of e-mail to the party itself
+_TO_THE_APPLICANT = frozenset({"application", "initiative"})  # e-mail about such a row goes to the applicant itself
 
 
 def list_findings(session: Session, today: date) -> list[Finding]:
@@ -56,7 +56,8 @@ class _Check:
         # Building a topic is slow, so it is done only for the grounds of something that was sent or shown.
         suspect_grounds: set[Ground] = set()
         for receipt in old_receipts:
-            for sha256 in receipt.checksums or self.file_grounds:  # an erased e-mail may have had any file
+            # An erased e-mail has no checksums left, and may have had any of the confidential files.
+            for sha256 in receipt.checksums or self.file_grounds.keys():
                 suspect_grounds.update(self.file_grounds.get(sha256, ()))
         suspect_grounds.update(*version_grounds.values(), *listed_grounds.values())
 
@@ -75,13 +76,17 @@ class _Check:
         return grounds_by_file_id
 
     def _list_old_receipts(self, grounds_by_file_id: dict[int, list[Ground]]) -> list[Receipt]:
-        """List the e-mails with a confidential document from 1.0.0 or earlier, known by their lack of a clearance."""
+        """List the e-mails with a confidential document that were sent by release 1.0.0 or earlier.
+
+        Later releases store the result of their secrecy check with each e-mail, as its ``clearance``. These have none.
+        """
         rows = {kind: secrecy.map_grounds(self.session, kind) for kind in ("summons", "minutes_version", "extract")}
         receipts = list_receipts(self.session, rows | {FileVersion.__tablename__: grounds_by_file_id})
         return [receipt for receipt in receipts if receipt.clearance is None and _needs_checking(receipt)]
 
     def _check_topic(self, topic: Topic, listed_grounds: dict[int, set[Ground]]) -> Finding | None:
         """Return a finding if the topic was in published minutes, in the lists of grants, or in an old e-mail."""
+        # A showing is the § in one published version of the minutes, with the grounds on which that version is secret.
         showings = web.list_showings(self.session, topic.paragraph)
         exposed = [
             showing.version for showing in showings if not showing.is_wholly_masked and showing.grounds & topic.grounds
@@ -93,7 +98,7 @@ class _Check:
         }
         receipts = self._list_unapproved_receipts(topic, topic.grounds - waived_grounds)
         record_id = topic.paragraph.record_id if topic.paragraph else None
-        listing = None
+        listing = None  # the period in which the §'s decision was in the public lists of grants
         if record_id and listed_grounds.get(record_id, set()) & topic.grounds:
             listing = web.get_listing_period(self.session, record_id, showings, self.today)
         if not (exposed or listing or any(receipt.clearance is None for receipt in receipts)):
@@ -117,7 +122,7 @@ class _Check:
             self.covered.update((sha256, ground) for ground in topic.grounds or self.file_grounds.get(sha256, set()))
         receipts = [receipt for receipt in list_receipts(session, topic.rows) if _needs_checking(receipt)]
         summonses = {receipt: reasons.find_summons(session, receipt) for receipt in receipts}
-        # A summons with a marked item could be attached only with the sender's approval.
+        # If the item was already marked in a summons, sending that required approval, so skip e-mails with a summons.
         place = f"agenda_item:{topic.item_id}"
         if any(place in topics.list_marked_places(summons) for summons in set(summonses.values()) if summons):
             receipts = [receipt for receipt in receipts if summonses[receipt] is None]
@@ -133,7 +138,7 @@ class _Check:
 
     def _disclosed_any(self, receipt: Receipt, grounds: frozenset[Ground], checksums: set[str]) -> bool:
         """Return whether the e-mail contained something that was already confidential on one of the grounds."""
-        if attached := receipt.checksums & checksums:
+        if attached := receipt.checksums & checksums:  # then only the grounds of the attached files count
             grounds = grounds.intersection(
                 ground for sha256 in attached for ground in self.file_grounds.get(sha256, ())
             )
@@ -177,7 +182,8 @@ class _Check:
 
 def _needs_checking(receipt: Receipt) -> bool:
     """Skip approved e-mail, e-mail to the applicant, and queued e-mail, which the outbox stops by itself."""
-    is_permitted = receipt.clearance is Clearance.APPROVED or receipt.subject[0] in _TO_THE_APPLICANT
+    subject_type, _ = receipt.subject  # the row that the e-mail is about
+    is_permitted = receipt.clearance is Clearance.APPROVED or subject_type in _TO_THE_APPLICANT
     return receipt.sent_at is not None and not is_permitted
 
 

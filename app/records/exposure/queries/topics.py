@@ -57,6 +57,7 @@ def iter_topics(session: Session, wanted: Collection[Ground]) -> Iterator[Topic]
     paragraph_grounds = secrecy.map_grounds(session, Paragraph)
     is_secret = Paragraph.id.in_(paragraph_grounds) | Paragraph.agenda_item_id.in_(item_grounds)
     paragraphs = session.scalars(select(Paragraph).where(is_secret).order_by(Paragraph.id)).all()
+    # A topic is a pair of an item's id and its §. An item has no § until the minutes are begun.
     without_paragraph = item_grounds.keys() - {paragraph.agenda_item_id for paragraph in paragraphs}
     pairs: list[tuple[int | None, Paragraph | None]] = [(row.agenda_item_id, row) for row in paragraphs]
     pairs += [(item_id, None) for item_id in sorted(without_paragraph)]
@@ -78,11 +79,11 @@ def iter_removed_topics(session: Session) -> Iterator[Topic]:
 
     The next version of the summons announced the removal by the item's heading, so that version counts too.
     """
-    present = {(row.meeting_id, row.id) for row in session.execute(select(AgendaItem.meeting_id, AgendaItem.id))}
+    on_agenda = {(row.meeting_id, row.id) for row in session.execute(select(AgendaItem.meeting_id, AgendaItem.id))}
     statement = (
         select(Summons)
         .join(Meeting)
-        .where(Summons.file_version_id.is_not(None), ~Meeting.is_imported)  # whose summonses have other ids
+        .where(Summons.file_version_id.is_not(None), ~Meeting.is_imported)  # an import renumbers the items
         .options(joinedload(Summons.file_version))
     )
     every_summons = session.scalars(statement.order_by(Summons.meeting_id, Summons.version))
@@ -91,11 +92,12 @@ def iter_removed_topics(session: Session) -> Iterator[Topic]:
         number_by_removed_id = {}
         for summons in versions:
             for entry in summons.data.get("arenden", ()):  # its agenda items
-                is_removed = (meeting_id, entry["id"]) not in present
+                is_removed = (meeting_id, entry["id"]) not in on_agenda
                 if is_removed and f"agenda_item:{entry['id']}" in list_marked_places(summons):
                     number_by_removed_id[entry["id"]] = entry["nr"]
         for item_id, number in number_by_removed_id.items():
             has_item = [any(entry["id"] == item_id for entry in row.data.get("arenden", ())) for row in versions]
+            # The versions that name the item: those that have it, and each that follows one that had it.
             naming = [row for n, row in enumerate(versions) if has_item[n] or (n > 0 and has_item[n - 1])]
             meeting = session.get_one(Meeting, meeting_id)
             rows = {
