@@ -51,7 +51,7 @@ class ProgressPage:
         step = bytes(self._step).decode(errors="ignore").strip()
         page = self._template.substitute(step=escape(step), percent=self._percent.value)
         with connection, suppress(OSError):
-            _Handler(connection, page.encode())
+            _Handler(connection, page.encode())  # the constructor reads the request and answers it
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -83,4 +83,4 @@ class _Handler(BaseHTTPRequestHandler):
         self.send_error(HTTPStatus.SERVICE_UNAVAILABLE, explain=explanation)
 
     def log_message(self, *_arguments: object) -> None:
-        """Log nothing: an address may be a personal link."""
+        """Log nothing: a requested URL may be a personal link, which contains a secret."""

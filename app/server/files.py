@@ -16,10 +16,11 @@ from app.server.machine import COMMAND, STATE_FOLDER, Machine, StepError
 UNIT_FOLDER = "/etc/systemd/system"
 UNITS = ("klubba-web.service", "klubba-worker.service", "klubba-backup.service", "klubba-backup.timer")
 NGINX_SITE = "/etc/nginx/sites-enabled/klubba"
-BACKUP_FOLDER = "/mnt/copies"
+BACKUP_FOLDER = "/mnt/copies"  # as written in the supplied units
 
 
 def read_supplied(source: Path, name: str) -> str:
+    """Read one of the templates from ``source``, which is a checkout or a wheel."""
     if source.is_dir():
         return (source / "docs/operations/install" / name).read_text("utf-8")
     with zipfile.ZipFile(source) as wheel:
@@ -46,7 +47,7 @@ def place(machine: Machine, name: str, content: bytes, mode: int = 0o644, group:
     current_checksum = hashlib.sha256(path.read_bytes()).hexdigest() if path.exists() else ""
     if current_checksum != checksum:
         # The state has the checksum of each file as the installer last wrote it.
-        if path.is_symlink() or current_checksum not in {"", machine.read_state().get(name)}:
+        if path.is_symlink() or current_checksum not in {"", machine.read_state().get(name)}:  # not the installer's
             proposal = f"{STATE_FOLDER}/proposed{name}"
             machine.write(proposal, content, 0o600)
             machine.notices.append(
@@ -69,7 +70,7 @@ def place_units(machine: Machine, backup_folder: str) -> None:
 
 
 def place_nginx_site(machine: Machine, host: str, certificate: str, key: str) -> None:
-    """Write the site and reload nginx. A site that nginx refuses is taken back, since it would stop all others."""
+    """Write the site and reload nginx. If nginx refuses it, undo the change, which would stop all other sites."""
     text = read_supplied(machine.source, "nginx.conf").replace("klubba.example", host)
     text = text.replace("/etc/ssl/certs/klubba.pem;", f'"{certificate}";')
     text = text.replace("/etc/ssl/private/klubba.key;", f'"{key}";')

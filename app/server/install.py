@@ -1,4 +1,8 @@
-"""The steps of an installation. They do the same as the manual guide in docs/operations/install.md."""
+"""The steps that install Klubba on a Debian server. They do the same as the manual guide in docs/operations/install.md.
+
+The installer runs as root, and may be run again after a failure. ``answers.restore`` is a folder with earlier data:
+either a backup, or the folder of a *trial*, which is Klubba run on SQLite to try it out.
+"""
 
 import secrets
 import tempfile
@@ -137,7 +141,8 @@ class Installation:
         if secret := self.machine.read_settings().get("SECRET_KEY"):
             return secret
         if self.answers.restore and (self.answers.restore / "secret").is_file():
-            with self._copy_as_backup(self.answers.restore):  # a refused trial must not leave its secret
+            # The copy is only a check. It raises for a trial that cannot be restored, whose key must not be kept.
+            with self._copy_as_backup(self.answers.restore):
                 secret = (self.answers.restore / "secret").read_text("utf-8").strip()
             if not environment.is_guessable(secret):
                 return secret
@@ -164,11 +169,11 @@ class Installation:
             copy = scratch / "copy"
             self.machine.run("cp", "--recursive", source, copy)
             self.machine.run("chown", "--recursive", "klubba:", copy)
-            if not (source / TRIAL_DATABASE).exists():
+            if not (source / TRIAL_DATABASE).exists():  # it is a backup already
                 yield copy
                 return
             env = {"KLUBBA_HOME": str(copy)}
-            self.machine.run(*AS_KLUBBA, PROGRAM, "prepare", "--empty", env=env)  # refuses the demonstration
+            self.machine.run(*AS_KLUBBA, PROGRAM, "prepare", "--empty", env=env)  # fails on demonstration data
             self.machine.run(*AS_KLUBBA, PROGRAM, "backup", scratch / "backup", env=env)
             yield scratch / "backup"
 
@@ -207,7 +212,7 @@ class Installation:
 
     def test_restore(self) -> None:
         folder = self.machine.path(self.answers.backup_folder)
-        backup = max(folder.glob("klubba-2*"), default=None)
+        backup = max(folder.glob("klubba-2*"), default=None)  # the newest, since each is named by its date
         if backup is None:
             raise StepError(f"Det finns ingen kopia i {folder}. Ange den mapp som klubba-backup.service använder.")
         # Only the keys are passed on: no other setting may lead to the real database, files or bucket.

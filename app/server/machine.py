@@ -17,9 +17,9 @@ import click
 from app.fleet.env_files import read_env_file
 
 VENV = "/opt/klubba"
-PROGRAM = f"{VENV}/bin/klubba"
+PROGRAM = f"{VENV}/bin/klubba"  # the program itself, which runs as its caller and with the caller's variables
 PIP = f"{VENV}/bin/pip"
-COMMAND = "/usr/local/bin/klubba"
+COMMAND = "/usr/local/bin/klubba"  # a script that runs PROGRAM as the user klubba, with the variables in SETTINGS
 SETTINGS = "/etc/klubba.env"
 STATE_FOLDER = "/var/lib/klubba-install"
 SERVICES = ("klubba-web", "klubba-worker")
@@ -28,7 +28,7 @@ AS_POSTGRES = ("runuser", "-u", "postgres", "--")
 
 _STATE = f"{STATE_FOLDER}/state.json"
 _VARIABLES = {"PATH": "/usr/sbin:/usr/bin", "LC_ALL": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"}
-_SHOWN_LINES = 40
+_SHOWN_LINES = 40  # of a failed program's output
 _START_SECONDS = 300
 
 
@@ -37,12 +37,12 @@ class StepError(click.ClickException):
 
 
 class Machine:
-    """``root`` is / except in tests. ``source`` is the checkout or wheel to install."""
+    """The server. ``root`` is / except in tests. ``source`` is the checkout or wheel to install."""
 
     def __init__(self, root: Path, source: Path) -> None:
         self.root = root
         self.source = source
-        self.notices: list[str] = []  # printed last, where they are seen
+        self.notices: list[str] = []  # for the technician; printed at the end, so that they do not scroll away
 
     def path(self, name: str) -> Path:
         return self.root / name.lstrip("/")
@@ -96,7 +96,7 @@ class Machine:
         url = f"http://127.0.0.1:{self.read_settings().get('PORT', '8000')}/halsa"
         deadline = time.monotonic() + _START_SECONDS
         while time.monotonic() < deadline and self.succeeds("systemctl", "is-active", "klubba-web"):
-            with suppress(OSError), build_opener(ProxyHandler({})).open(url, timeout=10):
+            with suppress(OSError), build_opener(ProxyHandler({})).open(url, timeout=10):  # never through a proxy
                 return
             time.sleep(1)
         raise StepError(f"Klubba svarar inte på {url}. Läs loggen: journalctl -u klubba-web")
