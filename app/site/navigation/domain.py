@@ -53,12 +53,13 @@ class _Phrase(NamedTuple):
 
 
 def _split_words(text: str) -> list[str]:
-    return _WORD.findall(re.sub(r"\be-", "e", text.lower()))
+    return _WORD.findall(re.sub(r"\be-", "e", text.lower()))  # "e-post" is one word
 
 
 def _list_forms(word: str) -> tuple[str, ...]:
+    """Return a word's search keys, such as its base form. Inflections of the same word share a key."""
     token = next(tokenize(word), None)
-    return token.keys if token else (word,)  # a stop word matters here, as in "lämna ut"
+    return token.keys if token else (word,)  # ``tokenize`` drops stop words, but they matter here, as in "lämna ut"
 
 
 def _score_best_phrases(weights_by_phrase: dict[_Phrase, list[float]], total_weight: float) -> dict[int, float]:
@@ -114,6 +115,7 @@ class DestinationIndex:
         words = self._list_words(query)[:_MAX_WORDS]
         if not is_unfinished:
             words = [part for word in words for part in self._split_compound(word)]
+        # Each word has a weight by its rarity. A destination or a phrase gets that weight times its match's quality.
         total_weight = 0.0
         candidates: set[int] = set()
         weight_by_destination: dict[int, float] = defaultdict(float)
@@ -147,9 +149,10 @@ class DestinationIndex:
     def _split_compound(self, word: str) -> tuple[str, ...]:
         """Split an unknown word into two known ones, if it can be: "lösenordsbyte"."""
         if not self._is_known(word):
-            for position in range(len(word) - _MIN_PART_LENGTH, _MIN_PART_LENGTH - 1, -1):
+            for position in range(len(word) - _MIN_PART_LENGTH, _MIN_PART_LENGTH - 1, -1):  # longest first part first
                 first, last = word[:position], word[position:]
-                if self._vocabulary & {first, first.removesuffix("s")} and self._is_known(last):
+                is_first_known = first in self._vocabulary or first.removesuffix("s") in self._vocabulary  # a joining s
+                if is_first_known and self._is_known(last):
                     return first, last
         return (word,)
 
@@ -159,11 +162,12 @@ class DestinationIndex:
         own_forms = _list_forms(word)
         qualities: dict[str, float] = {}
         root = stem(word)
-        if len(root) >= _MIN_PART_LENGTH:
+        if len(root) >= _MIN_PART_LENGTH:  # indexed compounds that contain the word
             qualities = {form: _PART for form in self._vocabulary if root in form and find_inside(form, [root])}
         if is_unfinished:
             qualities |= {form: _NEAR_SPELLING for form in self._vocabulary if form.startswith(word)}
         if not qualities and len(word) >= _MIN_MISSPELT_LENGTH and not self._is_known(word):
+            # Nothing matches so far. Try indexed words that are parts of this one, and then similar spellings.
             parts = [form for form in self._vocabulary if form in word and len(form) >= _MIN_MISSPELT_LENGTH]
             qualities = dict.fromkeys(parts, _PART)
             if allow_typos:
@@ -186,5 +190,5 @@ class DestinationIndex:
         """Return the word's inverse document frequency, given how well it matches each destination."""
         if word in self._weak_words:
             return _WEAK_WORD_WEIGHT
-        count = sum(quality > _PART for quality in qualities)
+        count = len([quality for quality in qualities if quality > _PART])  # weaker matches do not make a word common
         return math.log1p(len(self.destinations) / count) if count else _UNKNOWN_WORD_WEIGHT

@@ -18,7 +18,7 @@ from app.kernel.text.swedish import format_day
 from app.site.navigation import queries
 from app.site.navigation.domain import Destination, DestinationIndex, Match
 
-_INDEX = "navigation.index"
+_INDEX = "navigation.index"  # the key under which the index is cached in ``current_app.extensions``
 _MAX_LINKS = 5
 _MAX_PARTIAL_ABOVE_CONTENT = 3
 # Coverage is the share of the query that a destination matches. Below full coverage, the match is partial.
@@ -62,7 +62,7 @@ def find_links(query: str, *, has_content: bool, is_unfinished: bool = False) ->
     matches = [match for match in matches if match.coverage >= min_coverage]
     links: dict[str, Link] = {}
     titles: set[tuple[str, str]] = set()  # a tab leads only to the first of its pages that the user may open
-    min_score = 0.0
+    min_score = 0.0  # rises with the best link so far, so that much weaker matches are left out
     for match in sorted(matches, key=lambda match: _rank(match, query), reverse=True):
         if len(links) == _MAX_LINKS or match.score < min_score:
             break
@@ -92,7 +92,7 @@ def _rank(match: Match, query: str) -> float:
 
 def _is_public(destination: Destination) -> bool:
     view: Any = current_app.view_functions[destination.view]
-    return bool(view.permission.allows(None))
+    return bool(view.permission.allows(None))  # ``@requires`` sets the permission; None is a visitor without a login
 
 
 def build_link(destination: Destination) -> Link | None:
@@ -100,7 +100,7 @@ def build_link(destination: Destination) -> Link | None:
     actor = current_actor()
     view: Any = current_app.view_functions[destination.view]
     association = ui.association_of_page()
-    hidden = association.hidden if association else frozenset()
+    hidden = association.hidden if association else frozenset()  # the features that the association has turned off
     if not view.permission.allows(actor) or not is_shown(view, hidden):
         return None
     if destination.setting:

@@ -27,7 +27,7 @@ def load_for_answer(
     """Return the likely recipients, preselected, and the e-mail's other outside addresses, unselected.
 
     A reply goes to the sender, or to the recipients if the office wrote the e-mail. For an e-mail that the office has
-    forwarded to Klubba, the original message counts.
+    forwarded to Klubba, the original message counts. ``typed_address`` is one more recipient, typed by the user.
     """
     original = register.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
     if original.is_erased or original.media_type not in emails.MEDIA_TYPES:
@@ -37,7 +37,7 @@ def load_for_answer(
     record = register.get_record(session, case_id=case_id, serial=serial)
     office = load_office(session)
     case_audience = load_for_case(session, case_id)
-    # Why the message may not go to an address, by address.
+    # Some people in the case may not be written to. This maps each such address (``key``) to the reason.
     barred = {person.key: person.barred_by for person in case_audience.everybody if person.barred_by and person.key}
     footer_reason = f"det är ett svar i förbundets ärende {record.case.number}."
 
@@ -73,7 +73,7 @@ def _warn_if_no_reply(address: str) -> str:
 
 
 def _clean_address(text: str) -> str:
-    """Return "" for what is not one plain address, since a header may hold anything."""
+    """Return the address in lower case, or "" unless it is one plain address. A header may contain anything."""
     try:
         address = parsing.parse_email(text)
     except parsing.ParseError:

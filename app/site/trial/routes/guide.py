@@ -62,7 +62,7 @@ def _build_minutes_steps(session: Session, meeting: Meeting) -> dict[str, Step]:
         signing_url = ""
     for name, role in (("secretary", DIRECTOR), ("chair", CHAIR), ("attester", ATTESTER)):
         steps[name] = Step(role, signing_url, is_done=queries.has_signed(session, meeting, role))
-    is_signed = is_locked and meeting.state is not MeetingState.FROZEN
+    is_signed = is_locked and meeting.state is not MeetingState.FROZEN  # FROZEN: locked, but awaiting signatures
     steps["download"] = Step(DIRECTOR, reading_url if is_signed else "")
     steps["after"] = Step(DIRECTOR, url_for("after.index", day=meeting.day) if is_signed else "")
     return steps

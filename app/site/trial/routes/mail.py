@@ -1,4 +1,7 @@
-"""Shows the e-mail that a trial has saved instead of sending."""
+"""Pages that show the e-mail that Klubba would have sent.
+
+A trial is an installation for trying Klubba out. Without a mail server it saves its e-mail instead of sending it.
+"""
 
 from flask import Blueprint, abort, render_template, request
 
@@ -24,13 +27,14 @@ _PROXY_HEADERS = ("Forwarded", "X-Forwarded-For", "X-Real-IP")
 
 
 def may_read_mail() -> bool:
-    """E-mail has personal links, so outside the demonstration only the office reads it, at the machine itself."""
+    """E-mail has secret links, so outside the demonstration only the office reads it, on Klubba's own computer."""
     if not settings().is_trial or settings().smtp_host:
         return False
     return demonstration.is_open(db.session()) or (is_office(current_actor(), None) and _is_local_visit())
 
 
 def _is_local_visit() -> bool:
+    # Through a proxy on the same computer, every visitor would seem local.
     if settings().proxies or any(header in request.headers for header in _PROXY_HEADERS):
         return False
     has_local_address = environment.is_local(settings().base_url) and environment.is_local(request.host_url)
@@ -69,7 +73,7 @@ def show(message_id: int) -> ViewResponse:
         message=message,
         text=add_postscript(message.body, pdfs.postscripts(session, message)),
         parts=list(iter_parts(message.attachments)),
-        has_published_login=bool(login),
+        has_published_login=bool(login),  # the recipient is a demonstration account that any visitor may use
     )
 
 
