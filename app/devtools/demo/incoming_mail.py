@@ -30,5 +30,6 @@ def receive_messages(session: Session, today: date) -> None:
             if title := seed.get("attachment"):
                 message.add_attachment(one_page_pdf(title), "application", "pdf", filename=f"{title}.pdf")
             content = message.as_bytes()
+            # A real fetch numbers its passes over the mailbox, and has the server's uid. Here both are made up.
             row = build_row(Fetched(clock.now(), content, sha256(content).hexdigest()), pass_number=0)
             add_message(session, row, content, uid=number)

@@ -49,6 +49,7 @@ def _accept_old_reports(cast: Cast, today: date) -> None:
 
 
 def _settle_ended_initiatives(cast: Cast) -> None:
+    """Settle (slutreglera) the initiatives whose final report is accepted, four months after each ended."""
     for initiative, _, _ in payments.list_ending_initiatives(cast.session):
         version = payments.get_account_version(cast.session, initiative)
         with frozen_on(initiative.ends_on + timedelta(days=120)):
@@ -71,7 +72,7 @@ def _mark_yearly_duties(cast: Cast, today: date) -> None:
 
 
 def _notify_decisions(cast: Cast) -> None:
-    """Put the delegated decisions on the agenda that is being written."""
+    """Report the delegated decisions to the board, by putting them on the agenda that is being written."""
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.DRAFTING)).one()
     for matter in list_waiting_matters(cast.session, body_id=meeting.body_id, day=meeting.held_on):
         if matter.reason is WaitingReason.NOTIFICATION:

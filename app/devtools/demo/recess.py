@@ -1,6 +1,7 @@
 """Adapt the demonstration's meetings, which are dated relative to today, to the calendar.
 
-They avoid the summer and Christmas holidays, and a meeting before December adopts the budget.
+The demonstration can be built on any day. Its meetings must still avoid the recesses (the summer and Christmas
+holidays), and one before December must adopt the budget. ``DemoMeeting.days`` counts from today; negative is past.
 """
 
 from collections.abc import Iterable, Iterator
@@ -10,7 +11,7 @@ from datetime import date, datetime, time, timedelta
 from app.devtools.demo.plans import DemoMeeting
 
 _NEAR_DAYS = 40  # nearer meetings stay, since their states follow from their distance to today
-_PRESIDIUM_AHEAD = timedelta(days=14)
+_PRESIDIUM_AHEAD = timedelta(days=14)  # a presidium meeting prepares a board meeting about this far ahead
 _SHIFTS = sorted(range(-30, 31), key=abs)  # days, the smallest move first
 
 
@@ -22,10 +23,10 @@ def _is_recess(day: date) -> bool:
 
 
 def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[DemoMeeting]:
-    """Move the board's meetings to the nearest day outside a recess, and leave out the presidium's around it."""
+    """Move board meetings to the nearest day outside a recess. Drop presidium meetings in or two weeks before one."""
     for meeting in meetings:
         day = now.date() + timedelta(days=meeting.days)
-        if meeting.days == 0:  # it must have begun, or it could not be closed
+        if meeting.days == 0:  # today's meeting must have begun, or it could not be closed
             yield replace(meeting, starts_at=min(meeting.starts_at, time(max(now.hour - 1, 0))))
         elif abs(meeting.days) <= _NEAR_DAYS:
             yield meeting
@@ -37,9 +38,10 @@ def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[Demo
 
 
 def assign_budgets(meetings: Iterable[DemoMeeting], today: date) -> list[DemoMeeting]:
-    """Let the board's last past meeting before December of the previous year adopt a year's budget, if there is one.
+    """Choose the meeting that adopts the budget, if any fits.
 
-    The budget is this year's. From late November, when the next one is about to be due, it is next year's.
+    The budget is this year's, or from late November next year's, since that is about to be due. It is adopted by the
+    board's last meeting that is both past and before 1 December of the year before the budget's.
     """
     assigned = list(meetings)
     year = today.year + 1 if today > date(today.year, 11, 24) else today.year
