@@ -15,20 +15,21 @@ def compute_unused(
 ) -> dict[Key, int]:
     """Return the total that each line should carry over from a fully reported year, including ``carried`` so far.
 
-    A line's unused money is its budget (``in_force``) less its reported cost, or less what is approved but not yet paid
-    if that is more. A cost that the office has refused counts as reported, so its money is not carried over, and the
-    owner owes it. The year's total is reduced by overspent lines, and by the part of the repayment claims (``claimed``)
-    that is not for refused costs. It never falls below the amount already carried, which the board may since have moved
-    to other lines. The lines share the total in their order.
+    1. A line's unused money is its budget less its reported cost, or less its approved but unpaid amount if that is
+       more. Disallowed costs count as reported: the owner owes that money, so it is not carried over.
+    2. The year's total is the sum of the lines, overspent ones included, less the money that open repayment claims
+       (``claimed``) ask back. Claims for disallowed costs are not deducted, since step 1 has done that.
+    3. The total never falls below the amount already carried, which the board may since have moved to other lines.
+    4. The lines share the total in their order, each up to its own unused money.
     """
     lines = account.list_year_lines(year)
     unused = {}  # negative for an overspent line
     for key in (*(line.key for line in lines), *carried):
         line = account.get_line(key)
-        budget = line.in_force + carried.get(key, 0)
+        budget = line.in_force + carried.get(key, 0)  # ``in_force``, the present budget, lacks the carried money
         unused[key] = budget - max(reported.get(key, 0), line.approved)
-    claimed_advance = max(claimed - sum(line.disallowed for line in lines), 0)
-    remaining = max(sum(unused.values()) - claimed_advance, sum(carried.values()))
+    claimed_unused = max(claimed - sum(line.disallowed for line in lines), 0)
+    remaining = max(sum(unused.values()) - claimed_unused, sum(carried.values()))
     shares = {}
     for key, ore in unused.items():
         shares[key] = max(min(ore, remaining), 0)
@@ -42,7 +43,9 @@ def compute_carry_changes(account: Account, unused: Mapping[Key, int], carried: 
     for key in {**unused, **carried}:
         next_line = account.get_line(Key(key.text, key.year + 1))
         returnable = max(next_line.in_force - next_line.approved, 0)
-        if ore := max(unused.get(key, 0) - carried.get(key, 0), -returnable):
+        difference = unused.get(key, 0) - carried.get(key, 0)
+        ore = max(difference, -returnable)
+        if ore:
             changes[key] = ore
     return changes
 
@@ -50,7 +53,8 @@ def compute_carry_changes(account: Account, unused: Mapping[Key, int], carried: 
 def compute_following_advances(account: Account, changes: Mapping[Key, int], application_id: int) -> list[GrantedPart]:
     """Return the amounts by line and decision that rebook paid advances to the year that their money has moved to.
 
-    ``account`` includes the changes, and ``application_id`` is the extension.
+    A line that loses budget may be left with more paid than granted. That part is booked on the receiving line instead,
+    so that it does not become a debt. ``account`` includes the changes, and ``application_id`` is the extension.
     """
     parts: list[GrantedPart] = []
     for key, ore in changes.items():
@@ -58,8 +62,8 @@ def compute_following_advances(account: Account, changes: Mapping[Key, int], app
         funded_by = application_id
         if ore < 0:  # money that goes back belongs to the year's own decision again
             source, target = target, source
-            grant_ids = [grant_id for grant_id, year in account.grants if year == key.year]
-            funded_by = max(grant_ids, default=application_id)
+            granting_ids = [granting_id for granting_id, year in account.grants if year == key.year]
+            funded_by = max(granting_ids, default=application_id)  # the latest application with money for that year
         line = account.get_line(source)
         overdrawn = -line.free  # paid or approved beyond the budget that the line has left
         advance = min(abs(ore), overdrawn, line.paid)

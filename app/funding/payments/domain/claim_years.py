@@ -1,5 +1,6 @@
 """Split repayment claims (återkrav) by the year that they concern (rule BACK). Pure.
 
+A claim asks the owner of an initiative to pay money back. Grants are accounted for by year, and so are claims.
 The split changes when the owner repays for another year than was claimed, or when a decision is revised. Amounts are
 ``Counter`` objects of öre by year: ``a - b`` drops the years that are not positive, ``a | b`` takes the larger amount
 of each year, and ``a & b`` the smaller.
@@ -28,7 +29,7 @@ def _take_oldest(ore: int, available: Mapping[int, int]) -> Counter[int]:
 
 
 def sum_claimed_by_year(claims: Sequence[OpenClaim], account: Account) -> Counter[int]:
-    """Sum what is left of the claims. If one names no year, they are all split as a new claim would be."""
+    """Sum what remains of the claims. If an old one stores only a total, all are split as a new claim would be."""
     if all(claim.years for claim in claims):
         return sum((Counter(claim.years) for claim in claims), Counter[int]())
     return Counter(allocate_claim(account, sum(claim.ore for claim in claims)))
@@ -38,12 +39,12 @@ def _sum_owed_above_grant(account: Account) -> Counter[int]:
     """Sum, by year, the payments that exceed the grant and are not waived."""
     sums = Counter[int]()
     for line in account.lines:
-        sums[line.key.year] += line.paid - line.in_force - line.waived
+        sums[line.key.year] += line.paid - line.in_force - line.waived  # ``in_force`` is the present budget
     return +sums  # only the positive years
 
 
 def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
-    """Return the claim that replaces the open ones when a decision changes the debt, or None if they stand.
+    """Return the claim that replaces the open ones when a decision changes the debt, or None if they stay as they are.
 
     ``before`` and ``after`` are the account without and with the decision. Where a year's debt has grown, all of it is
     claimed; where it has shrunk, the claim shrinks by as much. In a year that the decision cuts, at least the payments
@@ -51,7 +52,7 @@ def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) 
     exceeds its payments.
     """
     above_grant = _sum_owed_above_grant(after)
-    cut_years = above_grant - _sum_owed_above_grant(before)
+    cut_years = (above_grant - _sum_owed_above_grant(before)).keys()
     minimum = Counter({year: above_grant[year] for year in cut_years})
     if not all(claim.years for claim in claims):  # an old claim names no years, so only the total can be revised
         total = sum(claim.ore for claim in claims)
@@ -60,7 +61,7 @@ def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) 
 
     owed_before = Counter(before.owed_by_year)
     owed = Counter(after.owed_by_year)
-    # The claims are first moved to the years in which the debt actually is.
+    # First move the claims to the years in which the debt is, as if the debt were a repayment of them.
     claimed = follow_repayments(sum_claimed_by_year(claims, after), owed_before)
     revised = Counter({year: revise_claim(claimed[year], owed_before[year], owed[year]) for year in claimed | owed})
     revised |= minimum

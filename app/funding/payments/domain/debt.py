@@ -2,7 +2,10 @@
 
 The debt is money that was paid but may not be kept. It is known for each budget line (a ``Key``), while a claim only
 names years. So open claims are matched to lines: first within the years that they name, then anywhere. At the final
-settlement, debt that no claim covers is set off against money that the owner could still request.
+settlement, debt that no claim covers is set off against money that the owner could still request (``account.left``).
+
+Amounts by line are ``Counter`` objects: ``a - b`` and ``+a`` drop the lines that are not positive, and ``a & b`` takes
+the smaller amount of each line.
 """
 
 from collections import Counter
@@ -52,8 +55,8 @@ class Debt:
     def claimed_by_line(self) -> Counter[Key]:
         """The part of each line's debt that the open claims cover.
 
-        Matching the claims to lines gives only each year's total. That is spread over the year's lines again, with the
-        disallowed costs first.
+        The claims are matched to lines, but only each year's total is kept, since a claim names no line. That total
+        covers the year's disallowed costs first, and then its other debt.
         """
         owed = Counter({line.key: line.owed for line in self.account.lines})
         disallowed = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
@@ -86,11 +89,11 @@ class Debt:
         if not self.unclaimed:
             return []
         account = self.account
-        covered = account.paid - self.owed - self.waived
-        accepted = sum(line.used or 0 for line in account.lines)
+        reimbursed = account.paid - self.owed - self.waived
+        accepted = sum(line.used or 0 for line in account.lines)  # ``used`` is the final report's accepted cost
         deductions = [
             ("Avgår, godtas inte", account.disallowed),
-            ("Avgår, utöver budgeten för en kostnad", accepted - covered),
+            ("Avgår, utöver budgeten för en kostnad", accepted - reimbursed),
         ]
         adjustments = [
             ("Avgår, efterskänkt", self.waived),
@@ -100,14 +103,15 @@ class Debt:
         return [
             ("Använt enligt slutrapporten", sum(line.reported for line in account.lines)),
             *((label, amount) for label, amount in deductions if amount),
-            ("Förbundet ersätter", covered),
+            ("Förbundet ersätter", reimbursed),
             ("Utbetalt, efter återbetalningar", account.paid),
-            ("Avgår, det som förbundet ersätter", covered),
+            ("Avgår, det som förbundet ersätter", reimbursed),
             *((label, amount) for label, amount in adjustments if amount),
             ("Att återbetala", ore),
         ]
 
     def list_set_off_parts(self) -> list[GrantedPart]:
+        """List the amounts that move the set-off from the lines with a debt to lines with requestable money."""
         return compute_set_off(self.account, self.allocate_unclaimed(self.set_off))
 
     def allocate_unclaimed(self, ore: int) -> Counter[Key]:
@@ -146,7 +150,8 @@ def _share_among_claims(amounts: Mapping[Key, int], claims: Sequence[OpenClaim])
 
 def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
     """Refuse a repayment on the wrong line: one that pays off a claim but leaves the debt on another line."""
-    # Release 1.0.0 refused costs with claims that name no line. Their line is guessed, so a repayment cannot be wrong.
+    # ``claimed_costs`` were disallowed by claims of release 1.0.0, which stored a year but no line. Klubba has guessed
+    # their lines, and so cannot say that the office's choice of line is wrong.
     if debt.account.claimed_costs:
         return
     after = debt.account.with_repaid(amounts)
@@ -154,6 +159,7 @@ def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
     unclaimed_after = after.owed - still_claimed
     if unclaimed_after <= debt.unclaimed:  # the debt has shrunk at least as much as the claims
         return
+    # Find a line that would still have a debt, in a year that the repayment or its claims concern.
     years = {key.year for key, ore in amounts.items() if ore}
     repaid_by_claim = split_repayment(amounts, debt.claims)
     for claim in debt.claims:

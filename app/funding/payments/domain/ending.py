@@ -1,4 +1,4 @@
-"""How much of a grant belongs to the time before an early end. Pure, in öre."""
+"""Limit the payments to an initiative that ends on ``last_day``, earlier than its agreement says. Pure, in öre."""
 
 from datetime import date
 
@@ -9,7 +9,8 @@ from app.funding.payments.domain.account import LineAccount
 def compute_ceiling(line: LineAccount, *, starts_on: date, last_day: date, agreed_ends_on: date) -> int | None:
     """Return the most that may be paid on a line, or None if the early end sets no limit.
 
-    Until the final report says what was used, the last year counts by its share of the agreed days.
+    Earlier years are not limited, and later years get nothing. The last year gets the share of its agreed days that the
+    initiative ran, until the final report's accepted cost limits the payments instead.
     """
     year = line.key.year
     if year > last_day.year:

@@ -24,5 +24,6 @@ def describe_early_money(amounts: Mapping[Key, int], this_year: int) -> str:
 
 def is_same_invoice(first: str, second: str) -> bool:
     """Compare two invoice numbers by their letters and digits. A missing number matches nothing."""
-    first, second = ("".join(filter(str.isalnum, number)).casefold() for number in (first, second))
+    first = "".join(filter(str.isalnum, first)).casefold()
+    second = "".join(filter(str.isalnum, second)).casefold()
     return bool(first) and first == second

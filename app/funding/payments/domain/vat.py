@@ -1,6 +1,7 @@
 """VAT (moms) on payments, repayment claims and repayments. Pure, in öre.
 
-VAT is transferred on top of an amount. It is not a cost, and changes neither the grant nor the debt.
+VAT is transferred on top of an amount. It is not a cost, and changes neither the grant nor the debt. When a revised
+decision replaces the open claims with a new one, the last three functions compute the new claim's VAT.
 """
 
 from collections import Counter
@@ -79,14 +80,15 @@ def compute_vat_rates(payments: Iterable[Transfer]) -> dict[int, Fraction]:
     Repayments and set-offs do not count: nothing says which year their VAT is for.
     """
     paid = Counter[int]()
-    vat: dict[int, Fraction] = {}
+    vat_by_year: dict[int, Fraction] = {}
     for payment in payments:
         if payment.paid_on and not payment.struck_on and payment.ore > 0:
-            by_year = +Counter(payment.by_year)
+            by_year = +Counter(payment.by_year)  # only the positive years
             paid += by_year
             for year, ore in by_year.items():
-                vat[year] = vat.get(year, 0) + Fraction(payment.vat_ore * ore, by_year.total())
-    return {year: min(ore / paid[year], Fraction(HIGHEST_VAT_PERCENT, 100)) for year, ore in vat.items() if ore}
+                vat_by_year[year] = vat_by_year.get(year, 0) + Fraction(payment.vat_ore * ore, by_year.total())
+    highest_rate = Fraction(HIGHEST_VAT_PERCENT, 100)
+    return {year: min(vat / paid[year], highest_rate) for year, vat in vat_by_year.items() if vat}
 
 
 def carry_over_vat(claims: Sequence[OpenClaim], years: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
@@ -110,4 +112,5 @@ def carry_over_vat(claims: Sequence[OpenClaim], years: Mapping[int, int], rates:
 
 
 def compute_added_vat(added: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
+    """Return the VAT on the öre by which a new claim exceeds the replaced ones, at each year's rate."""
     return int(sum(ore * rates.get(year, 0) for year, ore in added.items()))

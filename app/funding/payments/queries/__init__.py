@@ -1,4 +1,4 @@
-"""Queries for payment requests and payments, in a deterministic order."""
+"""Re-export the commonly used queries for an initiative's payment requests, payments and balances."""
 
 from app.funding.payments.queries.balances import (
     compute_due_now,

@@ -4,8 +4,8 @@ An account is not stored. It is summed from the agreements, the office's entries
 The office may "move" money between lines, or "release" it to the funding budget. A "change" is a later application that
 alters the grant. Its increases count once its agreement is signed, but its "cuts" count as soon as they are decided.
 
-The office refuses costs when it reviews a report. Release 1.0.0 did that with a repayment claim instead. The costs that
-such claims disallow are the "claimed costs", and they count until a review replaces them.
+The office disallows costs line by line when it reviews a report. Release 1.0.0 stored a disallowed amount for each year
+on a repayment claim instead. Those amounts are the "claimed costs", and they count until a review replaces them.
 """
 
 from collections import Counter, defaultdict
@@ -61,7 +61,8 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     parts, has_claimed_costs = _add_payments(session, initiative, sums)
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
 
-    # Reported costs are otherwise loaded only if the report is final or a cost is refused.
+    # Reported costs are loaded only if they can limit payments: if the report is final or a cost is disallowed, and
+    # always for a standing initiative, which has ``budgeted_from`` and gets no final report.
     needs_costs = has_claimed_costs or bool(initiative.budgeted_from)
     costs = acceptance.load_reported_costs(session, initiative, always=needs_costs)
     claimed: list[ClaimedCost] = []
@@ -74,6 +75,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     lines = _build_lines(initiative, sums, costs)
     decided = _sum_decided_lines(session, signed_ids[1:])  # the changes after the first decision
     grants = _load_remaining_grants(session, initiative, unsigned_ids)
+    # Of a Counter, unary plus keeps the increases, and unary minus keeps the cuts as positive amounts.
     return Account(lines, grants, parts, raised=+decided, lowered=-decided, claimed_costs=claimed)
 
 
@@ -107,7 +109,7 @@ def _add_payments(session: Session, initiative: Initiative, sums: _Sums) -> tupl
         if row.kind is PaymentKind.REPAID:
             sums[part.key]["repaid"] -= part.ore  # a repayment is a negative payment
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
-        has_claimed_costs = row.claims_disallow
+        has_claimed_costs = row.claims_disallow  # the same on every row; selected here to save a query
     if parts:  # only paid money can be waived
         for waiver in list_waivers(session, initiative):
             sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
@@ -120,7 +122,8 @@ def _build_lines(initiative: Initiative, sums: _Sums, costs: ReportedCosts) -> l
     last_unknown_year = clock.today().year if initiative.payments_missing else 0
     lines = []
     for key in sorted(sums, key=lambda key: key.year):
-        if any(ore for name, ore in sums[key].items() if name != "repaid"):
+        has_amount = any(ore for name, ore in sums[key].items() if name != "repaid")  # "paid" is net of repayments
+        if has_amount:
             line = LineAccount(key, unknown=key.year <= last_unknown_year, **sums[key])
             line = _apply_costs(line, costs, initiative.budgeted_from)
             lines.append(replace(line, ceiling=_find_ceiling(initiative, line)))
@@ -147,6 +150,7 @@ def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[Cla
 
 
 def _find_ceiling(initiative: Initiative, line: LineAccount) -> int | None:
+    """Return the most that may be paid on a line of an initiative that has ended early, or None for no limit."""
     if agreed := initiative.agreed_ends_on:  # set only when the initiative was ended early
         return compute_ceiling(line, starts_on=initiative.starts_on, last_day=initiative.ends_on, agreed_ends_on=agreed)
     # Earlier releases ended an initiative without asking for its last day. Nothing is paid while that is missing.
@@ -174,15 +178,16 @@ def _sum_decided_lines(session: Session, change_ids: Sequence[int]) -> Counter[t
 def _apply_unsigned_cuts(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
     """Add the cuts of unsigned changes to ``sums``.
 
-    Paid money that the changes only move to another line or year is not cut, since it would then show as a debt.
+    A change may cut one line in order to raise another. Since the increase does not count yet, cutting money that is
+    already paid would show as a debt. So the paid part of a cut is held back, up to the total of the increases.
     """
     increases = (+decided).total()
     for (_, key), cut in (-decided).items():
         if line := sums.get(key):  # a cut on an unknown line only lowers its year's total
             unpaid = max(line["agreed"] + line["moved"] - line["released"] - line["paid"], 0)
-            moved_advance = min(max(cut - unpaid, 0), increases)
-            increases -= moved_advance
-            line["cut"] += cut - moved_advance
+            held_back = min(max(cut - unpaid, 0), increases)
+            increases -= held_back
+            line["cut"] += cut - held_back
 
 
 def _load_remaining_grants(
@@ -205,7 +210,7 @@ def _load_remaining_grants(
 
 
 def may_have_unrecorded_payments(session: Session, initiative: Initiative, balances: Account) -> bool:
-    """Return whether payments may be missing; the office's own statement takes precedence."""
+    """Return whether payments may have been made outside Klubba. It is guessed unless ``payments_missing`` says."""
     if initiative.payments_missing is not None:
         return initiative.payments_missing
     return rules.is_probably_paid_elsewhere(balances, compute_due_now(session, initiative, balances), clock.today())

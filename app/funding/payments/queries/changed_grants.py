@@ -1,4 +1,8 @@
-"""Queries for changes to a grant: the money that a change cannot touch, and cuts that are not yet signed."""
+"""Queries for changes to a grant: the money that a change cannot touch, and cuts that are not yet signed.
+
+A change is a later application that continues an earlier one (``extends_id``), and raises or cuts its budget lines. The
+board decides it, and then a new agreement is signed. A line is a pair: the name of a cost, and a year.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -30,6 +34,7 @@ def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tupl
 
 def map_moved_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return the öre per line that the office has moved and no agreement includes yet."""
+    # The account is expensive, and is not needed unless the office has moved or released money.
     lines = get_account(session, initiative).lines if list_line_changes(session, initiative) else ()
     return {line.key: line.moved for line in lines if line.moved}
 
@@ -58,6 +63,7 @@ def sum_already_returned_by_year(
 def has_offered_change_agreement(session: Session, initiative: Initiative) -> bool:
     """Return whether a change's agreement, with a new budget, is waiting to be signed."""
     changes = agreement_queries.list_changes_under_way(session, initiative.application_ids)
+    # Only a change that was applied for on the short form for changes has a ``topic``.
     agreements = (agreement_queries.find_agreement(session, change.id) for change in changes if change.topic)
     return any(agreement and agreement.state is AgreementState.OFFERED for agreement in agreements)
 

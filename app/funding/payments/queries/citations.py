@@ -41,10 +41,10 @@ def cite_latest(application: Application) -> Citation:
 
 
 def cite_budgets(session: Session, application: Application, years: Iterable[int], day: date) -> list[Citation]:
-    """Cite the budget behind each year's money of a standing initiative: the latest by ``day``, or else the first."""
+    """Cite each year's budget for a standing initiative: its latest version up to ``day``, or else its first."""
     by_year: dict[int, Citation] = {}
     for decision in list_budget_decisions(session, application.id):
-        year = decision.lines[0].year
+        year = decision.lines[0].year  # a budget grants money for one year
         if year not in by_year or clock.local_date(decision.written_at) <= day:
             # ``reasons`` names the budget. The record id is 0, since no § in the application's case decided it.
             by_year[year] = Citation(application.id, decision.reasons, DecisionCited(0, decision.reasons))
@@ -56,13 +56,14 @@ def map_citations(session: Session, payments: Iterable[Payment]) -> dict[int, li
     replaced = memo.memoize(session, "replaced decisions", lambda: _list_replaced(session))
     citations: dict[int, list[Citation]] = {}
     for payment in payments:
-        cited = citations[payment.id] = []
-        for grant in payment.grants:
-            # An imported grant that has become a standing initiative is decided by each year's budget.
+        cited: list[Citation] = []
+        for grant in payment.grants:  # the applications whose decisions fund the payment
+            # Budgets grant a standing initiative (``budgeted_from``) its money on a placeholder (``moved_in``).
             if grant.moved_in and payment.initiative.budgeted_from:
                 cited += cite_budgets(session, grant, (part.year for part in payment.parts), payment.made_on)
             else:
                 cited += _list_in_effect(payment, grant, replaced)
+        citations[payment.id] = cited
     return citations
 
 
@@ -76,6 +77,7 @@ def _list_in_effect(payment: Payment, grant: Application, replaced: Sequence[_Re
         day = payment.paid_on
     history = [row for row in replaced if row.citation.application_id == grant.id]
     replaced_that_day = [row.citation for row in history if row.replaced_on == day]
+    # The decision in effect that evening is the first one that was replaced later, or else the present one.
     at_end_of_day = next((row.citation for row in history if row.replaced_on > day), cite_latest(grant))
     citations = list(dict.fromkeys([*replaced_that_day, at_end_of_day]))
     if len(citations) > 1 and payment.request:

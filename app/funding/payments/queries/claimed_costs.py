@@ -1,7 +1,8 @@
-"""Costs that were disallowed by a repayment claim, as release 1.0.0 did it.
+"""Add the costs that repayment claims from release 1.0.0 disallow to an initiative's account.
 
-Today the office refuses costs line by line when it reviews a report. The old claims name only a year, so their lines
-have to be guessed. They count until the review of a report "takes them over".
+The office disallows costs line by line when it reviews a report. Release 1.0.0 instead stored one disallowed amount for
+each year of a claim (``ClaimYear.disallowed_ore``), so the lines have to be guessed. Such an amount counts until the
+office reviews that year's costs, which "takes it over".
 """
 
 from collections import Counter
@@ -29,6 +30,7 @@ def _build_filter(initiative: Initiative) -> ColumnElement[bool]:
 
 
 def select_whether_any(initiative: Initiative) -> Exists:
+    """Build the SQL condition that the initiative has such an amount, which no review has taken over."""
     return exists().where(_build_filter(initiative), ClaimYear.disallowed_ore > 0)
 
 
@@ -43,10 +45,12 @@ def add_claimed_costs(
     claimed = []
     for claim, claim_year in session.execute(statement.order_by(ClaimYear.id)).all():
         repaid = _sum_repaid_by_line(claim, claim_year.year)
+        # The costs of a voided claim (``struck_on``) count only as far as they have been repaid.
         claimed_ore = 0 if claim.struck_on else claim_year.ore
         ore = count_claimed_cost(claim_year.disallowed_ore or 0, claimed_ore, repaid.total())
         lines = [key for key in paid if key.year == claim_year.year]
-        # The amount fills the lines up to each of these limits in turn, the likeliest guess first.
+        # The amount fills the lines up to each of these limits in turn, the likeliest guess first. The likeliest line
+        # is one on which the owner has repaid money although the report's cost covers it. ``paid`` is net of that.
         limits: list[dict[Line, int]] = [
             {key: min(repaid[key], costs.get_accepted(key) - paid[key]) for key in lines},  # repaid, yet accepted
             {key: min(paid[key] + repaid[key], costs.get_accepted(key)) for key in lines},  # ever paid, and accepted
@@ -74,6 +78,7 @@ def _sum_repaid_by_line(claim: RepaymentClaim, year: int) -> Counter[Line]:
 
 
 def list_not_taken_over(session: Session, initiative: Initiative) -> list[ClaimYear]:
-    """List the claims' years that disallow costs, or are too old to say, and that no review has taken over."""
+    """List the claims' years that may disallow costs, and that no review has taken over."""
+    # A claim from before 1.0.0 has NULL, since it does not say how much of it is for disallowed costs.
     disallows = ClaimYear.disallowed_ore.is_(None) | (ClaimYear.disallowed_ore > 0)
     return list(session.scalars(select(ClaimYear).where(_build_filter(initiative), disallows)))

@@ -1,7 +1,9 @@
 """Read a grant's balance from the ledger, adjusted by its budget lines.
 
-The ledger sums by year, which misses two things that only show line by line: costs beyond a line's budget, which are
-not paid, and "groundless" waivers, whose debt has since been repaid or covered by a larger grant.
+The ledger has one ``Entry`` for each event, such as a reported cost (``Stage.USED``) or a waived debt, with amounts by
+year. That misses two things that only show line by line: costs beyond a line's budget, which are not paid, and
+"groundless" waivers, whose debt has since been repaid or covered by a larger grant. The grant's pages and the finance
+reports add both with ``add_line_facts``.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -35,8 +37,9 @@ def add_line_facts(session: Session, entries: Sequence[Entry], is_wanted: Callab
     pass ``is_wanted`` are adjusted.
     """
     completed = list(entries)
-    waivers = {}
+    waivers = {}  # one entry for each grant and year, as a template for the reversals
     for index, entry in enumerate(entries):
+        # With only one line, the year's total already shows any overspending.
         if entry.stage is Stage.USED and entry.has_several_lines and entry.counts_on(None) and is_wanted(entry):
             overspent = _map_overspent_lines(session, _get_initiative(session, entry), entry.year)
             completed[index] = entry._replace(beyond_lines=sum(overspent.values()), overspent_lines=tuple(overspent))
@@ -53,7 +56,7 @@ def _get_initiative(session: Session, entry: Entry) -> Initiative:
 
 def _map_overspent_lines(session: Session, initiative: Initiative, year: int) -> dict[str, int]:
     """Map the names of a year's lines to the accepted cost beyond their budgets."""
-    if initiative.is_own:
+    if initiative.is_own:  # the association's own project has no granted lines
         return {}
     account = get_account(session, initiative)
     overspent = {}

@@ -3,8 +3,9 @@
 Computing an account is expensive. So the lists over all initiatives first narrow them down in SQL, with
 ``map_possibly_owing``, and compute the accounts of those only.
 
-Costs are disallowed when a report is reviewed. In release 1.0.0 a repayment claim could itself disallow costs. For such
-an "old claim", the office may have to say whether a report that was accepted later includes the same costs.
+Costs are disallowed when a report is reviewed. Release 1.0.0 stored the disallowed amount on the repayment claim. If a
+report was accepted after such an "old claim", the amount is "undecided" until the office says whether the report still
+includes those costs.
 """
 
 from sqlalchemy import Select, exists, extract, func, select, union_all
@@ -54,19 +55,18 @@ def sum_unclaimed(session: Session, initiative: Initiative) -> int:
 def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
     """List each initiative, running or long ended, with the öre that are neither claimed nor waived."""
     candidates = [*queries.list_lowered_initiatives(session), *map_possibly_owing(session)]
-    return [
-        (initiative, ore) for initiative in dict.fromkeys(candidates) if (ore := sum_unclaimed(session, initiative))
-    ]
+    unclaimed = {initiative: sum_unclaimed(session, initiative) for initiative in dict.fromkeys(candidates)}
+    return [(initiative, ore) for initiative, ore in unclaimed.items() if ore]
 
 
 def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
     """List (initiative, report number) where the office must say whether the report includes an old claim's costs."""
-    return [
-        # ``find_governing`` returns the number and the version of the latest accepted report.
-        (initiative, db.require(acceptance.find_governing(get_schedule(session, initiative)))[0])
-        for initiative in map_possibly_owing(session)
-        if queries.get_account(session, initiative).undecided
-    ]
+    undecided = []
+    for initiative in map_possibly_owing(session):
+        if queries.get_account(session, initiative).undecided:
+            latest_accepted_number, _ = db.require(acceptance.find_governing(get_schedule(session, initiative)))
+            undecided.append((initiative, latest_accepted_number))
+    return undecided
 
 
 def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
@@ -80,17 +80,17 @@ def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
 
 
 def list_with_outdated_claim(session: Session) -> list[Initiative]:
-    """List the initiatives with an outdated claim. ``map_possibly_owing`` leaves most ended ones to the settlement."""
+    """List the initiatives with an outdated claim. Most ended ones are left out, for their settlement to handle."""
     return [initiative for initiative in map_possibly_owing(session) if has_outdated_claim(session, initiative)]
 
 
 def list_unreported(session: Session) -> list[tuple[Initiative, int, int]]:
-    """List (initiative, report number, öre) where the final report is waived although money has been paid."""
-    return [
-        (initiative, number, ore)
-        for initiative, number in map_possibly_owing(session).items()
-        if number and (ore := sum_taken(session, initiative))
-    ]
+    """List (initiative, report number, öre) where the owner is excused the final report, but has got money."""
+    unreported = []
+    for initiative, waived_number in map_possibly_owing(session).items():
+        if waived_number and (ore := sum_taken(session, initiative)):
+            unreported.append((initiative, waived_number, ore))
+    return unreported
 
 
 def sum_taken(session: Session, initiative: Initiative) -> int:
@@ -126,14 +126,14 @@ def _select_possibly_owing() -> Statement:
         _select_running_with_disallowed_costs(),
         _select_paid_beyond_final_report(),
         select(ProgressReport.initiative_id).join(ReportVersion).join(CorrectedYear),  # a corrected report
-        select(Payment.initiative_id).where(
+        select(Payment.initiative_id).where(  # payments without a final report
             Payment.initiative_id.in_(select(ProgressReport.initiative_id).where(is_waived_final))
         ),
     )
     waived_number = (
         select(func.max(ProgressReport.number))
         .where(is_waived_final, ProgressReport.initiative_id == Initiative.id)
-        .where(ProgressReport.ends_on >= Initiative.ends_on)
+        .where(ProgressReport.ends_on >= Initiative.ends_on)  # an extension makes an earlier final report obsolete
         .scalar_subquery()
     )
     return (
@@ -178,7 +178,7 @@ def _select_paid_beyond_final_report() -> Select[int]:
         .correlate_except(DisallowedCost)
         .scalar_subquery()
     )
-    is_covered = exists().where(
+    is_covered = exists().where(  # a report stores each line's cost as a ``Figure``, under the line's name
         Figure.batch_id == ReportVersion.batch_id,
         Figure.measure == Measure.USED,
         Figure.breakdown == paid.c.text,

@@ -1,6 +1,7 @@
 """Queries for an initiative's stored money entries: payments, payment lists, moves, releases, waivers and claims.
 
-A wrong entry is never deleted. It is voided, which sets ``struck_on``.
+A move shifts money between budget lines, and a release gives it back to the funding budget. A payment list is a batch
+of approved payments for the accounting firm. A wrong entry is never deleted. It is voided, which sets ``struck_on``.
 """
 
 from collections.abc import Sequence
@@ -21,13 +22,14 @@ from app.kernel.database.prepared import Statement, execute, prepared
 
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
-    """List initiatives whose earlier payments are not entered, except finished imports."""
+    """List the initiatives for which the office must enter the payments from before an import or an upgrade."""
     return execute(session, _select_payments_missing()).scalars().all()
 
 
 @prepared
 def _select_payments_missing() -> Statement:
-    is_finished_import = Initiative.moved_in & Initiative.state.in_(FINISHED_STATES)  # its own page still says so
+    # ``moved_in`` means imported. A finished import is not worth a task, though its own page shows the warning.
+    is_finished_import = Initiative.moved_in & Initiative.state.in_(FINISHED_STATES)
     return (
         select(Initiative)
         .where(Initiative.payments_missing.is_(True), ~is_finished_import)
@@ -134,7 +136,7 @@ def list_outstanding_claims(session: Session, initiative: Initiative | None = No
     statement = _select_claims()
     if initiative:
         statement = statement.where(models.RepaymentClaim.initiative_id == initiative.id)
-    key = f"claims {initiative and initiative.id}"
+    key = f"claims {initiative.id if initiative else None}"
     claims = memo.memoize(session, key, lambda: execute(session, statement).scalars().all())
     return [claim for claim in claims if claim.outstanding]
 
@@ -150,7 +152,7 @@ def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple
     last_signed_day = grant_queries.get_last_signed_move_day(initiative)
     changes = list_line_changes(session, initiative)
     for payment in list_payments(session, initiative):
-        if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID}:
+        if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID}:  # the two kinds that the office types in
             entries["betalning", payment.id] = payment
     for change in changes:
         # A release has no target line, and can be voided. A move stays once a signed agreement includes it.
@@ -164,6 +166,6 @@ def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple
 
 
 def get_association_giro(session: Session) -> str:
-    """Return the bank account that the association named in its latest claim."""
+    """Return the association's own bank account, as it was given in the latest claim that has one, or ""."""
     latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
     return session.scalar(latest.where(models.RepaymentClaim.giro != "")) or ""

@@ -1,6 +1,8 @@
 """Find the people who have handled a payment request, and those who may check or approve it next.
 
 Every payment takes two people, and neither may be on the side of the initiative's owner or recused in its case.
+``REVIEW_STEP`` maps each state in which a request can be reviewed to the next step: check, approve or reconfirm. In
+other states most facts are not needed, and are left empty.
 """
 
 from collections.abc import Callable
@@ -29,15 +31,15 @@ def load_participants(session: Session, payment_request: PaymentRequest, person_
     owner_writers = writers & owner_side_ids
     # People who issued or changed such a writer's login could have written the request in her name.
     handlers = find_handlers(session, owner_writers) if owner_writers else {}
-    helpers = frozenset[int]().union(*handlers.values())
+    login_handlers = frozenset[int]().union(*handlers.values())
     recused = _get_recused_ids(session, payment_request)
     return RequestParticipants(
-        person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers, recused
+        person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, login_handlers, recused
     )
 
 
 def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
-    """Return who is recused in the case of the initiative, or of a change to it, while a step awaits."""
+    """Return the ids of the people who are recused in the case of the initiative, or of a change to it."""
     if payment_request.state not in domain.REVIEW_STEP:
         return frozenset()
     initiative = payment_request.initiative
@@ -63,6 +65,7 @@ def list_next_approvers(session: Session, payment_request: PaymentRequest) -> li
     """List who should check or approve next: the office, or else the chairs."""
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
     step = domain.REVIEW_STEP[payment_request.state]
+    # A person who wrote the request may check it, but not approve it.
     writers = _get_writer_ids(session, payment_request) if step is not domain.RequestEvent.CHECK else frozenset()
     recused = _get_recused_ids(session, payment_request)
 
@@ -82,7 +85,7 @@ def list_void_confirmers(session: Session, payment: Payment) -> list[SeatRow]:
 
 
 def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool]) -> list[SeatRow]:
-    """List the confirmed, eligible office staff; if there are none, such board chairs."""
+    """List the eligible office staff whose login is confirmed. If there are none, list such chairs and vice chairs."""
     confirmed_ids = {row.person_id for row in list_approvers(session) if row.is_established}
 
     def filter_seats(seats: list[SeatRow]) -> list[SeatRow]:

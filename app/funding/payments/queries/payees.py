@@ -1,5 +1,7 @@
 """The parties that an initiative's money is paid to, and their known bank accounts (``giro``).
 
+They are used to fill in a new payment request, and to recognise an account that is new. The payee is the initiative's
+owner, unless the request is another party's invoice (``is_other_party``).
 A request's ``account_holder`` is the office's correction, if the account belongs to another party than its ``payee``.
 ``is_account_in_doubt`` marks a request from an earlier release, which named the owner as the payee of every invoice.
 """
@@ -60,19 +62,24 @@ def load_payee(session: Session, initiative: Initiative, name: str = "") -> Paye
     approved = _list_approved_to(session, initiative, name)
     giros = [request.giro for request in approved]
     trusted = [request.giro for request in approved if request.is_other_party or request.written_by_id in owner_side]
-    numbers = [request.organisation_number for request in approved if request.is_other_party and request.payee == name]
+    organisation_numbers = [
+        request.organisation_number for request in approved if request.is_other_party and request.payee == name
+    ]
     agreed_signatories = []
     for grant in reversed(grant_queries.list_grants(session, initiative)):
         if grant.application.organisation == name:
             answers = applications.get_answers(session, grant.application.id).get("organisation", {})
+            # An application has one answer for each kind of account. A request stores both as "Bankgiro 670-6600".
             stated_giros = [f"{kind} {answers[kind.lower()]}" for kind in GIROS if answers.get(kind.lower())]
             giros += stated_giros
             trusted += stated_giros
             agreed_signatories.append(grant.agreement.owner_signatory)
-            numbers.append(answers.get("organisation_number") or "")
-    proposed = _get_first(giros if len(set(giros)) == 1 else trusted)
+            organisation_numbers.append(answers.get("organisation_number") or "")
+    has_one_account = len(set(giros)) == 1
+    proposed = _get_first(giros if has_one_account else trusted)
     signatories = [request.signatory for request in approved if request.giro == proposed]
-    return Payee(name, _get_first(numbers), tuple(giros), proposed, _get_first(signatories + agreed_signatories))
+    signatory = _get_first(signatories + agreed_signatories)
+    return Payee(name, _get_first(organisation_numbers), tuple(giros), proposed, signatory)
 
 
 def _get_first(texts: list[str]) -> str:

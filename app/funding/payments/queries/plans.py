@@ -15,11 +15,11 @@ from app.kernel.core import clock
 
 
 def list_agreed_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
-    generated = map_imported_payments(session, initiative.first_application)
+    generated = map_imported_payments(session, initiative.first_application)  # öre by due day
     agreements = grant_queries.list_signed_agreements(session, initiative) if generated else ()
     for agreement in agreements:
-        # An agreement that ``restates`` replaces the earlier plan. If a person has saved its plan
-        # (``payments_chosen``), all payments after its signing count as agreed.
+        # A later agreement can replace the whole plan (``restates``). If a person has saved that plan, and not just
+        # left Klubba's proposal, all payments after the signing count as agreed.
         if agreement.restates and agreement.payments_chosen and agreement.signed_on:
             generated = {day: ore for day, ore in generated.items() if day <= agreement.signed_on}
     return remove_generated_payments(grant_queries.list_planned_payments(session, initiative), generated)

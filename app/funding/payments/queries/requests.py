@@ -1,4 +1,9 @@
-"""Queries for payment requests (rekvisitioner): find them, sum the money that they reserve, and list their errors."""
+"""Queries for payment requests (rekvisitioner): find them, sum the money that they reserve, and list their errors.
+
+A request is written by the initiative's owner or the office, sent, checked, approved and paid. Between sending and
+approval it reserves its amounts, so that two requests cannot ask for the same money. Its payee is the owner, unless it
+is another party's invoice (``is_other_party``).
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 
@@ -29,6 +34,7 @@ from app.kernel.text.swedish import format_day
 
 def build_confidential_filter() -> ColumnElement[bool]:
     """Build the SQL condition for requests with a confidential case or record (rule O3)."""
+    # A request's document has one version for each time it was frozen. A secret record of any version covers them all.
     documents = select(FileVersion.document_id).join(RecordFile).where(secrecy.is_secret(RecordFile.record_id))
     frozen = aliased(FileVersion)
     versions = select(frozen.id).where(frozen.document_id.in_(documents))
@@ -68,8 +74,8 @@ def find_open_request(session: Session, initiative: Initiative, payee: str = "")
 def map_reserved(session: Session, initiative: Initiative, before: PaymentRequest | None = None) -> dict[Key, int]:
     """Sum the requests that await approval, by line.
 
-    With ``before``, only those sent before that request count. If the grant is cut, the first request can then still be
-    paid.
+    With ``before``, only the requests that were sent before that one count. Otherwise two requests that no longer both
+    fit, after a cut in the grant, would block each other.
     """
     waiting = [request for request in list_requests(session, initiative) if request.state in domain.WITH_ASSOCIATION]
     waiting.sort(key=lambda request: (request.sent_on, request.number))
@@ -97,6 +103,7 @@ def check_amounts(
     errors = rules.check_payable(_reserve(balances, reserved), amounts)
     if not reserved or not amounts:
         return errors
+    # Add to each error that other requests have reserved money, since the limit would otherwise look too low.
     total = format_kronor(sum(reserved.values()))
     return [
         DomainError("payment.reserved", field=error.field, reason=format_error(error), amount=total) for error in errors
@@ -123,7 +130,7 @@ def check_overdue_reports(session: Session, initiative: Initiative) -> list[Doma
     return [
         DomainError(
             "payment.report_due",
-            report=f"{report.name.lower()}en",
+            report=f"{report.name.lower()}en",  # the definite form, as in "slutrapporten"
             day=format_day(report.deadline),
             number=report.number,
         )
@@ -134,8 +141,8 @@ def check_overdue_reports(session: Session, initiative: Initiative) -> list[Doma
 def check_costs_decided(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
     """Return an error while it is unknown whether the latest accepted report includes some disallowed costs.
 
-    ``balances.undecided`` is their amount. They were disallowed by a repayment claim, and not in a report's review, so
-    the office must say whether the report includes them.
+    ``balances.undecided`` is their amount. Release 1.0.0 stored them on a repayment claim, not on a report. The owner
+    may have left them out of a later report, and deducting them again would be wrong, so the office must say.
     """
     if not balances.undecided:
         return []
@@ -159,7 +166,7 @@ def check_request(session: Session, payment_request: PaymentRequest) -> list[Dom
     """Return the errors of an unpaid request against today's balances and owner."""
     initiative = payment_request.initiative
     balances = get_account(session, initiative)
-    if payment_request.state is RequestState.APPROVED:
+    if payment_request.state is RequestState.APPROVED:  # the balances already include its own amounts
         return rules.check_payable(balances.without_approved(payment_request.amounts), payment_request.amounts)
     is_former_owners = not payment_request.is_other_party and payment_request.payee != initiative.owner
     if payment_request.state in domain.WITH_OWNER and is_former_owners:

@@ -1,4 +1,8 @@
-"""Which initiatives are settled, and which await it."""
+"""Find the initiatives that are settled, and those that await settlement (slutreglering).
+
+The office settles an initiative's money against one accepted version of its final report. A corrected report is a new
+version, and needs a new settlement.
+"""
 
 from datetime import date
 
@@ -38,17 +42,18 @@ def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, boo
 def _select_ending() -> Statement:
     """Select grants with an accepted final report that are unsettled or unfinished."""
     later = aliased(ReportVersion)
+    is_latest_version = ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id)
     settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
     return (
         select(Initiative, ReportVersion.id, settled)
         .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
         .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
         .where(
-            Initiative.application_id.is_not(None),
+            Initiative.application_id.is_not(None),  # the association's own projects have no grant to settle
             ProgressReport.final,
-            ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
+            ProgressReport.ends_on >= Initiative.ends_on,  # an extension makes an earlier final report obsolete
             ReportVersion.accepted_at.is_not(None),
-            ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id),
+            is_latest_version,
             ~settled | Initiative.state.not_in(sorted(FINISHED_STATES)),
         )
         .order_by(ReportVersion.id)

@@ -1,4 +1,8 @@
-"""Grants and payments summed by year."""
+"""Sum grants and payments by year, for one initiative's page and for the year's summary of all grants.
+
+The granted, returned and paid totals come from the ledger, where a grant is an "activity". The approved and remaining
+amounts come from the initiative's account, which exists once an agreement is signed.
+"""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -17,17 +21,19 @@ from app.kernel.core import clock
 
 def list_year_accounts(session: Session, initiative: Initiative, balances: Account) -> list[YearAccount]:
     """Return an initiative's money year by year."""
-    ledger, activity = read_initiative(session, initiative, reports=True), build_initiative_activity(initiative)
+    ledger = read_initiative(session, initiative, reports=True)
+    activity = build_initiative_activity(initiative)
     years = sorted({*balances.years, *ledger.by_year(Measure.GRANTED)})
     return [summarize_year(ledger, activity, year, balances.list_year_lines(year)) for year in years]
 
 
 def list_accounts_for_year(session: Session, year: int) -> list[tuple[Application, str, YearAccount]]:
     """List (first application, owner, sums) for each activity with money for a year."""
-    ledger, rows = read_grants(session, [year]), []
+    ledger = read_grants(session, [year])
+    rows = []
     for activity in ledger.list_activities(year, [Measure.GRANTED, Measure.PAID_FOR_YEAR]):
         application = session.get_one(Application, activity.application_id)
-        initiative = session.get(Initiative, activity.initiative_id or 0)
+        initiative = session.get(Initiative, activity.initiative_id or 0)  # None until the agreement is signed
         lines = get_account(session, initiative).list_year_lines(year) if initiative else []
         owner = initiative.owner if initiative else application.organisation
         if lines or ledger.total(Measure.GRANTED, year, activity):

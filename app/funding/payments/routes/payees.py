@@ -1,4 +1,4 @@
-"""Pages that name a party: the payee of a new request, and the holder of an account."""
+"""Pages for choosing a party other than the initiative's owner: as a request's payee, or as a bank account's owner."""
 
 from flask import Blueprint, abort
 
@@ -17,7 +17,7 @@ pages = Blueprint("payees", __name__, url_prefix="/insatser/<int:initiative_id>"
 @pages.route("/rekvirera/mottagare", methods=GET_POST)
 @requires(WRITE_REQUEST)
 def choose(initiative_id: int) -> ViewResponse:
-    """Choose the payee before the request's form, so that the form never holds another party's account."""
+    """Ask for the payee first, so that the request's form is filled in with that party's bank account."""
     session, actor = db.session(), require_actor()
     initiative = initiatives.get_permitted_grant(session, actor, initiative_id, WRITE_REQUEST)
     if not routes.can_write_request(session, actor, initiative):
@@ -32,7 +32,7 @@ def choose(initiative_id: int) -> ViewResponse:
 @pages.route("/rekvisitioner/<int:number>/konto", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def account_holder(initiative_id: int, number: int) -> ViewResponse:
-    """State which party a request's account belongs to."""
+    """Let the office record which party a request's bank account (``giro``) belongs to, if that is in doubt."""
     session = db.session()
     initiative = initiatives.get_permitted_grant(session, require_actor(), initiative_id, HANDLE_MONEY)
     row = queries.get_request(session, initiative, number)
@@ -41,6 +41,6 @@ def account_holder(initiative_id: int, number: int) -> ViewResponse:
     if form.run_on_submit(record_account_holder, row=row, name=form.chosen_name):
         message = "Kontoinnehavaren är registrerad."
         return flash_and_redirect(message, "requisitions.show", initiative_id=initiative_id, number=number)
-    form.version.data = row.version_id
+    form.version.data = row.version_id  # so that the form can be submitted again after an edit conflict
     affected = [request for request in queries.list_requests(session, initiative) if request.giro == row.giro]
     return form.render("funding/payments/account_holder.html", initiative=initiative, row=row, affected=affected)

@@ -1,4 +1,4 @@
-"""Update an initiative's money when the office has stated which reported costs it refuses."""
+"""Update an initiative's money when the office, reviewing a report, has stated which costs it disallows."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ if TYPE_CHECKING:
 def take_over_claimed_costs(session: Session, actor: Actor, initiative: Initiative, years: Collection[int]) -> None:
     """Log the office's review of these years' costs, and let it replace what old repayment claims say about them.
 
-    In release 1.0.0 the office disallowed costs in a repayment claim, not in the review of a report. Such costs count
-    until ``taken_over_on`` is set.
+    Release 1.0.0 stored disallowed costs on a repayment claim, as one amount for each year. Such an amount counts until
+    its ``taken_over_on`` is set here. Otherwise the same costs would be deducted twice.
     """
     queries.lock_initiative(session, initiative)
-    for part in claimed_costs.list_not_taken_over(session, initiative):
-        if part.year in years:
-            part.taken_over_on = clock.today()
+    for claim_year in claimed_costs.list_not_taken_over(session, initiative):
+        if claim_year.year in years:
+            claim_year.taken_over_on = clock.today()
     log_text = f"tog ställning till de redovisade kostnaderna för {join_words(map(str, sorted(years)))}"
     services.record_account_change(session, actor, initiative, "costs_stated", log_text)

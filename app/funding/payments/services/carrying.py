@@ -1,4 +1,8 @@
-"""Carry unused money over New Year, as an extension has decided, once the year's report is accepted."""
+"""Carry an initiative's unused money to the next year, where the board's decision on an extension says so.
+
+The amount is known only when a report for the whole year is accepted, and a corrected report can change it. A stored
+``CarryOver`` is never edited: each run adds rows for the difference, so running it again is safe.
+"""
 
 from __future__ import annotations
 
@@ -34,10 +38,12 @@ def carry_unused_money(session: Session, actor: Actor, initiative: Initiative) -
         if not changes:
             continue
         today = clock.today()
-        days = {"applies_on": max(date(year, 12, 31), extension.decided_on or today), "made_on": today}
+        # The money moves at the end of its year, or on the day of the decision if that is later.
+        dates = {"applies_on": max(date(year, 12, 31), extension.decided_on or today), "made_on": today}
         for key, ore in changes.items():
-            session.add(CarryOver(application_id=extension.id, text=key.text, year=year, ore=ore, **days))
-        if parts := rules.compute_following_advances(queries.get_account(session, initiative), changes, extension.id):
+            session.add(CarryOver(application_id=extension.id, text=key.text, year=year, ore=ore, **dates))
+        account = queries.get_account(session, initiative)  # with the new carry-overs
+        if parts := rules.compute_following_advances(account, changes, extension.id):
             note = "Oförbrukade medel enligt beslutet om förlängning"
             services.add_payment(session, actor, initiative, PaymentKind.REBOOKED, parts, paid_on=today, note=note)
         total = sum(row.ore for row in list_carry_overs(session, initiative) if row.year == year)
@@ -49,6 +55,7 @@ def _compute_changes(session: Session, initiative: Initiative, year: int) -> dic
     costs = load_reported_costs(session, initiative, always=True)
     account = queries.get_account(session, initiative)
     carried = sum_by_key((row.key, row.ore) for row in list_carry_overs(session, initiative) if row.year == year)
+    # Nothing should be carried unless the whole year is reported and the initiative continues after it.
     unused = {}
     if costs.covers(year) and year < initiative.ends_on.year:
         claimed = sum(claim.years.get(year, 0) for claim in list_open_claims(session, initiative))

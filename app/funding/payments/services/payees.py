@@ -17,11 +17,12 @@ _record_audit = audit_log.Recorder("payment_request")
 
 
 def record_account_holder(session: Session, *, actor: Actor, row: PaymentRequest, version: int, name: str) -> None:
-    """Record the holder on the payee's requests with this account. Their frozen documents stay as they are."""
+    """Record that the account (``giro``) of ``row`` belongs to ``name``, on all the payee's requests that have it."""
     lock_request(session, row, version)
     holder = resolve_payee_name(session, row.initiative, name)
     for request in queries.list_requests(session, row.initiative):
         if (request.payee, request.giro) == (row.payee, row.giro):
             request.is_account_in_doubt = False
+            # An approved request's payee cannot change, so another party is stored beside it.
             request.account_holder = None if holder == request.payee else holder
             _record_audit(session, actor, request, "holder", f"registrerade att {row.giro.lower()} tillhör {holder}")

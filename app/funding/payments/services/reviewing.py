@@ -1,7 +1,8 @@
 """The confirmations that the checker and the approver of a payment request must give.
 
 Each confirms that the conditions of the grant's decisions allow the payment, and the request stores which decisions
-those were. A request for a later year's money ("early money") also needs a reason.
+those were. A request for a later year's money ("early money") also needs a reason. If a decision gains a condition
+between approval and payment, an approver must confirm the conditions again.
 """
 
 from collections.abc import Sequence
@@ -25,7 +26,7 @@ def compute_conditions_version(conditions: Sequence[DecidedConditions]) -> int:
 
 
 def confirm_as_shown(session: Session, row: PaymentRequest, early_reason: str = "") -> Review:
-    """Return the review of someone who confirms the conditions that are in effect now."""
+    """Build a review that confirms the present conditions without a form, as the demo data and the tests need."""
     conditions = list_conditions_in_effect(session, row.initiative.application_ids)
     return Review(compute_conditions_version(conditions), early_reason)
 
@@ -35,7 +36,7 @@ def name_latest_review(row: PaymentRequest) -> str:
 
 
 def get_confirmed_ids(row: PaymentRequest) -> list[int]:
-    """Return the decisions whose conditions the latest reviewer confirmed."""
+    """Return the ids of the decisions whose conditions the latest reviewer confirmed."""
     if row.approved_by_id:
         return row.reconfirmed_conditions or row.approved_conditions or []
     return row.checked_conditions or []
@@ -93,6 +94,7 @@ def accept_review(session: Session, row: PaymentRequest, review: Review | None) 
 
 
 def _confirm_conditions(session: Session, row: PaymentRequest, review: Review) -> list[int] | None:
+    """Require that the present conditions are confirmed. Return their decisions' ids, or None if there are none."""
     conditions = list_conditions_in_effect(session, row.initiative.application_ids)
     if conditions and review.conditions_version is None:
         raise DomainError("payment.conditions", field="conditions_confirmed")

@@ -29,7 +29,8 @@ if TYPE_CHECKING:
 def lower_groundless_waivers(session: Session, initiative: Initiative) -> None:
     """Void the amounts that are waived beyond each line's debt.
 
-    Call it after a decision, and also before a decision or a report, since a repayment may have removed the debt.
+    Call it after a decision, which may have granted the excess. Call it also before a decision or a report is recorded:
+    a repayment may have removed the debt, and the waiver must not cover a new one.
     """
     if not queries.list_waivers(session, initiative):
         return
@@ -41,13 +42,13 @@ def lower_waivers(session: Session, initiative: Initiative, amounts: Mapping[Key
     """Void this much of each line's waivers, the latest first, and e-mail the owner."""
     if not amounts:
         return
-    groundless = Counter(amounts)
-    ore = groundless.total()
+    remaining = Counter(amounts)
+    ore = remaining.total()
     for waiver in reversed(queries.list_waivers(session, initiative)):
-        overlap = min(groundless[waiver.key], waiver.ore)
+        overlap = min(remaining[waiver.key], waiver.ore)
         if waiver.struck_on or not overlap:
             continue
-        groundless[waiver.key] -= overlap
+        remaining[waiver.key] -= overlap
         waiver.struck_on = clock.today()
         if overlap < waiver.ore:  # a waiver is voided whole, so the remainder becomes a new one
             session.add(
@@ -68,7 +69,7 @@ def lower_waivers(session: Session, initiative: Initiative, amounts: Mapping[Key
 
 
 def require_ground_for_waivers(session: Session, initiative: Initiative) -> None:
-    """Refuse a statement about costs that leaves a waiver without its debt."""
+    """Refuse a review of costs that removes a waived debt. The office must void that waiver first."""
     queries.lock_initiative(session, initiative)
     for key, ore in debts.map_groundless_waivers(session, initiative).items():
         raise DomainError("payment.waiver_groundless", line=key, amount=format_kronor(ore))
