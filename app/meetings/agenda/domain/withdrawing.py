@@ -5,13 +5,17 @@ from enum import StrEnum
 from typing import Any
 
 
-class Standing(StrEnum):
+class AnnexStatus(StrEnum):
     CURRENT = "current"
     REPLACED = "replaced"  # by a newer version of the same document
     REMOVED = "removed"
 
 
-STANDING_WORDS = {Standing.CURRENT: "på dagordningen", Standing.REPLACED: "utbytt", Standing.REMOVED: "borttagen"}
+STATUS_WORDS = {
+    AnnexStatus.CURRENT: "på dagordningen",
+    AnnexStatus.REPLACED: "utbytt",
+    AnnexStatus.REMOVED: "borttagen",
+}
 
 
 def hide_withdrawn_titles(context: Mapping[str, Any], numbers: Collection[int]) -> dict[str, Any]:

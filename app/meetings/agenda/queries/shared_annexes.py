@@ -15,7 +15,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import AGENDA_OPEN, is_agenda_shared
-from app.meetings.agenda.domain.withdrawing import Standing
+from app.meetings.agenda.domain.withdrawing import AnnexStatus
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons, WithdrawnAnnex
 from app.meetings.agenda.queries.agenda import list_annexes
 from app.meetings.agenda.queries.meetings import AnnexRow, list_meetings_where
@@ -29,14 +29,14 @@ class SharedAnnex(NamedTuple):
     """A file as it was last shared. ``row.is_withdrawn`` is also set for a removed annex whose file is secret."""
 
     row: AnnexRow
-    standing: Standing
+    status: AnnexStatus
     versions: tuple[int, ...]  # the versions of the summons that list it
     is_in_newest: bool  # the newest version lists it
 
     @property
     def is_left_readable(self) -> bool:
         """Whether the annex is off the agenda but can still be read."""
-        return self.standing is not Standing.CURRENT and not self.row.is_withdrawn
+        return self.status is not AnnexStatus.CURRENT and not self.row.is_withdrawn
 
     @property
     def version_words(self) -> str:
@@ -71,15 +71,15 @@ def list_shared_annexes(session: Session, meeting: Meeting, *, leaving: Collecti
     shared = []
     for file_id, row in rows_by_file.items():
         if file_id in on_agenda:
-            standing = Standing.CURRENT
+            status = AnnexStatus.CURRENT
         elif document_ids[file_id] in documents_on_agenda:
-            standing = Standing.REPLACED
+            status = AnnexStatus.REPLACED
         else:
-            standing = Standing.REMOVED
+            status = AnnexStatus.REMOVED
         versions = tuple(versions_by_file.get(file_id, ()))
         is_in_newest = bool(versions) and versions[-1] == sent_versions[-1]
         if row.sha256 != ERASED_SHA256:
-            shared.append(SharedAnnex(row, standing, versions, is_in_newest))
+            shared.append(SharedAnnex(row, status, versions, is_in_newest))
     return sorted(shared, key=lambda annex: (annex.row.number, annex.row.file_version_id))
 
 

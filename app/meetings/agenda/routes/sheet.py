@@ -25,7 +25,7 @@ from app.meetings.agenda import domain, forms, queries, services
 from app.meetings.agenda.domain import PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS, compute_overrun_minutes
 from app.meetings.agenda.domain.offers import OfferButton
-from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
+from app.meetings.agenda.domain.withdrawing import STATUS_WORDS
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import answers, earlier, sending
@@ -106,7 +106,7 @@ def render_sheet(
         link_notes=list_open(session, f"summons:{meeting.id}", linking.list_link_notes(session, meeting, items)),
         left_annexes=[annex for annex in list_shared_annexes(session, meeting) if annex.is_left_readable],
         differences=earlier.list_differences(session, items),
-        standings=STANDING_WORDS,
+        status_words=STATUS_WORDS,
         exposures=_list_readers_if_marked(stored_item) if stored_item else (),
         doubtful_ids={item.id for item in facts.items if journey.has_open_doubt(facts, item)},
         waiting=planning.list_waiting_rows(session, meeting),

@@ -8,7 +8,7 @@ from app.documents.secrecy.queries import map_kept_marks
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
-from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
+from app.meetings.agenda.domain.withdrawing import STATUS_WORDS
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
 from app.meetings.agenda.routes import get_authorized_meeting, pages
@@ -29,7 +29,7 @@ def shared_annexes(day: date) -> ViewResponse:
         annexes=annexes,
         kept_marks=map_kept_marks(db.session(), [annex.row.file_version_id for annex in annexes]),
         withdrawn_ids=list_withdrawn_file_ids(db.session(), meeting.id),
-        standings=STANDING_WORDS,
+        status_words=STATUS_WORDS,
     )
 
 

@@ -22,7 +22,7 @@ from app.kernel.database import audit_log, db, secrecy
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState, is_agenda_shared
-from app.meetings.agenda.domain.withdrawing import STANDING_WORDS, Standing
+from app.meetings.agenda.domain.withdrawing import STATUS_WORDS, AnnexStatus
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, WithdrawnAnnex
 from app.meetings.agenda.queries import agenda, by_link, shared_annexes
 from app.meetings.agenda.queries.shared_annexes import SharedAnnex
@@ -117,7 +117,7 @@ def _iter_shared_exposures(session: Session, meeting: Meeting, rows: Rows) -> It
     readable = [annex for annex in shared if annex.is_among(rows) and not annex.row.is_withdrawn]
     current_annexes = []
     for annex in readable:
-        if annex.standing is Standing.CURRENT:
+        if annex.status is AnnexStatus.CURRENT:
             current_annexes.append(annex)
         else:
             yield _build_former_annex_exposure(session, meeting, annex)
@@ -159,7 +159,7 @@ def _build_former_annex_exposure(session: Session, meeting: Meeting, annex: Shar
     sentences = [f"{_BOARD} kan fortfarande läsa den efter inloggning, {places}."]
     sentences += _describe_access_without_login(session, meeting, [annex], ())
     withdrawal = _build_withdrawal(meeting, annex, f"Återkalla bilaga {row.number}")
-    state = f" ({STANDING_WORDS[annex.standing]})" if annex.standing is Standing.REPLACED else ""
+    state = f" ({STATUS_WORDS[annex.status]})" if annex.status is AnnexStatus.REPLACED else ""
     what = f"Bilaga {row.number}, {row.title}{state}, till {_name_meeting(meeting)}"
     return Exposure(what, " ".join(sentences), withdrawal, _PAGE, {"day": meeting.day})
 
@@ -168,7 +168,7 @@ def _build_withdrawal(meeting: Meeting, annex: SharedAnnex, label: str) -> Withd
     """Build the offer to withdraw an annex. It is advised only for a removed one: a replacement may still be unsent."""
     file_id = annex.row.file_version_id
     run = partial(set_withdrawn, meeting=meeting, file_id=file_id, withdrawn=True)
-    return Withdrawal(_build_key(meeting, file_id), label, annex.standing is Standing.REMOVED, run)
+    return Withdrawal(_build_key(meeting, file_id), label, annex.status is AnnexStatus.REMOVED, run)
 
 
 def _build_key(meeting: Meeting, file_id: int | str) -> str:
