@@ -1,7 +1,8 @@
 """Find the parts of a summons that the office should check before sending it. Pure.
 
-These are the default proposals that Klubba wrote for the standing items, and att-satser (proposed clauses) that are
-typed as whole sentences and so read badly after the word "att".
+Klubba assumes some wordings, and asks about them on the page where the summons is sent. They are the convener, and the
+default proposals of the standing items that every meeting has, such as approving the agenda. It also warns of
+att-satser (proposed clauses) that are typed as whole sentences, and so read badly after the word "att".
 """
 
 from collections.abc import Mapping, Sequence
@@ -15,7 +16,7 @@ Item = Mapping[str, Any]
 """An item in a summons's template context. "att" has its clauses, and "fast" its ``StandingPart``."""
 
 STANDING_WORDINGS = "\n".join(clause for part in StandingPart for clause in agenda.default_proposal(part, ""))
-"""The default proposals as one text, which the office confirms. Without dates, that also holds for later meetings."""
+"""The default proposals as the office confirms them: without dates, so that it also holds for later meetings."""
 
 
 def build_convener_key(body_id: int) -> str:

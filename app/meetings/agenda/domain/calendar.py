@@ -17,7 +17,7 @@ class CalendarEntry(NamedTuple):
     note: str
     tag: tuple[str, str]  # the status mark and its label
     is_coming: bool
-    is_finished: bool
+    is_finished: bool  # a past meeting is unfinished while work remains, such as its minutes
     is_summoned: bool
 
 

@@ -33,23 +33,23 @@ class Occasion:
     is_cancelled: bool
 
     def as_time(self) -> dict[str, str]:
-        """Return the occasion under the keys of a summons context."""
+        """Return the time and place as a summons stores them, under "tid" in its template data."""
         return {"dag": self.day, "klockslag": self.hours, "plats": self.place, "lank": self.link}
 
     def as_seen_by(self, audience: Audience) -> "Occasion":
         """Return a copy with only the fields that concern an audience, so that two occasions can be compared."""
         if self.is_cancelled:
-            return Occasion("", "", "", "", is_remote=False, is_cancelled=True)
+            return Occasion("", "", "", "", is_remote=False, is_cancelled=True)  # the time and place do not matter
         if audience is Audience.SUMMONED:
             return self
-        if audience is Audience.APPLICANTS:
+        if audience is Audience.APPLICANTS:  # they are given only the day
             return replace(self, hours="", place="", link="", is_remote=False)
-        return replace(self, link="")
+        return replace(self, link="")  # a public notice has no link
 
 
 @dataclass(frozen=True, slots=True)
 class Recipient:
-    """A person or notice board that has been given a meeting's day. Unless e-mailed, it is notified by the office."""
+    """A person or notice board that has been given a meeting's day. Without e-mail, the office must notify it."""
 
     audience: Audience
     name: str

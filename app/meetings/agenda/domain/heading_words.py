@@ -1,12 +1,15 @@
 """Guess from an agenda item's Swedish heading which kind it has, and whether it is a standing item. Pure.
 
-The heading is casefolded and matched against tables of common phrasings. The first match wins.
+This is used when the office pastes or types headings. A standing item is one that most meetings have, such as the
+opening or the choice of attesters. The heading is casefolded and matched against tables of common phrasings. The first
+match wins.
 """
 
 import re
 
 from app.meetings.agenda.domain.agenda import MEETING_WORD, ItemKind, StandingPart, is_closing_heading
 
+# "Approval of …" and its synonyms. MEETING_WORD matches the words for a meeting, such as "styrelsemötet".
 _APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |beslut om |(?:godkänna|fastställa) )"
 _STANDING_PHRASES = {
     StandingPart.OPENING: (
@@ -31,9 +34,10 @@ _STANDING_PHRASES = {
     StandingPart.OTHER_QUESTIONS: r"(?:eventuella |ev\. )?övriga frågor|(?:övriga ärenden|övrigt)(?=$| \()",
 }
 _OPENING_PARTS = {StandingPart.OPENING, StandingPart.AGENDA, StandingPart.ATTESTERS}
+# The roll call, a welcome and the like, which can share a heading with one of the opening parts.
 _FORMALITY = re.compile(r"upprop|närvaro|välkom|inledning|presentation|anmälan av övriga frågor")
-_KIND_PHRASES = {  # the first match wins
-    ItemKind.ELECTION: (
+_KIND_PHRASES = {
+    ItemKind.ELECTION: (  # "val av" a supplier, a bank, a system or premises is not an election
         r"^(?:eventuella |ev\.? )?(?:fyllnads|om|ny|in)?val"
         r"(?:$|ärenden?$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)"
     ),
@@ -65,7 +69,7 @@ def read_standing_part(heading: str) -> tuple[StandingPart, bool]:
     second_half = re.split(" och | samt ", words, maxsplit=1)[-1]
     part, is_whole_half = _match_standing_phrase(second_half)
     if is_whole_half and part in _OPENING_PARTS:
-        return part, False
+        return part, False  # the heading also names the formality
     return StandingPart.NONE, False
 
 

@@ -45,11 +45,12 @@ def names_report(heading: str, report_heading: str) -> bool:
 
     The heading must have the group's full name or its abbreviation, either alone or with a word for reporting.
     """
-    group = report_heading.partition(" från ")[2]
+    _, _, group = report_heading.partition(" från ")
     names = [name.strip() for name in re.split(r"[()]", group) if name.strip()]
     for name in names:
+        # The name as a whole word, perhaps in the definite form ("-en") or the genitive ("-s").
         mention = re.search(rf"(?<!\w){re.escape(name)}(?:en)?s?(?!\w)", heading, re.IGNORECASE)
-        if mention and (_REPORTING.search(heading) or mention[0] == heading):
+        if mention and (_REPORTING.search(heading) or mention.group() == heading):
             return True
     return False
 
@@ -60,7 +61,7 @@ def list_granting_clauses(clauses: Iterable[str]) -> list[str]:
 
 
 def only_repeats(clause: str, ruling: MatterRuling) -> bool:
-    """Return whether a typed att-sats adds nothing to the att-satser that the ruling generates."""
+    """Return whether a typed att-sats grants or rejects as the proposed ruling does, and adds nothing to it."""
     if clause in ruling.clauses:
         return True
     verdict = Verdict.REJECT if clause.casefold().startswith("avslå") else Verdict.ADOPT

@@ -1,4 +1,4 @@
-"""A meeting that was due and could not be held. It has the cancelled state, and a cause. Pure."""
+"""Causes and wording for a meeting that was due but could not be held. It is stored as cancelled. Pure."""
 
 from collections.abc import Sequence
 from enum import StrEnum

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from app.documents.kinds.kind import DocumentKind
 
 DocumentData = Mapping[str, Any]
-_YEAR = re.compile(r"(?<![\d/-])20\d\d(?![\d/]|-\d\d-)")  # not a case number or a date
+_YEAR = re.compile(r"(?<![\d/-])20\d\d(?![\d/]|-\d\d-)")  # a year that is not part of a case number or a date
 
 
 class _Item(Protocol):
@@ -53,7 +53,7 @@ class ReportOffer:
 
 @dataclass(frozen=True, slots=True)
 class OfferButton:
-    """An offer as the agenda shows it."""
+    """The button for an offer, as the agenda shows it."""
 
     item_id: int
     key: str
@@ -76,7 +76,8 @@ def list_report_offers(items: Iterable[_Item], heading: re.Pattern[str], **repor
     offers = []
     for item in items:
         is_suggested = heading.search(item.heading) is not None
-        if item.standing is StandingPart.NONE and (is_suggested or item.kind is ItemKind.INFORMATION):
+        is_ordinary = item.standing is StandingPart.NONE  # not the opening, the closing or the like
+        if is_ordinary and (is_suggested or item.kind is ItemKind.INFORMATION):
             years = set(_YEAR.findall(item.heading))
             year = int(years.pop()) if len(years) == 1 else None
             offers.append(ReportOffer(item.id, is_suggested, year, **report))
@@ -89,8 +90,9 @@ def build_dated_title(data: DocumentData) -> str:
 
 def says_the_same(stored: DocumentData, fresh: DocumentData) -> bool:
     """Return whether two reports are equal apart from the date, which their status line ("lage") may repeat."""
-    first, second = (json.dumps({**data, "datum": "", "lage": ""}, sort_keys=True) for data in (stored, fresh))
-    return first == second
+    no_date = {"datum": "", "lage": ""}
+    # They are compared as JSON, since storing the data has turned its tuples into lists.
+    return json.dumps({**stored, **no_date}, sort_keys=True) == json.dumps({**fresh, **no_date}, sort_keys=True)
 
 
 def describe_outcome(outcome: OfferOutcome, *, is_summoned: bool) -> str:

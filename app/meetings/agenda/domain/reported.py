@@ -34,6 +34,7 @@ def format_citation(number: str, position: int) -> str:
 
 
 def is_citation(title: str) -> bool:
+    """Return whether an annex's title is one that :func:`format_citation` makes."""
     return re.fullmatch(r"Handling \S+-\d+(, fil \d+)?", title) is not None
 
 
@@ -48,6 +49,7 @@ def is_bullet_of(text: object, name: str) -> bool:
 
 
 def describe_report(held_on: date | None) -> str:
+    """Return a reported record's status. ``held_on`` is the day of the meeting that has it on its agenda, if any."""
     if held_on is None:
         return "Ska anmälas till styrelsen, men står ännu inte på någon dagordning."
     return f"Anmäld till styrelsens sammanträde den {format_day(held_on)}."

@@ -22,7 +22,7 @@ def build_question(lack: journey.Lack) -> Note:
     """Build the note for a problem with the agenda. The caller adds its links and its position on the page."""
     place = lack.place.partition(":")[0]  # where the problem is: "item" from "item:12", "person", "agenda" …
     if lack.kind in {"missing", "late"}:
-        confirm_label = ""  # these cannot be accepted
+        confirm_label = ""  # a note without this label cannot be accepted
     elif place == "item":
         confirm_label = "Låt det stå"
     else:
@@ -44,14 +44,14 @@ def _list_answered_keys(session: Session, meeting_id: int, lacks: Iterable[journ
 
 def add_answers(session: Session, meeting_id: int, facts: journey.AgendaFacts) -> journey.AgendaFacts:
     """Return the facts with the keys of the accepted warnings, which the checks then skip."""
-    if facts.state not in AGENDA_OPEN:
+    if facts.state not in AGENDA_OPEN:  # no more summonses can be sent
         return facts
     warnings = [lack for lack in journey.check_before_sending(facts) if lack.kind == "warning"]
     return replace(facts, answered=_list_answered_keys(session, meeting_id, warnings))
 
 
 def map_accepted_remarks(session: Session, meeting_id: int, items: Sequence[ItemRow]) -> dict[int, list[Remark]]:
-    """Map each item's id to the warnings about its references to annexes that the office has accepted."""
+    """Map each item's id to the accepted remarks on its references to annexes. One warning can cover several."""
     warnings_by_item = {item.id: journey.map_doubtful_references(item.id, item.label, item.remarks) for item in items}
     answered = _list_answered_keys(session, meeting_id, chain.from_iterable(warnings_by_item.values()))
     accepted: dict[int, list[Remark]] = {item.id: [] for item in items}

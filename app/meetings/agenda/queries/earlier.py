@@ -1,7 +1,7 @@
 """Find the earlier agenda items of a waiting matter or a case that comes before a meeting again.
 
 A matter that is tabled, left untreated or moved gets a new item. That item takes over the text, annexes and secrecy
-marks of the earlier ones.
+marks of the earlier ones. An item's ``ruling`` is the decision that it proposes on an application or another matter.
 """
 
 from collections.abc import Collection, Sequence
@@ -26,7 +26,7 @@ class ParagraphSummary(NamedTuple):
     is_signed: bool
     heading: str
     background: str
-    free_texts: Sequence[str]  # the proposal beside a ruling, as it read when the § was left untreated
+    free_texts: Sequence[str]  # the att-satser that no ruling generates, as they read when the § was left untreated
 
 
 paragraph_summary: QuestionHook[[Session, int], ParagraphSummary | None] = QuestionHook()
@@ -39,6 +39,7 @@ def find_paragraph_summary(session: Session, item: AgendaItem) -> ParagraphSumma
 
 def list_for_matters(session: Session, matter_ids: Collection[int]) -> Sequence[AgendaItem]:
     """List the items that were made from these waiting matters, the newest first."""
+    # A ``QuotedMatter`` links a waiting matter to each item that has copied its text.
     item_ids = select(QuotedMatter.agenda_item_id).where(QuotedMatter.waiting_matter_id.in_(matter_ids))
     return session.scalars(select(AgendaItem).where(AgendaItem.id.in_(item_ids)).order_by(AgendaItem.id.desc())).all()
 
@@ -47,7 +48,8 @@ def list_for_case(session: Session, case_id: int) -> list[AgendaItem]:
     """List a case's decision items since its last decided ruling, the newest first."""
     items = []
     for item in sorted(list_items_about_case(session, case_id), key=lambda item: -item.id):
-        if item.ruling and (paragraph := find_paragraph_summary(session, item)) and paragraph.is_decided:
+        paragraph = find_paragraph_summary(session, item) if item.ruling else None
+        if paragraph and paragraph.is_decided:
             break
         if item.kind is ItemKind.DECISION:
             items.append(item)
@@ -80,7 +82,7 @@ def _find_outdated_in_case(session: Session, item: AgendaItem, case_id: int) -> 
     original_ids = select(ItemCopy.original_id).where(ItemCopy.agenda_item_id.in_([other.id for other in others]))
     outdated_ids = set(session.scalars(original_ids))
     newer_subjects = set()
-    for other in others:
+    for other in others:  # the newest first
         # One body's items have the same subject if both propose a ruling, or have the same heading.
         subject = (other.meeting.body_id, None if other.ruling else other.heading)
         is_same_body = other.meeting.body_id == item.meeting.body_id
@@ -126,7 +128,7 @@ class Difference(NamedTuple):
 
 def list_differences(session: Session, rows: Sequence[ItemRow]) -> list[Difference]:
     """Compare each item that proposes a ruling with the earlier item that it was copied from."""
-    rows_by_id = {row.id: row for row in rows if row.ruled}
+    rows_by_id = {row.id: row for row in rows if row.ruled}  # ``ruled`` counts the att-satser of its ruling
     if not rows_by_id:
         return []
     statement = select(ItemCopy.agenda_item_id, AgendaItem).join(AgendaItem, AgendaItem.id == ItemCopy.original_id)
@@ -135,10 +137,10 @@ def list_differences(session: Session, rows: Sequence[ItemRow]) -> list[Differen
         row = rows_by_id[item_id]
         titles = {annex.title for annex in row.annexes}
         missing_titles = [annex.title for annex in list_item_annexes(session, earlier) if annex.title not in titles]
+        # If the earlier item became a §, that has the latest wording.
         earlier_text = find_paragraph_summary(session, earlier) or earlier
-        has_other_text = str(earlier_text.background) not in row.background or not set(earlier_text.free_texts) <= set(
-            row.clauses
-        )
+        has_background = str(earlier_text.background) in row.background
+        has_other_text = not (has_background and set(earlier_text.free_texts).issubset(row.clauses))
         if missing_titles or has_other_text:
             differences.append(Difference(row.label, earlier.meeting, has_other_text, missing_titles))
     return differences

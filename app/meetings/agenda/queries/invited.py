@@ -39,10 +39,11 @@ def select_office(person_id: ColumnExpressionArgument[Any]) -> ColumnElement[Rol
 
 
 def select_part(person_id: ColumnExpressionArgument[Any]) -> ColumnElement[InviteePart]:
-    """Select the column of the summons that lists a person, or NULL if the person is not invited.
+    """Select how a person is invited, to attend (``OTHER``) or for information, or NULL if not at all.
 
-    A stored invitation counts if it is for a guest, or for a role that the person still has. Without one, the office's
-    staff get the default for their role, unless they have been left out or the meeting is imported.
+    A stored invitation counts if it is for a guest (its ``office`` is NULL), or for a role that the person still has.
+    Without one, the office's staff get the default for their role, unless they have been left out. An imported meeting
+    is history, and has exactly its stored invitations.
     """
     office = select_office(person_id)
     invitee = aliased(Invitee)
@@ -91,6 +92,7 @@ def _select_convener_id() -> ColumnElement[int]:
         return exists().where(chosen.person_id == Meeting.convener_id, *conditions).correlate_except(chosen)
 
     def is_convening(seat: type[Seat]) -> ColumnElement[bool]:
+        # A seat at the office belongs to no body, and counts for all.
         return seat.role.in_(_CONVENING_ROLES) & (func.coalesce(seat.body_id, Meeting.body_id) == Meeting.body_id)
 
     has_ended = chosen.valid_to < Meeting.held_on
@@ -136,6 +138,7 @@ def _select_coming(person_id: Any, after: date) -> Select[*tuple[Any, ...]]:
 
 
 def select_convened_by(after: date) -> Select[*tuple[Any, ...]]:
+    """Select the coming meetings by chosen convener. ``is_taken_over`` says that a successor convenes instead."""
     is_taken_over = func.coalesce(_select_convener_id(), Meeting.convener_id) != Meeting.convener_id
     return _select_coming(Meeting.convener_id, after).add_columns(is_taken_over.label("is_taken_over"))
 

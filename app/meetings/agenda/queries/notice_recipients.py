@@ -1,4 +1,8 @@
-"""Find the recipients who have been given a meeting's day, and which of them have outdated information (ADR 74)."""
+"""Find the recipients who have been given a meeting's day, and which of them have outdated information (ADR 74).
+
+An ``Occasion`` is whether, when and where a meeting is held. The one that was last announced is stored for each channel
+of recipients. A recipient needs a notice when that differs from the meeting's present occasion.
+"""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -21,6 +25,7 @@ other_recipients: Hook[[Session, Meeting], list[Recipient]] = Hook()
 
 def map_recipients(session: Session, meeting: Meeting) -> dict[Recipient, Occasion]:
     """Map each recipient to the occasion that they were last notified of. Empty until a summons has been sent."""
+    # A meeting that was due but could not be held is also stored as cancelled, but nobody is notified of that.
     is_called_off = meeting.state is MeetingState.CANCELLED and not meeting.not_held_cause
     if meeting.state not in AGENDA_OPEN and not is_called_off:
         return {}
@@ -44,7 +49,7 @@ def map_recipients(session: Session, meeting: Meeting) -> dict[Recipient, Occasi
 
 
 def _assume_occasion(meeting: Meeting, summons: Summons, recipient: Recipient) -> Occasion:
-    """Return the occasion assumed without a stored notice: the summons's, or for an applicant the present one."""
+    """Return the occasion in the summons. Applicants get none, and are assumed to know the present occasion."""
     present = get_present_occasion(meeting)
     if recipient.audience is Audience.APPLICANTS:
         return present

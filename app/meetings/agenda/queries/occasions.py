@@ -1,4 +1,9 @@
-"""Read the time and place that a meeting has, and those that its recipients were last notified of (ADR 74)."""
+"""Read the time and place that a meeting has, and those that its recipients were last notified of (ADR 74).
+
+A sent summons never changes, but a later notice can announce another time or place. Pages and reminders that quote the
+summons use ``get_announced_time``, which includes such notices but no change that is still unannounced. A channel is an
+audience, together with whether it is notified by e-mail or by the office.
+"""
 
 from collections.abc import Mapping
 
@@ -35,7 +40,7 @@ def get_announced_time(
     """Return a summons's time and place (``sent_time``), updated with any change that the audience was notified of."""
 
     def matches_summons(time: Mapping[str, str]) -> bool:
-        return time.items() <= sent_time.items()
+        return time.items() <= sent_time.items()  # a subset, since ``sent_time`` may have more keys
 
     present = get_present_occasion(meeting).as_time()
     if matches_summons(present):

@@ -1,4 +1,8 @@
-"""Queries about records that are reported to the board. Each such record has a ``WaitingMatter``."""
+"""Queries about records in the register that the office reports to the board, for its information.
+
+Each such record has a ``WaitingMatter``, which waits for a meeting and then points at the agenda item "Meddelanden".
+If the report is cancelled, the row stays and gets ``dropped_at``.
+"""
 
 from collections.abc import Collection, Sequence
 
@@ -15,7 +19,7 @@ from app.meetings.agenda.queries.meetings import list_meetings_where
 
 
 def lock_reports(session: Session, record_ids: Collection[int]) -> Sequence[WaitingMatter]:
-    """Lock and return the records' waiting matters, including those whose report has been taken back."""
+    """Lock and return the records' waiting matters, including those whose report has been cancelled."""
     statement = select(WaitingMatter).where(WaitingMatter.record_id.in_(record_ids)).order_by(WaitingMatter.id)
     return session.scalars(statement.with_for_update().execution_options(populate_existing=True)).all()
 

@@ -1,6 +1,7 @@
 """Queries for tracing a personal link that has come back to the association in an incoming e-mail (ADR 72).
 
-Such a link is stopped, since others can read it, and its owner is sent a new one.
+A summons has links that work without a login. A reply may quote them, and whoever reads that e-mail could then use
+them. So such a link is revoked, and its owner is sent a new one.
 """
 
 from collections.abc import Sequence
@@ -22,6 +23,6 @@ def list_recently_summoned(session: Session) -> Sequence[Meeting]:
 
 
 def list_replies_with_returned_links(session: Session) -> Sequence[Reply]:
-    """List the recent replies whose original link has appeared in an incoming e-mail."""
-    is_recent = Reply.asked_for >= clock.today() - LINK_LIFETIME
+    """List the recent requests to answer a summons whose original link has appeared in an incoming e-mail."""
+    is_recent = Reply.asked_for >= clock.today() - LINK_LIFETIME  # ``asked_for`` is the meeting's day
     return session.scalars(select(Reply).where(is_recent, Reply.token_hash.in_(select_returned_hashes()))).all()

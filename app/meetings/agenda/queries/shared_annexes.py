@@ -43,12 +43,17 @@ class SharedAnnex(NamedTuple):
         return join_words(map(str, self.versions))
 
     def is_among(self, rows: Rows) -> bool:
+        """Return whether ``rows`` has the annex's file or its agenda item."""
         is_file = self.row.file_version_id in rows.get(FileVersion.__tablename__, ())
         return is_file or self.row.item_id in rows.get(AgendaItem.__tablename__, ())
 
 
 def list_shared_annexes(session: Session, meeting: Meeting, *, leaving: Collection[int] = ()) -> list[SharedAnnex]:
-    """List the shared annexes by number, without erased ones. Those with an id in ``leaving`` count as removed."""
+    """List the shared annexes by number, without erased ones.
+
+    The files of every sent summons are collected, and each gets its status by comparison with the present agenda.
+    Annexes with an id in ``leaving`` count as removed, so that the office can see the effect before it removes them.
+    """
     if not is_agenda_shared(meeting.state, meeting.calendar_sequence):
         return []
     sent_versions = session.scalars(
@@ -112,6 +117,7 @@ def list_meetings_with(session: Session, rows: Rows) -> Sequence[Meeting]:
     """List the meetings that have, or have sent, any of these items or files."""
     file_ids = rows.get(FileVersion.__tablename__, ())
     item_ids = rows.get(AgendaItem.__tablename__, ())
+    # A sent summons is registered, with its annexes, in the meeting's own case.
     cases_with_file = select(Record.case_id).join(RecordFile).where(RecordFile.file_version_id.in_(file_ids))
     with_item = select(AgendaItem.meeting_id).where(AgendaItem.id.in_(item_ids))
     with_annex = select(Annex.meeting_id).where(Annex.file_version_id.in_(file_ids))

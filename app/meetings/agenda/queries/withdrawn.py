@@ -1,4 +1,4 @@
-"""The one check that keeps a withdrawn annex from everybody but the office."""
+"""Hide an annex that was sent by mistake, and has been withdrawn, from everybody but the office."""
 
 from collections.abc import Iterable
 
@@ -15,10 +15,10 @@ def is_withdrawn(meeting_id: int | QueryableAttribute[int], file_id: QueryableAt
 
 
 def select_withdrawn_file_ids(case_id: int) -> Select[int]:
-    """Select the files that are withdrawn from the meetings of a case. The record of a summons still has them."""
+    """Select the withdrawn files of a meeting's case. They stay attached to the summons's record in the register."""
     return select(WithdrawnAnnex.file_version_id).join(Meeting).where(Meeting.case_id == case_id)
 
 
 def filter_readable(annexes: Iterable[AnnexRow], *, for_office: bool = False) -> tuple[AnnexRow, ...]:
-    """Return the annexes that may be read. Every way to an annex passes here."""
+    """Return the annexes that may be read. Any code that shows or serves annexes must call this."""
     return tuple(annex for annex in annexes if for_office or not annex.is_withdrawn)

@@ -1,4 +1,4 @@
-"""The page where the office notifies recipients that a meeting's time or place has changed."""
+"""The page where the office announces a meeting's new time or place, by e-mail or by contacting people itself."""
 
 from datetime import date
 
@@ -25,6 +25,7 @@ def tell(day: date) -> ViewResponse:
     """List the recipients with outdated information. A POST e-mails them, or records that the office notified them."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     present = get_present_occasion(meeting)
+    # The form is refused if the time or place has changed again since the page was shown.
     form = ChangeNoticeForm(version=editing.content_version(repr(present)))
     if request.form.get("do") == "by_hand":
         if form.validate_on_submit() and form.run_service(
@@ -36,7 +37,7 @@ def tell(day: date) -> ViewResponse:
         flash(NOTIFIED_MESSAGE, "success")
         return redirect_after_change(meeting)
     unnotified = map_unnotified_recipients(db.session(), meeting)
-    last_notified = next(iter(unnotified.values()), None)
+    last_notified = next(iter(unnotified.values()), None)  # the change is described as the first recipient sees it
     return form.render(
         "meetings/agenda/tell.html",
         meeting=meeting,

@@ -1,7 +1,8 @@
 """Suggest linking a typed agenda item to the application or group report that it seems to be about, and link it.
 
 An unlinked item lacks the application's proposal and documents. The suggestions are notes, which are shown on the
-agenda and beside the summons.
+agenda and beside the summons. A fully linked item has the application's case and a proposed ruling, which generates its
+first att-satser. ``ItemRow.ruled`` is their number.
 """
 
 from collections.abc import Sequence
@@ -42,7 +43,7 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
         is_linked = item.case_id or any(report.agenda_item_id == item.id for report in reports)
         for report in reports:
             if not is_linked and linking.names_report(item.heading, report.heading):
-                title = f"{report.heading}, {report.told}".removesuffix(", ")  # told is the report's origin, or ""
+                title = f"{report.heading}, {report.told}".removesuffix(", ")  # ``told`` is the report's origin, or ""
                 item_notes.append(_build_link_note(meeting, item, title, "rapport", report.id))
         notes += [replace(note, within=f"arende-{item.id}") for note in item_notes]
     return notes
@@ -50,11 +51,12 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
 
 def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, cases: list[FundingCase]) -> list[Note]:
     """List the notes on an item's link to an application: missing, incomplete, or contradicted by typed text."""
-    if item.ruled:  # the number of att-satser that a proposed ruling generates, so the item is fully linked
+    if item.ruled:  # fully linked
         return _list_second_verdict_notes(meeting, item)
-    if linked_case := next((case for case in cases if case.case_id == item.case_id), None):
+    linked_case = next((case for case in cases if case.case_id == item.case_id), None)
+    if linked_case:  # a proposal is missing only if the application still waits for a decision
         return [_build_unattached_note(session, meeting, item, linked_case)] if linked_case.is_waiting else []
-    if item.case_id:
+    if item.case_id:  # it is about a case that is not an application
         return []
     notes = [
         _build_link_note(meeting, item, f"ansökan {case.number}, {case.name}", "arende", case.case_id)
@@ -136,7 +138,8 @@ def build_unregistered_note(meeting_id: int, item_key: str, clauses: Sequence[st
 @requires(PLAN_MEETINGS)
 def link_item(day: date, item_id: int) -> ViewResponse:
     """Link an item to the application of the case ``arende``, or to the waiting report ``rapport``."""
-    meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    form = Form()
     arguments: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "item_id": item_id}
     if waiting_id := request.args.get("rapport", type=int):
         if form.run_service(link_report, waiting_id=waiting_id, **arguments):

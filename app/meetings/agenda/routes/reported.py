@@ -1,4 +1,4 @@
-"""The page that queues a record in the register for the board's information (*anmälan*), and takes that back."""
+"""The page where the office reports a registered record to the board under "Meddelanden", or cancels that report."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -25,7 +25,7 @@ pages = Blueprint("reported_records", __name__, url_prefix="/diarium/<int:case_i
 @pages.route("", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def report(case_id: int, serial: int) -> ViewResponse:
-    """Report a record to the board, or show where it stands."""
+    """Report a record to the board, or show which meeting it is reported to."""
     session = db.session()
     record = get_record(session, case_id=case_id, serial=serial)
     if record.erased_at:
@@ -41,7 +41,7 @@ def report(case_id: int, serial: int) -> ViewResponse:
         meeting=meeting,
         is_summoned=meeting and meeting.state not in UNSENT,
         is_opened=meeting and meeting.state not in AGENDA_OPEN,
-        obstacles=map_obstacles(session, record),
+        obstacles=map_obstacles(session, record),  # why a file cannot be an annex
         provision=secrecy.find_provision(session, record),
     )
 
@@ -49,7 +49,7 @@ def report(case_id: int, serial: int) -> ViewResponse:
 @pages.post("/aterkalla")
 @requires(PLAN_MEETINGS)
 def take_back(case_id: int, serial: int) -> ViewResponse:
-    """Take back the report of a record."""
+    """Cancel the report, which takes the record off the agenda or out of the queue."""
     record = get_record(db.session(), case_id=case_id, serial=serial)
     form = Form()
     if form.run_on_submit(reporting.take_back_report, record=record):
@@ -65,4 +65,5 @@ def list_record_rows(matters: Iterable[WaitingMatter]) -> list[dict[str, Any]]:
         (record.content, url_for("reported_records.report", case_id=record.case_id, serial=record.serial))
         for record in records
     ]
+    # "act" is the value that the row's button posts. This one puts all the records on the agenda.
     return [{"act": "records", "heading": reported.HEADING, "notes": ["Att anmäla"], "links": links}] if links else []

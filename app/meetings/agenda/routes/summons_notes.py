@@ -1,4 +1,9 @@
-"""Build the questions and warnings shown in the margin of a summons before it is sent (ADR 77)."""
+"""Build the questions and warnings shown in the margin of a summons before it is sent (ADR 77).
+
+A ``Note`` is shown beside the ``passages`` that it quotes, and its ``answers`` are links to pages that fix the problem.
+With a ``confirm_label`` the office can accept it instead. That holds until the note's ``value`` changes, and for all
+meetings if its ``subject`` is ``ASSOCIATION``.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -17,7 +22,7 @@ from app.meetings.agenda.routes import parts
 
 _TIME_AND_PLACE = "tid-och-plats"  # like every ``within``, the HTML id of the part that a note is shown beside
 _GIVE_REASON = Answer("Ange ett skäl", "#release_reason")
-_LINK_LABELS = {
+_LINK_LABELS = {  # by the page that fixes a problem
     "edit": "Fyll i",
     "seats": "Visa uppdragen",
     "agenda": "Lägg till ärenden",
@@ -80,9 +85,9 @@ def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[No
             kind=NoteKind.BLOCKING if place == "agenda" and not facts.items else NoteKind.WARNING,
             answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),),
         )
-        if place == "person":
+        if place == "person":  # a summoned person without an e-mail address
             yield replace(note, passages=(names[lack.place],), within="sammankallade")
-        elif row_id:
+        elif row_id:  # an agenda item
             yield replace(note, within=f"arende-{row_id}")
         else:
             yield replace(note, within={"edit": _TIME_AND_PLACE, "seats": "sammankallade"}.get(place, "dagordningen"))
@@ -182,4 +187,5 @@ def _describe_finding(finding: SensitiveFinding) -> str:
 
 
 def _list_annex_names(findings: Sequence[SensitiveFinding], annexes: Iterable[AnnexRow]) -> tuple[str, ...]:
+    # The ``place`` of a finding in a file contains the file's hash.
     return tuple(_name_annex(annex) for annex in annexes if any(annex.sha256 in finding.place for finding in findings))

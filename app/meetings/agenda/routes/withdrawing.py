@@ -1,4 +1,8 @@
-"""The office's page of the annexes that others can read, where one is withdrawn or shared again."""
+"""The page that lists the annexes that a meeting has sent out, where the office can withdraw one or share it again.
+
+A sent file stays readable even after its annex is removed from the agenda. Withdrawing hides it from all but the
+office. If the removed annex or item was marked secret, the file has a "kept" mark, which can also be cleared here.
+"""
 
 from datetime import date
 
@@ -36,7 +40,7 @@ def shared_annexes(day: date) -> ViewResponse:
 @pages.post(f"{_SHARED}/<int:file_id>")
 @requires(PLAN_MEETINGS)
 def withdraw_annex(day: date, file_id: int) -> ViewResponse:
-    """Withdraw a file, or with ``do=undo`` share it again. ``do=unmark`` takes away a mark that it has kept."""
+    """Withdraw a file, share it again (``do=undo``), or clear its kept secrecy mark (``do=unmark``)."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     if request.form.get("do") == "unmark":
         with db.transaction() as session:

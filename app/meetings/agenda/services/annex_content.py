@@ -13,6 +13,7 @@ def as_shared(content: bytes, filename: str, media_type: str) -> tuple[bytes, st
         return content, filename, media_type
     try:
         text = emails.read_message(content).full_text
-    except emails.UnreadableMessage as refusal:
-        text = f"{emails.read_headers(content).full_text}\n{refusal}"
+    except emails.UnreadableMessage as error:  # show the headers, and why the rest cannot be read
+        text = f"{emails.read_headers(content).full_text}\n{error}"
+    # The byte order mark of "utf-8-sig" lets a text editor recognise the encoding.
     return text.encode("utf-8-sig", "replace"), f"{filename.rpartition('.')[0]}.txt", TXT

@@ -44,7 +44,8 @@ def list_own_items(session: Session, meeting: Meeting) -> list[AgendaItem]:
 def _returns_with_its_case(session: Session, item: AgendaItem) -> bool:
     if item.ruling:  # it proposes a ruling on an application or another matter, which has a case
         return True
-    # An item from 0.2.0 or earlier proposes its ruling in words only.
+    # Releases up to 0.2.0 stored no ``ruling`` on an item, only its att-satser. So ask whether the case itself has a
+    # matter that this body is about to decide.
     matter = register_hooks.find_matter(session, item.case_id) if item.kind is ItemKind.DECISION else None
     return bool(matter and matter.stage is MatterStage.ON_AGENDA and matter.is_decided_by(item.meeting.body_id))
 
@@ -86,7 +87,7 @@ def _enqueue_own_items(session: Session, actor: Actor | None, meeting: Meeting, 
                 session,
                 actor=actor,
                 body_id=meeting.body_id,
-                reason=WaitingReason.WISHED,
+                reason=WaitingReason.WISHED,  # with ``earlier_item_id``, this makes the matter ``is_carried``
                 kind=item.kind,
                 heading=item.heading,
                 case_id=item.case_id,
@@ -102,13 +103,13 @@ def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
     """
     lost_item_ids = set()
     for carried in agenda.lock_matters_carried_from(session, meeting.id):
-        if not carried.waits and carried.earlier_item_id:
+        if not carried.waits and carried.earlier_item_id:  # it is on another agenda, or has been dropped
             lost_item_ids.add(carried.earlier_item_id)
             # An item that had been carried here too has an older matter, which must follow it to its new agenda.
             for older_matter in queries.list_matters_of_item(session, carried.earlier_item_id):
                 older_matter.agenda_item_id = carried.agenda_item_id
         else:  # the item comes back, with any secrecy mark that it got on another agenda meanwhile
-            carried.agenda_item_id = carried.earlier_item_id
+            carried.agenda_item_id = carried.earlier_item_id  # ``follow_marks`` finds the matter through this
             marks.follow_marks(session, db.require(carried.earlier_item), is_new=False)
         session.delete(carried)
     session.flush()
@@ -116,6 +117,6 @@ def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
 
 
 def return_notification(session: Session, matter: WaitingMatter) -> None:
-    """Requeue a decision that was to be reported in a § which did not deal with it, and remember the item it left."""
+    """Requeue the report of a delegated decision that the meeting did not deal with, and remember its item."""
     session.merge(RequeuedMatter(agenda_item_id=matter.agenda_item_id, waiting_matter_id=matter.id))
     requeue_matters(session, [matter])

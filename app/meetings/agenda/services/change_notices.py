@@ -1,6 +1,9 @@
 """Notify recipients with outdated information that a meeting is moved, cancelled or held after all (ADR 74).
 
 The notice has only the time and place. The agenda and its annexes are sent with a summons, which the office reviews.
+
+An ``Occasion`` is whether, when and where the meeting is held. Recipients are notified by channel: one audience (the
+summoned, the applicants or the notice boards) and one means (Klubba's e-mail, or the office by hand).
 """
 
 from collections.abc import Mapping
@@ -87,7 +90,8 @@ def _notify_and_record(
             _email_summoned(session, meeting, last_notified)
         else:  # the office has notified them, so only their replies for the old time remain to be cleared
             replying.ask_again(session, meeting)
-    change = name_change(next(iter(unnotified.values())), get_present_occasion(meeting))
+    first_outdated = next(iter(unnotified.values()))  # channels may differ, but the register gets one description
+    change = name_change(first_outdated, get_present_occasion(meeting))
     register_records.register_record(
         session,
         actor=actor,
@@ -116,13 +120,13 @@ def _email_summoned(session: Session, meeting: Meeting, last_notified: Occasion)
     mailing = summoning.build_summons_email(session, meeting, SummonsKind.REVISED, link, summons)
     convened = {person.person_id: person for person in sending.load_convened(session, meeting).everybody}
     personal_links = by_link.map_personal_links(session, meeting)
-    replying.ask_again(session, meeting)
+    replying.ask_again(session, meeting)  # clears the replies that were given for another time
     asked_ids = {row.person_id for row in queries.list_replies(session, meeting.id)}
     for recipient in summoning.recipients_to_convenees(summons.recipients):
         person_id = recipient.person_id
         if not recipient.email:
             continue
-        if person_id not in convened:
+        if person_id not in convened:  # for example, the seat ends before the new day
             removal = replace(mailing, kind=SummonsKind.CANCELLATION, link="", earlier={"tid": last_notified.as_time()})
             notifications.queue_summons(session, meeting=meeting, mailing=removal, person=recipient, summons=summons)
             continue

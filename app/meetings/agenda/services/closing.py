@@ -1,4 +1,4 @@
-"""List a body's coming meetings for the page that closes the body, each with a function that cancels it."""
+"""List a body's coming meetings for the page that dissolves the body, each with a function that cancels it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Propose a convener for a new meeting, and reuse the office's choice for the body's later meetings."""
+"""Propose a convener for a new meeting, and reuse the office's choice for the body's later meetings.
+
+The convener is the person in whose name the summons is sent. A meeting without one is convened by the association. The
+office's choice is stored as a confirmation of the convener's name, so that the summons page does not ask about it. If
+the confirmed name is the association's, a missing convener is intended.
+"""
 
 from sqlalchemy.orm import Session
 
@@ -26,9 +31,10 @@ def find_carried_convener_id(session: Session, body_id: int) -> int | None:
     person = find_convener(session, last) if last else None
     if last is None or person is None:
         return None
+    # The last planned meeting may lie in the future, and then nothing is lost yet.
     roles_then = seat_queries.get_person_roles(session, person.id, min(last.held_on, clock.today()))
     roles_now = seat_queries.get_person_roles(session, person.id, clock.today())
-    return person.id if roles_then <= roles_now else None
+    return person.id if roles_then.issubset(roles_now) else None
 
 
 def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | None:

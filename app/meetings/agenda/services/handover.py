@@ -1,7 +1,12 @@
 """Declare a person's duties at coming meetings, so that they can be handed over when the person leaves.
 
-Each ``Duty`` has a query for its open rows. One that a successor can take over also has a slot, which reads and writes
-a person's part in a row. ``outcomes`` are the choices other than a successor: wait for one, drop the duty, or keep it.
+The organisation package shows these on its page for a resignation, and carries out the office's choices. Each ``Duty``
+has a query for the meetings or items that it applies to. If a successor can take it over, it also has a ``slot``, which
+reads and writes a person's "part" in one such row: the kind of invitation, or just ``HELD``. Otherwise ``advice`` says
+what to do. ``outcomes`` are the choices other than a successor: wait for one, drop the duty, or keep it.
+
+With ``is_task=False``, the office gets no task about a missing successor. A duty that ``is_dated`` concerns only
+meetings after the person's last day, and is therefore handed over at once.
 """
 
 from typing import Any
@@ -67,7 +72,7 @@ def list_duties() -> list[Duty]:
             column=Meeting.convener_id,
             advice="Med Ingen ännu kallar den som har samma uppdrag den dagen, "
             "och vice ordföranden om ordförande saknas.",
-            slot=SoleHolder(Meeting.convener_id),
+            slot=SoleHolder(Meeting.convener_id),  # a column that holds one person
             subject=Meeting,
             outcomes=(Outcome.WAIT, Outcome.DROP),
             is_dated=True,

@@ -1,6 +1,7 @@
 """Store the people outside the body who get a meeting's summons: guests, and the office's staff.
 
-The staff are invited by default, so leaving one of them out is stored too, as an ``UninvitedOfficial``.
+The staff are invited by default, so leaving one of them out is stored too, as an ``UninvitedOfficial``. An
+invitee's "part" says whether the person is asked to attend (``OTHER``), or gets the summons only for information.
 """
 
 from collections.abc import Mapping
@@ -16,6 +17,7 @@ from app.meetings.agenda.queries import sending
 
 
 def _map_offices(session: Session, meeting: Meeting) -> dict[int, InviteeOffice]:
+    """Map the id of each person who works at the office on the meeting's day to the role: director or administrator."""
     offices: dict[int, InviteeOffice] = {}
     for seat in seat_queries.list_office_seats(session, meeting.held_on):
         offices.setdefault(seat.person_id, InviteeOffice(seat.role))
@@ -52,11 +54,12 @@ def on_summons_sent(session: Session, _actor: Actor | None, meeting: Meeting) ->
 def _write_rows(
     session: Session, meeting: Meeting, current: Mapping[int, InviteePart], parts_by_person: Mapping[int, InviteePart]
 ) -> None:
+    """Store exactly ``parts_by_person``. ``current`` has the invitees so far, including staff without a row."""
     offices = _map_offices(session, meeting)
     rows = {row.person_id: row for row in sending.list_invitee_entities(session, meeting.id)}
     for person_id in rows.keys() - parts_by_person.keys():
         session.delete(rows[person_id])
-    for person_id in {**current, **parts_by_person}:  # those who are summoned already keep their order
+    for person_id in {**current, **parts_by_person}:  # rows are listed by id, so add the present invitees first
         if person_id in parts_by_person:
             row = rows.get(person_id) or Invitee(meeting_id=meeting.id, person_id=person_id)
             row.part = parts_by_person[person_id]

@@ -25,7 +25,7 @@ def change_kind(session: Session, *, actor: Actor | None, meeting: Meeting, item
     """
     queries.lock_meeting(session, meeting.id)
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
-    if is_close_by_heading(item, subordinate=item.subordinate):
+    if is_close_by_heading(item, subordinate=item.subordinate):  # it would remain the closing item anyway
         raise DomainError("agenda.heading_closes")
     agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item_id, version=item.version_id, kind=kind)
     if item.standing is StandingPart.CLOSING:
@@ -44,6 +44,7 @@ def make_close(session: Session, *, actor: Actor | None, meeting: Meeting, item_
     items = item_queries.list_item_entities(session, meeting.id)
     if any(other.is_close for other in items if other is not item):
         raise DomainError("agenda.has_close")
+    # The closing decides nothing, and cannot also be another standing item, such as the opening.
     if item.clauses or item.standing not in {StandingPart.NONE, StandingPart.CLOSING}:
         raise DomainError("agenda.cannot_close")
     agenda.edit_item(
@@ -58,4 +59,5 @@ def make_close(session: Session, *, actor: Actor | None, meeting: Meeting, item_
     if item.standing is StandingPart.NONE:
         item.standing = StandingPart.CLOSING
         _audit_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”")
+    # The order is unchanged, but ``order_items`` always puts the closing item last.
     agenda.order_items(session, actor=actor, meeting=meeting, order=[other.id for other in items])

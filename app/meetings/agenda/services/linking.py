@@ -34,7 +34,7 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
     agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item.id, version=item.version_id, case_id=case_id)
     session.flush()
     for other in item_queries.list_items_about_case(session, case_id):
-        if other.meeting_id == meeting.id and other.ruling:
+        if other.meeting_id == meeting.id and other.ruling:  # Klubba has already generated an item for the application
             _merge(session, actor, item, other)
             return item
     if case_id in collect_ready_case_ids(session):
@@ -45,13 +45,14 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
 
 def collect_ready_case_ids(session: Session) -> set[int]:
     """Return the ids of the waiting cases that lack nothing for being put on an agenda."""
-    return {
-        matter.case_id for matters in register_hooks.matters_waiting(session) for matter in matters if not matter.lacks
-    }
+    case_ids: set[int] = set()
+    for matters in register_hooks.matters_waiting(session):  # one list from each package that has cases to decide
+        case_ids.update(matter.case_id for matter in matters if not matter.lacks)
+    return case_ids
 
 
 def link_report(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, waiting_id: int) -> AgendaItem:
-    """Make a group's report an annex to an item."""
+    """Make a group's report an annex to an item. Another item that already has the report is merged into this one."""
     item = _lock_item(session, meeting, item_id)
     matter = item_queries.lock_waiting_matter(session, waiting_id)
     if matter.kind is not ItemKind.GROUP_REPORT:

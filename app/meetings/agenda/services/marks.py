@@ -1,9 +1,10 @@
 """Preserve secrecy marks when agenda items and annexes are removed, copied or brought back (rule O3).
 
 A row is secret either through its own ``secrecy`` field, which names a legal provision, or through a link to another
-secret row (a *ground*). Removing or moving a row breaks such links. The functions here therefore copy the provision
-first, to three places: the files that were sent, the items on other agendas that were copied from this one
-(``ItemCopy``), and ``LeftMark`` rows, which hold it until the same matter or case is on an agenda again.
+secret row (a *ground*). Removing or moving a row breaks such links. The ``keep_`` functions therefore copy the
+provision first, to three places: the files that were sent, the items on other agendas that were copied from this one
+(``ItemCopy``), and ``LeftMark`` rows, which hold it until the same matter or case is on an agenda again. Then
+``follow_marks`` gives the new item the marks of those rows and of the earlier items.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -35,14 +36,15 @@ def choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
     A mark on the item's case is skipped, since the copy has the same case and is secret through it anyway.
     """
     for ground in secrecy.list_grounds(session, source):
-        if (ground.table, ground.row_id) != ("case_file", source.case_id):
+        if (ground.table, ground.row_id) != ("case_file", source.case_id):  # "case_file" is the table of cases
             return ground.provision
     return ""
 
 
 def _list_marks(session: Session, item: AgendaItem) -> list[_Mark]:
     """List the marks that an item and its annexes pass on to a later item."""
-    # A notification item passes on only its own field: a secret decision that it lists makes the next item secret too.
+    # An item that reports decisions passes on only its own mark. If it is secret through one of those decisions, the
+    # next item to report that decision is secret in the same way.
     provision = item.secrecy if item.kind is ItemKind.NOTIFICATION else choose_mark_of_copy(session, item)
     annexes = item_queries.list_item_annexes(session, item)
     marks = [_Mark(provision)] if provision else []
@@ -116,7 +118,7 @@ def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]
     copies = session.scalars(select(AgendaItem).where(AgendaItem.id.in_(copy_ids))).all()
     open_copies = [copy for copy in copies if copy.meeting.state in AGENDA_OPEN]
     for copy in open_copies:
-        if not copy.secrecy:
+        if not copy.secrecy:  # a copy in another case also needs a mark that came from this item's case
             copy.secrecy = choose_mark_of_copy(session, item) if copy.case_id == item.case_id else provision
     # If a copy carries the proposed decision (``ruling``), the matter has moved there, and the copy has the marks.
     has_moved = item.ruling and any(copy.ruling for copy in open_copies)
@@ -131,7 +133,7 @@ def _keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
     provision = secrecy.find_provision(session, row)
     if not provision:
         return ""
-    covered = secrecy.trace(session, row)
+    covered = secrecy.trace(session, row)  # the ids, by table, of the rows that are secret through this one
     summonses = [session.get_one(Summons, summons_id) for summons_id in covered.get(Summons.__tablename__, ())]
     sent_hashes = {annex.get("sha256") for summons in summonses for annex in list_summons_annexes(summons.data)}
     annexes = [session.get_one(Annex, annex_id) for annex_id in covered.get(Annex.__tablename__, ())]

@@ -1,7 +1,8 @@
 """Let the office record an incoming e-mail from a summoned person as that person's reply to the summons.
 
-The page of an incoming e-mail shows the actions (``FollowUp``) that packages offer for it. This module offers
-one action for each possible answer, and flags the one that a calendar program's reply states.
+The page of an incoming e-mail shows the actions (``FollowUp``) that packages offer for it. This module offers one
+action for each possible answer, and flags the one that a calendar program's reply states. A ``Reply`` row exists for
+each person who is asked to answer a summons, also before the answer has come.
 """
 
 from __future__ import annotations
@@ -44,6 +45,7 @@ def list_follow_ups(session: Session, actor: Actor, incoming: IncomingEmail) -> 
     for meeting, reply in invitations_in_thread or invitations:
         for answer in (ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE):
             follow_up = FollowUp(
+                # The key has the meeting's time, so that a choice made before the meeting was moved is refused.
                 key=f"reply:{reply.id}:{meeting.hours.begins.timestamp():.0f}:{answer}",
                 label=f"{reply.person.name} {ANSWER_WORDS[answer].lower()} ({meeting.body.name} {meeting.day.text})",
                 help=_build_help_text(incoming.letter, reply, answer),
@@ -73,6 +75,7 @@ def _find_calendar_answer(letter: emails.Message, meeting: Meeting, reply: Reply
         return None
     answer = _CALENDAR_ANSWERS.get(event.answer)
     is_latest = reply.answered_at is None or (letter.sent_at is not None and letter.sent_at > reply.answered_at)
+    # A calendar can only accept or decline, so an acceptance must not replace the answer "attends remotely".
     would_hide_distance = answer is ReplyAnswer.ATTENDS and reply.answer is ReplyAnswer.DISTANCE
     is_from_invitee = letter.sender.email.lower() == reply.person.email.lower()
     return answer if is_from_invitee and is_latest and not would_hide_distance else None

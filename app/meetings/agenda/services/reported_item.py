@@ -1,6 +1,8 @@
 """Maintain the agenda item "Meddelanden", which collects the records that are reported to the board.
 
 A record's files become annexes of the item. A record without a readable file gets a bullet in the item's text.
+Each reported record has a waiting matter (``matter``). A title may reveal anything, so a record is cited only by its
+number until the office has approved the title (``record.is_public``).
 """
 
 from __future__ import annotations
@@ -58,7 +60,7 @@ def add_record(session: Session, actor: Actor | None, meeting: Meeting, matter: 
         annex_file = (_choose_title(session, record, file, position), file.id, _choose_mark(session, record, file))
         annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=[annex_file])
     for file_id in list_withdrawn_file_ids(session, meeting.id) & {file.id for file in readable}:
-        # The file was withdrawn when an earlier report of the record was taken back.
+        # The file was withdrawn when an earlier report of the record was cancelled.
         set_withdrawn(session, actor, meeting=meeting, file_id=file_id, withdrawn=False)
     if not readable:
         _add_bullet(session, actor, item, matter)
@@ -69,12 +71,13 @@ def _choose_title(session: Session, record: Record, file: FileVersion, position:
     """Return an annex's title: the record's own if it is approved and not secret, else only its number."""
     if not record.is_public or secrecy.list_grounds(session, record):
         return reported.format_citation(record.number, position)
+    # ``content`` is the record's title. The first file gets that, and the others are named after their filenames.
     words = record.content if position == 1 else choose_annex_title("", file.filename, record.content)
     return reported.format_title(words, record.number)
 
 
 def _choose_mark(session: Session, record: Record, file: FileVersion) -> str:
-    """Return the annex's secrecy provision, or "" (rule O3). Marks on the record or its case cover it already."""
+    """Return the provision to store on the annex, or "" (rule O3). A mark on the record or case needs no copy."""
     linked = {(row.__tablename__, row.id) for row in (record, record.case)}
     grounds = secrecy.list_grounds(session, file)
     return next((ground.provision for ground in grounds if (ground.table, ground.row_id) not in linked), "")
@@ -127,9 +130,10 @@ def reword_record(
     record = db.require(matter.record)
     for position, annex in enumerate(list_own_annexes(session, item, matter), start=1):
         if annex.title.startswith(f"{former.content} (") or reported.is_citation(annex.title):
-            annex.title = _choose_title(session, record, annex.file_version, position)
+            annex.title = _choose_title(session, record, annex.file_version, position)  # Klubba wrote the old one
         else:
             annex.title = annex.title.replace(f"({former.number})", f"({record.number})")
+    # The old bullet is found by ``matter.heading``, so remove it before that changes.
     had_bullet = _strike_bullet(session, actor, item, matter)
     matter.heading = reported.name_record(record.number)
     if had_bullet:

@@ -1,6 +1,7 @@
-"""Report a record from the register to the board, take the report back, and keep it in step with the record.
+"""Report a record from the register to the board, cancel the report, and update it when the record changes.
 
-A report is a waiting matter. ``reported_item.py`` edits the agenda item that shows it.
+A report is a ``WaitingMatter``, which waits in the queue until a meeting takes it up. A cancelled report keeps its row,
+with ``dropped_at`` set. ``reported_item.py`` edits the agenda item that shows the reports.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ def report_record(
     session.refresh(record, with_for_update={"of": type(record)})
     if record.erased_at or record.struck_at:
         raise DomainError("reported.record_gone")
-    if approves_title:
+    if approves_title:  # until the title is approved, the agenda cites the record only by its number
         set_record_public(session, actor, record, is_public=True)
     is_reported = any(matter.dropped_at is None for matter in lock_reports(session, [record.id]))
     # If the record has been reported before, this returns that matter, even if it has been dropped.
@@ -88,7 +89,8 @@ def on_records_ended(session: Session, actor: Actor | None, record_ids: Collecti
 def on_record_changed(session: Session, actor: Actor | None, record: Record, former: FormerRecord) -> None:
     """Point the report at a corrected or moved record, and update its agenda item if that may still change."""
     # A new number alone is not worth a revised summons, since the old number still leads to the record.
-    editable_states = UNSENT if record.content == former.content else AGENDA_OPEN
+    has_same_title = record.content == former.content
+    editable_states = UNSENT if has_same_title else AGENDA_OPEN  # the latter includes summoned meetings
     for matter in lock_reports(session, [former.id]):
         matter.record = record
         session.flush()

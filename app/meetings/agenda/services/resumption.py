@@ -43,6 +43,7 @@ def _email_summoned(session: Session, actor: Actor | None, meeting: Meeting, res
         link=absolute_url(MEETING_PATH.format(day=meeting.day.slug)),
     )
     kind = SummonsKind.CANCELLATION if resumption.is_called_off else SummonsKind.REVISED
+    # This e-mail is not sent. It only supplies the sender and the details for addressing the calendar event.
     mailing = build_summons_email(session, meeting, kind, link="", previous_summons=None)
     begins = datetime.combine(resumption.day, resumption.at, clock.STOCKHOLM)
     summoned = sending.load_convened(session, meeting).everybody
@@ -60,7 +61,7 @@ def _email_summoned(session: Session, actor: Actor | None, meeting: Meeting, res
         event = build_resumed_event(
             meeting, resumption.day_number, begins, cancelled=resumption.is_called_off, private=True
         )
-        # Klubba keeps replies only for the first day.
+        # The event asks for no reply, since Klubba stores replies only for a meeting's first day.
         message.calendar_method, message.calendar = address_event(event, mailing, person, asks_reply=False)
     news = "att sammanträdet inte återupptas" if resumption.is_called_off else "när sammanträdet återupptas"
     sentence = f"meddelade {pluralize(len(people), 'en person', 'personer')} {news}"

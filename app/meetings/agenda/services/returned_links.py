@@ -1,7 +1,9 @@
 """Replace the personal links in a summons when they have come back in an incoming e-mail (ADR 72).
 
-Others can read such a link, so it is stopped. For both kinds of link, to reply and to read the documents, this module
-finds the owner (a ``Holder``) from the old token and builds a new URL.
+A personal link works without a login, so one that is quoted in a reply could be used by whoever reads that e-mail. The
+package ``personal_links`` therefore revokes it, and e-mails its owner a new one. This module describes a summons's two
+kinds of link to that package: one to reply, and one to read the documents. For each it finds the owner (a ``Holder``)
+from the old token, with a function that builds the new URL.
 """
 
 from collections.abc import Callable
@@ -52,8 +54,8 @@ def _find_reply_link_owner(session: Session, token: str) -> Holder | None:
 
 
 def _find_papers_link_owner(session: Session, token: str) -> Holder | None:
-    for meeting in list_recently_summoned(session):
-        if person_id := by_link.find_link_owner_id(session, meeting, token, None):
+    for meeting in list_recently_summoned(session):  # only the token is given, so each meeting is tried
+        if person_id := by_link.find_link_owner_id(session, meeting, token, actor=None):
             person = accounts.get_person_entity(session, person_id)
             return Holder(person.name, person.email, person, partial(_build_papers_url, session, meeting, person_id))
     return None
@@ -66,7 +68,7 @@ def _build_papers_url(session: Session, meeting: Meeting, person_id: int) -> str
 def _find_new_path_for_owner(
     find_owner: Callable[[Session, str], Holder | None], session: Session, token: str, actor: Actor | None
 ) -> str:
-    """Return the path to redirect to if the visitor of a stopped link is its owner and logged in, else ""."""
+    """Return the path to redirect to if the visitor of a revoked link is its owner and logged in, else ""."""
     if actor is None:
         return ""
     owner = find_owner(session, token)

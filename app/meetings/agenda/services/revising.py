@@ -1,4 +1,8 @@
-"""Decide whether a sent summons must be revised because the meeting has changed, and by which day (rule SUM)."""
+"""Decide whether a sent summons must be revised because the meeting has changed, and by which day (rule SUM).
+
+The result becomes a task for the office. A removed item is urgent. A new day needs the same notice as a first summons.
+Any other change can wait until the day of the meeting.
+"""
 
 from datetime import date
 from typing import NamedTuple
@@ -21,8 +25,8 @@ class Revision(NamedTuple):
 def plan_revision(session: Session, meeting: Meeting, today: date) -> Revision | None:
     """Return when a revised summons is due, or None. New hours, a new place or a new link need only a notice."""
     sent = queries.find_last_summons_with_document(session, meeting.id)
-    context = documents.build_summons_context(session, meeting, sent)
-    if sent is None or not context["andringar"]:
+    context = documents.build_summons_context(session, meeting, sent)  # the data of a summons that is sent now
+    if sent is None or not context["andringar"]:  # "andringar" lists its differences from the sent one
         return None
     if changes.has_removed_items(sent.data, context):
         return Revision(today, "Ett ärende i kallelsen har utgått")

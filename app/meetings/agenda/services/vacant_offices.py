@@ -1,6 +1,7 @@
 """Suggest an election for the agenda while the board has no chair or vice chair (FinsamL 17 §).
 
-The suggestion is shown among the waiting matters, but is computed from the seats and never stored.
+An ``Office`` is one of those two positions. The suggestion is shown among the waiting matters, but is computed
+from the seats and never stored.
 """
 
 from itertools import takewhile
@@ -30,6 +31,7 @@ def list_offices_to_elect(session: Session, meeting: Meeting) -> list[Office]:
     if meeting.body.kind is not BodyKind.BOARD:
         return []
     roles = {seat.role for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)}
+    # A board without any seats on that day has not been entered yet, so nothing is known to be vacant.
     vacant = [office for office in Office if roles and office.role not in roles]
     if not vacant:
         return []
@@ -46,6 +48,7 @@ def take_up_election(session: Session, *, actor: Actor, meeting: Meeting, office
     if office not in list_offices_to_elect(session, meeting):
         raise DomainError("waiting.gone")
     items = item_queries.list_item_entities(session, meeting.id)
+    # The chair's election also stays first, so that the vice chair's follows it.
     leading = list(
         takewhile(lambda item: item.standing in _FIRST_PARTS or item.election_of == Office.CHAIR.word, items)
     )

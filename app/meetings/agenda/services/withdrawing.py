@@ -45,7 +45,8 @@ def set_withdrawn(session: Session, actor: Actor | None, *, meeting: Meeting, fi
     queries.lock_meeting(session, meeting.id)
     number = _get_annex_number(session, meeting, file_id)
     stored = session.get(WithdrawnAnnex, (meeting.id, file_id))
-    if withdrawn == (stored is not None):
+    is_withdrawn = stored is not None
+    if withdrawn == is_withdrawn:
         return
     if stored is None:
         session.add(WithdrawnAnnex(meeting_id=meeting.id, file_version_id=file_id))
@@ -86,7 +87,7 @@ def list_removal_exposures(session: Session, meeting: Meeting, removed: AgendaIt
     if not any(_iter_shared_exposures(session, meeting, rows)):
         return []
     # Every place is listed, but only this meeting's annexes are offered for withdrawal.
-    key_prefix = _build_key(meeting, "")
+    key_prefix = _build_key(meeting, file_id="")
     exposures = []
     for exposure in readers.list_exposures(session, rows):
         if exposure.withdrawal is not None and exposure.withdrawal.key.startswith(key_prefix):
@@ -143,6 +144,7 @@ def _build_agenda_exposure(
         pronoun = "dem"
     sentences = [f"{_BOARD} läser {pronoun} efter inloggning, i kallelsen och under Läs handlingar."]
     sentences += _describe_access_without_login(session, meeting, annexes, [item.id for item in items])
+    # Annexes on the agenda are meant to be read, so their withdrawal is offered but not preselected.
     options = [
         _build_withdrawal(meeting, annex, f"Återkalla bilaga {annex.row.number}, {annex.row.title}")
         for annex in annexes
@@ -165,10 +167,10 @@ def _build_former_annex_exposure(session: Session, meeting: Meeting, annex: Shar
 
 
 def _build_withdrawal(meeting: Meeting, annex: SharedAnnex, label: str) -> Withdrawal:
-    """Build the offer to withdraw an annex. It is advised only for a removed one: a replacement may still be unsent."""
+    """Build the offer to withdraw an annex. It is not preselected for a replaced one, whose successor may be unsent."""
     file_id = annex.row.file_version_id
     run = partial(set_withdrawn, meeting=meeting, file_id=file_id, withdrawn=True)
-    return Withdrawal(_build_key(meeting, file_id), label, annex.status is AnnexStatus.REMOVED, run)
+    return Withdrawal(_build_key(meeting, file_id), label, is_advised=annex.status is AnnexStatus.REMOVED, run=run)
 
 
 def _build_key(meeting: Meeting, file_id: int | str) -> str:
@@ -183,10 +185,11 @@ def _describe_access_without_login(
     if summons is None:
         return
     has_links = bool(by_link.list_link_reader_ids(session, meeting))
+    # "budgetarenden" has the ids of the items with a budget proposal, whose annexes are published on the web.
     budget_item_ids = () if meeting.state is MeetingState.CANCELLED else summons.data.get("budgetarenden", ())
     if not (has_links or budget_item_ids):
         return
-    withheld = by_link.compute_withheld(session, meeting, summons.data)
+    withheld = by_link.compute_withheld(session, meeting, summons.data)  # the items and files that need a login
     open_rows = [annex.row for annex in annexes if annex.is_in_newest and annex.row.sha256 not in withheld.files]
     if has_links and (open_rows or set(item_ids) - withheld.items):
         yield "De kallade, också gäster, läser utan inloggning med sin egen länk."
