@@ -1,6 +1,6 @@
 """Let the office record an incoming e-mail or calendar response as a member's reply to a group's summons.
 
-When an e-mail (a ``Post``) is registered, the page offers actions (``Deed``) to carry out with it. This adds two.
+When an e-mail is registered, the page offers actions (``FollowUp``) to carry out with it. This adds two.
 """
 
 from __future__ import annotations
