@@ -18,6 +18,7 @@ from app.funding.initiatives.queries.granted import GrantRow, list_grants
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain.vat import format_with_vat
+from app.funding.payments.queries.plans import find_next_payment_day
 from app.funding.payments.queries.settlements import find_settlement_day
 from app.funding.preparation.queries import list_rounds
 from app.funding.reports.domain import ReportState
@@ -61,7 +62,7 @@ def list_upcoming(initiative: Initiative, tasks: Sequence[Task]) -> list[Milesto
             break
     if not initiative.is_own and initiative.state not in FINISHED_STATES:
         account = payments.get_account(session, initiative)
-        if day := payments.find_next_payment_day(session, initiative, account):
+        if day := find_next_payment_day(session, initiative, account):
             href = url_for("money.show", initiative_id=initiative.id)
             rows.append(Milestone(day, "Nästa utbetalning", href, "Enligt planen, efter rekvisition", "coming"))
     return sorted(rows, key=lambda row: row.day or today)

@@ -2,7 +2,6 @@
 
 from app.funding.payments.queries.balances import (
     compute_due_now,
-    find_next_payment_day,
     get_account,
     get_account_version,
     list_claimed_costs,

@@ -239,11 +239,6 @@ def compute_due_now(session: Session, initiative: Initiative, balances: Account)
     return rules.compute_due(balances, plan, clock.today())
 
 
-def find_next_payment_day(session: Session, initiative: Initiative, balances: Account) -> date | None:
-    plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
-    return rules.find_next_payment_day(balances, plan, clock.today())
-
-
 def get_account_version(session: Session, initiative: Initiative) -> int:
     """Return a counter that grows with each money entry, to detect a double submit."""
     return session.scalars(select(Initiative.account_version).filter_by(id=initiative.id)).one()

@@ -4,6 +4,8 @@ An imported grant gets a generated yearly plan, so that each year's money can be
 plan as agreed.
 """
 
+from datetime import date
+
 from sqlalchemy.orm import Session
 
 from app.funding.agreements.domain import PlannedPayment
@@ -11,6 +13,7 @@ from app.funding.agreements.domain.earlier_grants import remove_generated_paymen
 from app.funding.agreements.queries import map_imported_payments
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.payments.domain import account as rules
 from app.kernel.core import clock
 
 
@@ -32,3 +35,11 @@ def has_agreed_plan(session: Session, initiative: Initiative) -> bool:
     agreed = list_agreed_payments(session, initiative)
     not_agreed = set(grant_queries.list_planned_payments(session, initiative)).difference(agreed)
     return bool(agreed) and all(payment.due_on.year < clock.today().year for payment in not_agreed)
+
+
+def find_next_payment_day(session: Session, initiative: Initiative, account: rules.Account) -> date | None:
+    """Return the next day of the agreed plan for which nothing has been requested; None without such a plan."""
+    if not has_agreed_plan(session, initiative):
+        return None
+    plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
+    return rules.find_next_payment_day(account, plan, clock.today())

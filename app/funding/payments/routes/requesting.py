@@ -172,7 +172,7 @@ def write(initiative_id: int) -> ViewResponse:
         reserved=sum(queries.map_reserved(session, initiative).values()),
         due=due,
         has_plan=has_plan,
-        next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
+        next_day=None if due.ore else plans.find_next_payment_day(session, initiative, expected_account),
         money=account,
         balance=read_balance(session, initiative),
         debt=debt,

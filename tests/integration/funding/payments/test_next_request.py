@@ -31,6 +31,7 @@ def test_the_form_names_the_next_planned_payment(desk):
     words = desk.owner.get(f"{desk.home}/rekvirera").words
 
     assert f"Nästa är planerad till den {format_day(second.due_on)}." in words
+    assert "Nästa utbetalning" in desk.owner.get(desk.home).words
 
 
 def test_the_office_is_told_that_its_request_needs_the_owners_own(desk):

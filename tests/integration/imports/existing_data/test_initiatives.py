@@ -172,6 +172,7 @@ def test_contact_of_imported_initiative_can_report_request_and_change(db_session
     story.fill(office, f"{home}/pengar/tidigare", day="2016-04-01", note="Bokfört", **{earlier: "150 000"})
     for page in ("rekvirera", "pengar"):
         assert "överenskommelsens" not in owner.get(f"{home}/{page}").words.lower()
+    assert "Nästa utbetalning" not in office.get(home).words  # the import's generated plan has one in 2018
     story.fill(
         owner, f"{home}/rekvirera", purpose="Löner", signatory="Per Ek", giro="Bankgiro 5050-1055", **{now: "150 000"}
     )
