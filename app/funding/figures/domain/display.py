@@ -35,8 +35,7 @@ def describe_hidden_groups(min_group_size: int) -> str:
     """Return the note under a table that explains why small groups are hidden."""
     return (
         f"Där det står ”{HIDDEN}” är gruppen mindre än {min_group_size} personer, eller så "
-        "skulle talet "
-        "röja en sådan grupp."
+        "skulle talet röja en sådan grupp eller hur det har gått för var och en."
     )
 
 
