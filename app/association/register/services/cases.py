@@ -246,7 +246,7 @@ def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, i
         domain.parse_case_number(pattern, case.number) or domain.parse_foreign_number(case.number, case.opened_on.year)
         for case in cases
     )
-    return [(year, serial) for year, serial in filter(None, parsed)]
+    return [(number[0], number[1]) for number in parsed if number]
 
 
 def _find_highest_serial(session: Session, year: int) -> int:
