@@ -177,7 +177,7 @@ def _remove_addresses(letters: Sequence[Letter]) -> list[Letter]:
         position = _to_text(remaining).find(written, end)
         if position >= 0:
             del remaining[position : position + len(written)]
-        elif written not in _to_text(letters):
+        elif written not in _to_text(letters):  # the address is gone, and has not just moved ahead of its words
             remaining[start:end] = [(letter, ("", bold, italic)) for letter, (_, bold, italic) in letters[start:end]]
     return remaining
 
@@ -222,6 +222,7 @@ def reword(text: RichText, lines: Sequence[str], *, has_all_labels: bool = False
             below = next((old[index] for index, _ in pairs[position:] if index is not None), None)
             line = _add_line(new_text, above, below, group=len(text.normalized) + position)
         label = _LABEL.match(new_text)
+        # An item keeps its old bullet or number, unless the new text states one. ``ITEM`` alone normally does not.
         if line.is_item and label and (has_all_labels or label[0] != ITEM):
             line = replace(line, shape=_parse_label(label), has_own_label=True)
         changes.append((old_line, line))
@@ -238,7 +239,8 @@ def _edit_line(line: _Line, text: str) -> _Line | None:
     is_relabelled = bool(_LABEL.match(text)) != bool(_LABEL.match(line.text))
     if (is_relabelled and not line.is_row) or ("\t" in text) != ("\t" in line.text):
         return None
-    if "; " in line.text and "; " not in _to_text(line.letters):  # ``line.text`` shows a break between figures as "; "
+    # In a table's cell, ``line.text`` shows a line break between figures as "; ". Turn that back into a break.
+    if "; " in line.text and "; " not in _to_text(line.letters):
         text = re.sub(r"(?<=[0-9]); ", BREAK, text)
     if line.is_item:
         text = text.removeprefix(ITEM)
@@ -293,10 +295,12 @@ def _renumber(pairs: Sequence[tuple[_Line | None, _Line | None]]) -> Iterator[_L
     """Yield the new lines with their lists renumbered.
 
     Each level has a counter. It restarts where the old numbering did, and at an item whose number came from Word.
+    An item that is added just above a list's first becomes the first itself, so the counter does not restart after it:
+    with X added above "1. A", the list is "1. X, 2. A".
     """
     last_old_number: dict[int, int] = {}  # by level
     next_number: dict[int, int] = {}
-    added_level = None  # of a numbered item that was added just above, and so may be a list's new first item
+    added_level = None  # set if the line above is an added, numbered item
     for old, new in pairs:
         if old and old.is_item and "nummer" in old.shape:
             level, number = old.shape.get("niva", 0), old.shape["nummer"]

@@ -37,10 +37,11 @@ def save_distance(
     """Save whether everybody is remote, the decision that allows remote attendance (``basis``), and each mode."""
     was_remote = access.lock_and_refresh_meeting(session, meeting.id).is_remote
     is_anybody_in_room = any(mark.mode is Mode.IN_ROOM for mark in marks)
+    # The form of a wholly remote meeting shows the default mode, IN_ROOM, as VIDEO. A person who comes back as IN_ROOM
+    # was therefore chosen by the user, and the modes are meant as shown. Otherwise VIDEO stands for the default.
     if was_remote and is_remote and is_anybody_in_room:
         raise DomainError("attendance.all_are_remote", field="is_remote")
     if was_remote and not is_anybody_in_room:
-        # In a wholly remote meeting the form shows the default mode, IN_ROOM, as VIDEO. Store it as the default again.
         marks = [ModeMark(mark.attendance_id, Mode.IN_ROOM) if mark.mode is Mode.VIDEO else mark for mark in marks]
     set_wholly_remote(session, actor=actor, meeting=meeting, is_remote=is_remote)
     set_distance(session, actor=actor, meeting=meeting, basis=basis, marks=marks)

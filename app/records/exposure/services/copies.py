@@ -2,6 +2,9 @@
 
 Text can be marked as confidential after it has been copied. Minutes with such a copy are unpublished, and both minutes
 and e-mail are reported to the office, unless a person has approved the disclosure.
+
+A *passage* is a confidential sentence, a name or some masked words. Names are not sought, since they may occur by
+chance. Minutes are searched for the other two kinds, and e-mail for sentences and for what was found in minutes.
 """
 
 from __future__ import annotations
@@ -37,7 +40,7 @@ def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
     """Return the ids of the published minutes and e-mails that repeat the rows' text, for the page that sets a mark."""
     passages = [passage for passage in iter_passages_of(session, rows) if passage.kind is PassageKind.SENTENCE]
     published = copies.map_published_copies(session, passages)
-    # These also include the annex titles that the minutes list, which are then sought in the e-mail too.
+    # Besides the passages, that search finds the titles of confidential annexes. Those are sought in the e-mail too.
     sources = [copy.source for version_copies in published.values() for copy in version_copies]
     linked_ids = rows.get("published_version", ())  # the mark covers these anyway, so they do not count as copies
     return {
@@ -116,6 +119,7 @@ def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Ite
         if receipt is None or copy.sha256 in confidential_files or _is_permitted(session, receipt, copy):
             continue
         marks = secret_text.list_marks(session, copy.source)  # a copy is reported once, under its first mark
+        # E-mail from before a meeting cannot be a copy of what that meeting's minutes later mask or keep secret.
         if marks and not reasons.is_before_ground(session, receipt, marks[0]):
             message_ids_by_ground.setdefault(marks[0], set()).add(copy.message_id)
     for ground, ids in message_ids_by_ground.items():
