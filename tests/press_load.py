@@ -1,4 +1,4 @@
-"""Runs alone the benchmark of another person's wait during the press after a meeting."""
+"""Runs alone the benchmark of another person's wait while documents are sent after a meeting."""
 
 import sys
 import tempfile
@@ -6,10 +6,10 @@ from pathlib import Path
 
 import click
 
-from app.devtools.bench import pressing
+from app.devtools.bench import after_meeting
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as folder:
-        row = pressing.measure(Path(folder))
+        row = after_meeting.measure(Path(folder))
     click.echo(row.line())
     sys.exit(not row.is_within)

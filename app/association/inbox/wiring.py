@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.inbox import domain, routes, services
 from app.association.inbox.services import checking, fetching, refetching, screening
-from app.association.register.services.hooks import waiting_post
+from app.association.register.services.hooks import waiting_emails
 from app.kernel.core import errors, todo
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
@@ -15,7 +15,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(refetching.SENTENCES)
     app.register_blueprint(routes.pages)
     todo.tasks.subscribe(routes.list_post_tasks)
-    waiting_post.provide(routes.count_waiting_post)
+    waiting_emails.provide(routes.count_waiting_post)
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)
     worker.long_jobs.subscribe(screening.screen_next_message)

@@ -45,7 +45,7 @@ def is_budget_untreated(session: Session, meeting: Meeting) -> bool:
     return set(outcomes) == {Outcome.UNTREATED}
 
 
-def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Recipient]:
+def map_recipients_by_board(session: Session, meeting: Meeting) -> dict[NoticeBoard, Recipient]:
     """Return the boards that announce a meeting. After a summons outside Klubba, the office tells the registrars."""
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     if summons is None or not summons.data.get("offentligt"):
@@ -59,7 +59,7 @@ def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Recipie
 
 
 def list_notice_recipients(session: Session, meeting: Meeting) -> list[Recipient]:
-    return list(map_holders(session, meeting).values())
+    return list(map_recipients_by_board(session, meeting).values())
 
 
 def list_boards(session: Session, day: date) -> list[NoticeBoard]:

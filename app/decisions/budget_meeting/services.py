@@ -62,10 +62,10 @@ def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> 
 def on_change_notice(session: Session, actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
     """Renew the announcements of a meeting whose time or place has changed since the summons."""
     occasion = queries.get_announced_occasion(session, meeting)
-    for board, holder in queries.map_holders(session, meeting).items() if occasion else ():
-        if holder.channel == channel:
+    for board, recipient in queries.map_recipients_by_board(session, meeting).items() if occasion else ():
+        if recipient.channel == channel:
             _save_announcement(session, meeting, board, occasion, posted_on=None)
-            if holder.is_emailed:
+            if recipient.is_emailed:
                 _request_posting(session, actor, meeting, board, occasion)
 
 
@@ -80,12 +80,12 @@ def on_resumption(session: Session, actor: Actor | None, meeting: Meeting, resum
             _withdraw_announcements(session, actor, meeting, announcements, is_outside=summons.outside is not None)
         return
     occasion = queries.get_announced_occasion(session, meeting)
-    for board, holder in queries.map_holders(session, meeting).items():
+    for board, recipient in queries.map_recipients_by_board(session, meeting).items():
         earlier = announcements.get(board.id)
         if earlier is not None and earlier.occasion == occasion and earlier.posted_on:
             continue
         _save_announcement(session, meeting, board, occasion, posted_on=None)
-        if resumption.is_emailed and holder.is_emailed:
+        if resumption.is_emailed and recipient.is_emailed:
             _request_posting(session, actor, meeting, board, occasion)
 
 

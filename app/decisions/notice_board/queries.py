@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased, contains_eager, joinedload
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard
-from app.association.organisation.queries import has_board_duty
+from app.association.organisation.queries import has_notice_board_duty
 from app.decisions.notice_board import domain
 from app.decisions.notice_board.domain import AppealPeriod, Span, format_notice_title
 from app.decisions.notice_board.models import BoardWatch, NotifiedDay, Posting, RequiredNotice
@@ -333,7 +333,9 @@ def _select_required_members() -> Select[*tuple[int]]:
     return (
         select(RequiredNotice.member_organisation_id)
         .join(MemberOrganisation, MemberOrganisation.id == RequiredNotice.member_organisation_id)
-        .where(RequiredNotice.minutes_version_id == MinutesVersion.id, has_board_duty(RequiredNotice.attested_on))
+        .where(
+            RequiredNotice.minutes_version_id == MinutesVersion.id, has_notice_board_duty(RequiredNotice.attested_on)
+        )
         .correlate(MinutesVersion)
     )
 
@@ -561,7 +563,7 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     posted = select(Posting.id).where(
         Posting.minutes_version_id == MinutesVersion.id, Posting.notice_board_id == NoticeBoard.id, ~_IS_DISCARDED
     )
-    is_member = select(MemberOrganisation.id).where(MemberOrganisation.id == owner_id, has_board_duty(today))
+    is_member = select(MemberOrganisation.id).where(MemberOrganisation.id == owner_id, has_notice_board_duty(today))
     names_owner = _select_required_members().where(RequiredNotice.member_organisation_id == owner_id)
     unannounced = and_(
         ~_select_required_members().exists(),

@@ -12,6 +12,7 @@ import click
 from app.config import ROOT
 from app.devtools.bench import (
     BenchRow,
+    after_meeting,
     crawl,
     documents,
     file_search,
@@ -19,7 +20,6 @@ from app.devtools.bench import (
     packets,
     pages,
     pdf,
-    pressing,
     reference,
     saving,
     start,
@@ -70,7 +70,7 @@ def _map_parts(
         "year": lambda: pages.measure_years(folder),
         "search": lambda: file_search.measure(folder),
         "import": lambda: [importing.measure(folder)],
-        "saving": lambda: [*saving.measure(folder / "saving"), pressing.measure(folder / "pressing")],
+        "saving": lambda: [*saving.measure(folder / "saving"), after_meeting.measure(folder / "after-meeting")],
         "start": lambda: start.measure(folder / "start"),
         "word": documents.measure,
         "pdf": lambda: [packets.measure(folder / "packet"), *pdf.measure(), *waiting.measure(folder / "waiting")],

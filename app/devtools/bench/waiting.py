@@ -18,7 +18,7 @@ from sqlalchemy import func, select
 from app.config import ROOT
 from app.devtools import bench, seed_people
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
-from app.devtools.bench.pressing import time_save
+from app.devtools.bench.after_meeting import time_save
 from app.devtools.bench.start import KLUBBA, start_server
 from app.documents.files import services as files
 from app.documents.pdf import to_archival_pdf

@@ -6,7 +6,7 @@ from typing import Any
 from wtforms import Field, RadioField, SelectField
 from wtforms.validators import Optional
 
-from app.funding.reports.domain.acceptance import CostQuestion, Line, Refusal, name_amount, name_reason
+from app.funding.reports.domain.acceptance import CostQuestion, Line, Refusal, name_amount_field, name_reason_field
 from app.funding.reports.domain.sheet import AnswerType, Question, Sheet
 from app.kernel.http.forms import (
     DateField,
@@ -45,7 +45,7 @@ class StatementForm(VersionForm):
 
     @property
     def rows(self) -> list[tuple[CostQuestion, Field, Field]]:
-        return [(row, self[name_amount(row.line)], self[name_reason(row.line)]) for row in self.questions]
+        return [(row, self[name_amount_field(row.line)], self[name_reason_field(row.line)]) for row in self.questions]
 
     @property
     def statement(self) -> dict[Line, Refusal]:
@@ -61,10 +61,13 @@ def build_statement_form(questions: Sequence[CostQuestion], **kwargs: Any) -> St
     fields: dict[str, Any] = {"questions": questions}
     proposals: dict[str, int | str] = {}
     for question in questions:
-        fields[name_amount(question.line)] = MoneyField(f"Godtas inte: {question.label}", [Optional()])
-        fields[name_reason(question.line)] = TextField(f"Skäl: {question.label}", limit=500)
+        fields[name_amount_field(question.line)] = MoneyField(f"Godtas inte: {question.label}", [Optional()])
+        fields[name_reason_field(question.line)] = TextField(f"Skäl: {question.label}", limit=500)
         if proposal := question.proposal:
-            proposals |= {name_amount(question.line): proposal.ore, name_reason(question.line): proposal.reason}
+            proposals |= {
+                name_amount_field(question.line): proposal.ore,
+                name_reason_field(question.line): proposal.reason,
+            }
     form = StatementForm.with_fields(fields, data=proposals, **kwargs)
     for question, amount, reason in form.rows:
         amount.flags.optional = not question.earlier

@@ -158,7 +158,9 @@ def _validate_correction(
 ) -> tuple[CorrectionRequest, list[CorrectorRole]]:
     """Validate a correction of a text, a ruling or the first page; return it as worded, and who must sign."""
     if correction.first_page:
-        was, should_be = first_page.word_change(load_first_page(session, paragraph.meeting_id), correction.first_page)
+        was, should_be = first_page.describe_change(
+            load_first_page(session, paragraph.meeting_id), correction.first_page
+        )
         if not correction.reason:
             raise DomainError("correction.no_reason", field="reason")
         return replace(correction, was=was, should_be=should_be), list_missing_correctors()

@@ -33,7 +33,7 @@ def empties_office(*, before: date, after: date, today: date) -> bool:
     return after < min(before, today + NOTICE)
 
 
-def have_auditors_left(seats: Iterable[SeatFacts], day: date) -> bool:
+def have_auditors_resigned(seats: Iterable[SeatFacts], day: date) -> bool:
     """Return whether the association has had auditors, but all their seats ended before ``day``."""
     last_day = find_last_day(seat for seat in seats if seat.role is Role.AUDITOR)
     has_had_auditors = last_day > date.min

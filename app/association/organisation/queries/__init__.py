@@ -152,11 +152,11 @@ def list_notice_boards(session: Session, day: date | None = None) -> Sequence[No
 
 def list_members_with_board_duty(session: Session, day: date) -> list[MemberOrganisation]:
     """Return the kommuner and regions that are members on a day (rule F7)."""
-    statement = select(MemberOrganisation).where(has_board_duty(day))
+    statement = select(MemberOrganisation).where(has_notice_board_duty(day))
     return list(session.scalars(statement.order_by(MemberOrganisation.position, MemberOrganisation.id)))
 
 
-def has_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[bool]:
+def has_notice_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[bool]:
     """Build the SQL condition that a row is a kommun or region and a member on a day."""
     joined_on, left_on = MemberOrganisation.joined_on, MemberOrganisation.left_on
     return and_(
@@ -182,7 +182,7 @@ def _select_member_boards(*, day: date) -> Statement:
             MemberOrganisation.name.label("member_name"),
             MemberOrganisation.party_type,
             MemberOrganisation.outside_region,
-            has_board_duty(day).label("needs_board"),
+            has_notice_board_duty(day).label("needs_board"),
             NoticeBoard.id.label("board_id"),
             NoticeBoard.registrar_email,
             MemberOrganisation.email,

@@ -109,7 +109,7 @@ def _list_missing_links(
     for shortcoming in shortcomings:
         leaving = shortcoming.leaver_id and url_if_allowed("association.last_day", person_id=shortcoming.leaver_id)
         links.append(PanelLink(shortcoming.text, leaving or places[shortcoming.place], kind="warning"))
-    if staffing.have_auditors_left(seat_queries.list_seats_outside_bodies(session), clock.today()):
+    if staffing.have_auditors_resigned(seat_queries.list_seats_outside_bodies(session), clock.today()):
         links.append(PanelLink("Förbundet saknar revisor.", url_for("association.office"), kind="warning"))
     return links
 
@@ -510,7 +510,7 @@ def _list_staffing_tasks(seats: Sequence[seat_queries.SeatWithAccount], today: d
     if today <= last_day < today + staffing.NOTICE:
         rule = f"efter den {format_day(last_day)} kan ingen logga in och sköta förbundet"
         yield Task(text="Ge någon ett uppdrag på kansliet och ett konto", href=href, due=today, rule=rule)
-    if staffing.have_auditors_left(seats, today):
+    if staffing.have_auditors_resigned(seats, today):
         yield Task(text="Begär att en ny revisor utses", href=href)
 
 

@@ -45,7 +45,7 @@ def is_hash_returned(session: Session, key_hash: str) -> bool:
     return session.scalar(select(ReturnedLink.id).filter_by(key_hash=key_hash)) is not None
 
 
-def find_due_post(session: Session, *, lock: bool = False) -> UncheckedPost | None:
+def find_next_to_search(session: Session, *, lock: bool = False) -> UncheckedPost | None:
     """Return the next file to search that no worker has leased. Files that block all links come first."""
     is_due = or_(UncheckedPost.leased_until.is_(None), UncheckedPost.leased_until <= clock.now())
     statement = select(UncheckedPost).where(is_due).order_by(UncheckedPost.stops_links.desc()).limit(1)

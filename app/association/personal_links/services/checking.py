@@ -158,10 +158,10 @@ def check_next_file() -> bool:
 def _claim_next() -> UncheckedPost | None:
     """Lease the next waiting file, so that no other worker takes it, and count the attempt."""
     with db.new_session(read_only=True) as session:  # look first, so that an idle worker takes no write lock
-        if queries.find_due_post(session) is None:
+        if queries.find_next_to_search(session) is None:
             return None
     with db.new_transaction() as session:
-        if file := queries.find_due_post(session, lock=True):
+        if file := queries.find_next_to_search(session, lock=True):
             file.attempts += 1
             file.leased_until = clock.now() + _LEASE
         return file

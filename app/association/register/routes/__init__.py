@@ -98,7 +98,7 @@ def _render_case_list(
     page = max(1, request.args.get("sida", 1, type=int))
     rows = queries.list_cases(session, case_filter, *conditions, page=min(page, 10_000))
     ongoing_count, unregistered_count = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
-    waiting_post = hooks.waiting_post(session, require_actor())
+    waiting_emails = hooks.waiting_emails(session, require_actor())
     return render_template(
         "association/register/index.html",
         heading=tab or "Alla ärenden",
@@ -107,7 +107,7 @@ def _render_case_list(
         deadlines=deadlines,
         directions=domain.DIRECTION_WORDS,
         filter_counts=dict(zip(_COUNTED, (ongoing_count, unregistered_count), strict=True)),
-        waiting_post=waiting_post,
+        waiting_emails=waiting_emails,
         more=len(rows) > queries.PAGE,
         page=page,
         today=clock.today(),

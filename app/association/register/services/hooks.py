@@ -36,7 +36,7 @@ meeting_cases: Hook[[], Select[int]] = Hook()
 unregistered_cases: QuestionHook[[], Select[int | None]] = QuestionHook()
 """Selects the ids of the cases with an incoming document that the office has yet to register."""
 
-waiting_post: QuestionHook[[Session, Actor], int] = QuestionHook()
+waiting_emails: QuestionHook[[Session, Actor], int] = QuestionHook()
 """Returns the number of messages that wait for the user in the inbox (Inkommet)."""
 
 case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook()

@@ -211,7 +211,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     draft = drafts.get_draft_terms(session, application, row)
     open_points = drafts.list_open_points(session, application, draft)
     context = build_agreement_context(session, application, draft)
-    holding_note = notes.find_holding_question(session, application, draft)
+    holding_note = notes.find_blocking_question(session, application, draft)
     shown_version = _compute_shown_version(context, holding_note)
     form = build_agreement_form(
         draft,
@@ -269,7 +269,7 @@ def _compute_shown_version(context: documents.Context, holding_note: Note | None
 def _read_shown_version(application: Application) -> int:
     context = _get_context_or_404(application)
     terms = drafts.get_draft_terms(db.session(), application, queries.find_agreement(db.session(), application.id))
-    return _compute_shown_version(context, notes.find_holding_question(db.session(), application, terms))
+    return _compute_shown_version(context, notes.find_blocking_question(db.session(), application, terms))
 
 
 def _find_obstacle(application: Application) -> DomainError | None:

@@ -131,7 +131,7 @@ def _note_period(application: Application) -> Iterator[Note]:
     )
 
 
-def find_holding_question(session: Session, application: Application, terms: Terms) -> Note | None:
+def find_blocking_question(session: Session, application: Application, terms: Terms) -> Note | None:
     """Return the first open question that must be answered before any page offers to send the agreement."""
     if payment_question := _find_payment_question(session, application, terms):
         return payment_question

@@ -141,7 +141,7 @@ def _list_emailed_files(session: Session, completion: CompletionRequest) -> list
     before = _load_checksums(session, completion, completion.before_number)
     after = _load_checksums(session, completion, db.require(completion.answer_number))
     attached = application_queries.list_attachments(session, completion.application_id)
-    return [row for row in attached if row.file_version.sha256 in after - before and detaching.is_from_post(row)]
+    return [row for row in attached if row.file_version.sha256 in after - before and detaching.came_by_email(row)]
 
 
 def reopen_request(session: Session, *, actor: Actor, application_id: int, number: int) -> None:

@@ -31,7 +31,7 @@ def list_handled_attachments(session: Session, access: Access) -> list[Applicati
     return [
         attachment
         for attachment in application_queries.list_all_attachments(session, access.application_id)
-        if attachment in current or attachment.detachment or (is_from_post(attachment) and not attachment.removed_at)
+        if attachment in current or attachment.detachment or (came_by_email(attachment) and not attachment.removed_at)
     ]
 
 
@@ -50,7 +50,7 @@ def map_own_provisions(session: Session, application: Application, files: Sequen
     return provisions
 
 
-def is_from_post(attachment: ApplicationFile) -> bool:
+def came_by_email(attachment: ApplicationFile) -> bool:
     """Return whether the file came by e-mail, and was not uploaded in the form."""
     return attachment.file_version.document.kind == EMAIL_ATTACHMENT_KIND
 
@@ -100,7 +100,7 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
             if attachment.file_version_id in file_ids and not attachment.detachment
         ]
         is_whole_application = application.id in rows.get("application", ())
-        for attachment in filter(is_from_post, attachments):
+        for attachment in filter(came_by_email, attachments):
             withdrawal = Withdrawal(
                 f"attachment:{attachment.id}",
                 f"Koppla bort ”{attachment.title}” från ansökan",
@@ -109,7 +109,7 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
             )
             label = f"Bilagan ”{attachment.title}” till ansökan {application.title}"
             exposures.append(Exposure(label, readers, withdrawal, _PAGE, url_values))
-        if is_whole_application or not all(map(is_from_post, attachments)):
+        if is_whole_application or not all(map(came_by_email, attachments)):
             exposures.append(Exposure(f"Ansökan {application.title} med bilagor", readers, None, _PAGE, url_values))
     return exposures
 

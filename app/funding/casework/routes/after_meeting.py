@@ -238,5 +238,5 @@ def _build_agreement_preview(
         {"agreement": context, "payment_undo": notes.find_undo(session, application, back=back)},
         notes.list_agreement_notes(session, application, terms, back=back),
         notes.get_subject(application),
-        holding_note=notes.find_holding_question(session, application, terms),
+        holding_note=notes.find_blocking_question(session, application, terms),
     )

@@ -158,7 +158,7 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
             "is_report_outdated": meeting.file_version
             and not is_report_current(meeting, build_group_report_context(session, meeting)),
             "guests": summons_queries.list_guests(session, meeting.id) if meeting.calendar_sequence else (),
-            "holders": recipients.map_holders(session, meeting)
+            "holders": recipients.map_summoned(session, meeting)
             if meeting.calendar_sequence and meeting.held_on >= clock.today()
             else {},
             "next_groups": {

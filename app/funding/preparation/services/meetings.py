@@ -152,7 +152,7 @@ def move_meeting(
         day=held_on,
         link="" if draft else _build_url(meeting),
     )
-    return _notify_group(session, meeting, email, recipients.map_holders(session, meeting))
+    return _notify_group(session, meeting, email, recipients.map_summoned(session, meeting))
 
 
 def announce_report(session: Session, meeting: GroupMeeting) -> None:

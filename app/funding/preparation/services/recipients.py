@@ -58,7 +58,7 @@ def map_names(people: Iterable[Recipient | GroupRecipient]) -> dict[str, str]:
     return {person.email: person.name for person in people if person.email}
 
 
-def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
+def map_summoned(session: Session, meeting: GroupMeeting) -> dict[str, str]:
     """Map address to name for the recipients of the latest summons who may still be e-mailed."""
     summons = summons_queries.find_summons(session, meeting.id)
     return map_names(

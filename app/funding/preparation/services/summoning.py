@@ -122,7 +122,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     check_typed_text(session, draft.text.replace(meeting.digital_link, ""), field="", about=())
     require_review(session, draft.text, about=meeting)
     dismiss_former(session, meeting)
-    already_summoned = recipients.map_holders(session, meeting)
+    already_summoned = recipients.map_summoned(session, meeting)
     meeting.calendar_sequence += 1
     # Keep the first organiser address. If it changed, calendars would treat an update as another person's meeting.
     meeting.calendar_organiser = (
@@ -159,7 +159,7 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
     if summons is None or meeting.held_on < clock.today():
         return
     names = recipients.map_names(recipients.list_recipients(session, meeting))
-    summoned = recipients.map_holders(session, meeting)
+    summoned = recipients.map_summoned(session, meeting)
     former = {address: name for address, name in summoned.items() if address not in names}
     for row in summons.recipients:
         row.is_dismissed = row.email in former
@@ -184,7 +184,7 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     summons = summons_queries.find_summons(session, meeting.id)
     if summons is None or meeting.held_on < clock.today():
         return 0
-    summoned = recipients.map_holders(session, meeting)
+    summoned = recipients.map_summoned(session, meeting)
     meeting.calendar_sequence += 1
     email = _render_cancellation(summons)
     sending = _register_text(session, actor, meeting, SendingKind.CANCELLATION, "Inställt möte", email.text)

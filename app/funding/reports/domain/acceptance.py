@@ -122,15 +122,17 @@ def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Lin
         refusal = statement.get(question.line)
         if refusal is None:
             if question.earlier:
-                raise DomainError("report.cost_unanswered", field=name_amount(question.line), line=question.label)
+                raise DomainError("report.cost_unanswered", field=name_amount_field(question.line), line=question.label)
             continue
         if not 0 <= refusal.ore <= question.reported:
             most = format_kronor(question.reported)
-            raise DomainError("report.cost_amount", field=name_amount(question.line), line=question.label, most=most)
+            raise DomainError(
+                "report.cost_amount", field=name_amount_field(question.line), line=question.label, most=most
+            )
         if refusal.ore and not refusal.reason:
-            raise DomainError("report.cost_reason", field=name_reason(question.line), line=question.label)
+            raise DomainError("report.cost_reason", field=name_reason_field(question.line), line=question.label)
         for number in truncated_personal_numbers(refusal.reason):
-            raise DomainError("report.personal_number", field=name_reason(question.line), number=number)
+            raise DomainError("report.personal_number", field=name_reason_field(question.line), number=number)
 
 
 def validate_nothing_after(
@@ -141,17 +143,17 @@ def validate_nothing_after(
         refusal = statement.get(question.line) or question.stated or Refusal(0)
         _, year = question.line
         if year > last_day.year and question.reported > refusal.ore:
-            field = name_amount(question.line)
+            field = name_amount_field(question.line)
             raise DomainError("report.cost_after_end", field=field, line=question.label, day=last_day)
 
 
-def name_amount(line: Line) -> str:
+def name_amount_field(line: Line) -> str:
     """Return the name of the form field for a line's refused amount."""
     cost_name, year = line
     return f"refused-{year}-{_hash_text(cost_name)}"
 
 
-def name_reason(line: Line) -> str:
+def name_reason_field(line: Line) -> str:
     """Return the name of the form field for a line's reason."""
     cost_name, year = line
     return f"refusal-{year}-{int(_hash_text(cost_name), 16)}"

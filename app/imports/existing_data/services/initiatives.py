@@ -14,7 +14,7 @@ from app.funding.initiatives import services as initiative_services
 from app.funding.reports import services as reports
 from app.imports.existing_data.domain import case_numbers, initiatives, source
 from app.imports.existing_data.domain.rows import ImportRow
-from app.imports.existing_data.services import held_grants
+from app.imports.existing_data.services import grant_conflicts
 from app.imports.existing_data.services.kind import CreatedIds, Kind, SaveContext
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -98,7 +98,7 @@ KIND = Kind(
     as_json=initiatives.as_json,
     totals=initiatives.total_by_year,
     describe_duplicate=_describe_duplicate,
-    map_conflicts=held_grants.map_conflicts,
+    map_conflicts=grant_conflicts.map_conflicts,
     save=_save_initiative,
     prepare_undo=_undo_import,
     shown_at="followup.index",

@@ -116,7 +116,7 @@ def _correct_attendee(facts: MinutesFacts, change: PersonChange) -> Attendee:
     return replace(person, changes=tuple(changes))
 
 
-def word_change(before: MinutesFacts, change: FirstPageChange) -> tuple[str, str]:
+def describe_change(before: MinutesFacts, change: FirstPageChange) -> tuple[str, str]:
     """Return the rättelse's wording: what the first page says, and what it should say. Refuse an impossible change."""
     after = apply_change(before, change)
     if after.hours.last_day == after.held_on and after.hours.ends_at < after.hours.starts_at:

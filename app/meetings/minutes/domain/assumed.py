@@ -25,7 +25,7 @@ def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -
     return replace(closed, paragraphs=tuple(paragraphs))
 
 
-def notes_nothing(paragraph: ParagraphFacts) -> bool:
+def notes_unnamed_information(paragraph: ParagraphFacts) -> bool:
     """Return whether a § only says that information was noted, without any text or annex that says what it was."""
     return (
         paragraph.clauses == (NOTED_CLAUSE,)

@@ -101,7 +101,7 @@ def list_notes(
         notes += _list_sentence_notes(facts, paragraph, accepted_sentences)
         notes += list_text_notes(facts, paragraph)
         notes += _list_unregistered_notes(session, facts, paragraph)
-        if assumed.notes_nothing(paragraph):
+        if assumed.notes_unnamed_information(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
 

@@ -3,7 +3,7 @@
 from sqlalchemy import event
 
 from app.devtools import bench
-from app.devtools.bench.pressing import create_signed_meeting
+from app.devtools.bench.after_meeting import create_signed_meeting
 
 MOST_PER_APPLICATION = 10
 

@@ -12,7 +12,7 @@ from app.funding.payments.models import ClaimYear
 from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
-from app.funding.reports.domain.acceptance import Refusal, name_amount, name_reason
+from app.funding.reports.domain.acceptance import Refusal, name_amount_field, name_reason_field
 from app.funding.reports.queries import get_schedule
 from app.kernel.core.errors import DomainError
 from tests.factories.economy import KR, RENT, STAFF
@@ -169,16 +169,16 @@ def test_the_office_states_costs_on_the_page_and_a_right_claim_is_not_called_wro
     def post(number, **fields):
         desk.session.commit()
         url = f"{desk.home}/rapporter/{number}"
-        assert name_amount(STAFF) in desk.clerk.get(url).text
+        assert name_amount_field(STAFF) in desk.clerk.get(url).text
         desk.session.expire_all()
         version = get_schedule(desk.session, desk.found).rows[number].version_id
         return desk.clerk.post(url, data={"do": "accept", "version": version, **fields})
 
     desk.enter("tidigare", staff="75 000", day=str(TODAY))
     desk.on("2018-02-01")
-    refusal = {name_amount(STAFF): "12 000", name_reason(STAFF): TRIP}
+    refusal = {name_amount_field(STAFF): "12 000", name_reason_field(STAFF): TRIP}
     send_report(desk.session, desk.actors[desk.director], desk.found, {STAFF: 40_000 * KR, RENT: 0})
-    assert post(1, **{name_amount(STAFF): "12 000"}).status_code == 422
+    assert post(1, **{name_amount_field(STAFF): "12 000"}).status_code == 422
     assert post(1, **refusal).status_code == 303
     assert f"{STAFF}: 12 000 kr. {TRIP}" in " ".join(outbox()[-1].body.split())
 
@@ -200,9 +200,9 @@ def test_the_office_is_asked_about_an_old_claim_and_its_cost_is_not_offered_agai
             control.name: control.value or ""
             for control in page.tree.xpath("//form[.//button[@value='accept']]//input")
         }
-        assert fields[name_amount(RENT)] == ""
+        assert fields[name_amount_field(RENT)] == ""
         assert desk.clerk.post(url, data=fields | {"do": "accept"}).status_code == 422
-        fields |= {"do": "accept", name_amount(RENT): amount, name_reason(RENT): TRIP}
+        fields |= {"do": "accept", name_amount_field(RENT): amount, name_reason_field(RENT): TRIP}
         assert desk.clerk.post(url, data=fields).status_code == 303
         return desk.money.get_line(RENT).used // KR, desk.money.get_line(RENT).left // KR
 
@@ -303,10 +303,10 @@ def test_every_button_that_accepts_a_report_sends_what_is_typed_about_its_costs(
     desk.session.commit()
     url = f"{desk.home}/rapporter/1"
     tree = desk.clerk.get(url).tree
-    (form,) = tree.xpath("//form[.//input[@name=$name]]", name=name_amount(STAFF))
+    (form,) = tree.xpath("//form[.//input[@name=$name]]", name=name_amount_field(STAFF))
     (main_button,) = tree.xpath("//button[normalize-space()='Godkänn rapporten']")
     assert (main_button.get("form"), form_values(form)["do"]) == (form.get("id"), "accept")
-    fields = form_values(form) | {name_amount(STAFF): typed, name_reason(STAFF): TRIP if typed else ""}
+    fields = form_values(form) | {name_amount_field(STAFF): typed, name_reason_field(STAFF): TRIP if typed else ""}
     if typed is None:  # as 1.0.0 posted it
         fields = {"version": report.version_id}
 

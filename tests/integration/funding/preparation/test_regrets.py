@@ -8,7 +8,7 @@ import vobject
 from app.association.organisation.queries import get_association
 from app.config import ImapSettings
 from app.funding.applications.models import GroupMeeting
-from tests.integration.association.inbox.test_deeds import open_message
+from tests.integration.association.inbox.test_follow_ups import open_message
 from tests.integration.funding.preparation.test_summoning import GUEST, NEW, OCCASION, PAGE, SUMMONS, find_link, press
 from tests.support.post import build_answer, build_calendar_mail
 

@@ -76,7 +76,7 @@ def measure(folder: Path) -> BenchRow:
             time.sleep(_PAUSE_SECONDS)
         rows = submission.result()
     note = f"on the clock; the longest of {len(waits_ms)}; {rows} rows took {time.perf_counter() - start:.1f} s"
-    label = f"a save during the press after a meeting: {APPLICATIONS} applications, {EXTRACTS} extracts"
+    label = f"a save during sending after a meeting: {APPLICATIONS} applications, {EXTRACTS} extracts"
     return BenchRow(label, baseline_ms, max(waits_ms), BUDGET_MS, note)
 
 
@@ -97,6 +97,6 @@ def _submit_all_rows(client: FlaskClient, path: str) -> int:
     while forms := page.xpath("//form[@action=$action]", action=action):
         response = client.post(action, data=MultiDict(forms[0].form_values()), follow_redirects=True)
         if response.status_code != 200 or "utan åtgärd" in response.text:  # the page reports skipped rows
-            raise RuntimeError(f"the press left rows, and answered {response.status_code}")
+            raise RuntimeError(f"sending left rows, and answered {response.status_code}")
         page = html.fromstring(response.text)
     return len(boxes)
