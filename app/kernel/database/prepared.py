@@ -28,9 +28,11 @@ class BoundStatement(NamedTuple):
     values: dict[str, Any]
 
     def where(self, *conditions: ColumnElement[bool]) -> BoundStatement:
-        """Return a copy with extra conditions, leaving the cached statement unchanged. A UNION ignores them."""
-        if not conditions or not isinstance(self.statement, Select):
+        """Return a copy with extra conditions, leaving the cached statement unchanged."""
+        if not conditions:
             return self
+        if not isinstance(self.statement, Select):
+            raise TypeError("A UNION cannot take conditions. Put them in its parts.")
         return BoundStatement(self.statement.where(*conditions), self.values)
 
 

@@ -33,6 +33,13 @@ def test_only_plain_names_are_written_out_and_the_rows_are_the_same(db_session, 
     assert statements[-1].split("'")[1::2] == (["board", "lsg"] if names == ("lsg",) else ["board"])
 
 
+def test_conditions_on_a_union_are_refused_and_not_dropped():
+    select_twice = prepared(lambda: select(Body.name).union_all(select(Body.name)))
+
+    with pytest.raises(TypeError, match="UNION"):
+        select_twice().where(Body.name == "lsg")
+
+
 def spell_out(statement):
     """Return the SQL with every parameter's value in its place."""
     compiled = statement.compile(dialect=sqlite.dialect(paramstyle="named"))
