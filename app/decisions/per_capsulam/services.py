@@ -585,7 +585,7 @@ def verify_answers(session: Session) -> Iterable[Verification]:
     """Check every frozen question, what each answer was about, and the decision's document."""
     questions = queries.list_questions(session, drafts=False)
     findings = tuple(finding for question in questions for finding in _iter_findings(question))
-    yield Verification(f"{len(questions)} frågor per capsulam", findings)
+    yield Verification(pluralize(len(questions), "1 fråga per capsulam", "frågor per capsulam"), findings)
 
 
 def _iter_findings(question: models.PerCapsulamDecision) -> Iterator[Finding]:

@@ -36,7 +36,7 @@ from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import audit_log, secrecy, write_lock
 from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.agenda import list_annexes
 from app.meetings.corrections import queries as corrections
@@ -550,7 +550,7 @@ def verify_published(session: Session) -> list[Verification]:
         Fault(f"published_version {version_id}", "Loggen nämner en publicerad version som inte finns.")
         for version_id in sorted(logged.keys() - existing_ids)
     ]
-    return [Verification(f"{len(versions)} publicerade versioner", tuple(faults))]
+    return [Verification(pluralize(len(versions), "1 publicerad version", "publicerade versioner"), tuple(faults))]
 
 
 def _format_location(version: PublishedVersion) -> str:

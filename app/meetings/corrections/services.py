@@ -29,7 +29,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.database.audit_chain import Finding, Verification
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
@@ -598,7 +598,7 @@ def verify_corrections(session: Session) -> list[Verification]:
         for row in rows
         if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )
-    return [Verification(f"{len(rows)} rättelser", findings)]
+    return [Verification(pluralize(len(rows), "1 rättelse", "rättelser"), findings)]
 
 
 def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:

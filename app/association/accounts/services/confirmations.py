@@ -18,6 +18,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage
+from app.kernel.text.swedish import pluralize
 
 if TYPE_CHECKING:
     from app.association.accounts.services.oidc import VerifiedToken
@@ -122,7 +123,7 @@ def verify_evidence(session: Session) -> list[Verification]:
         for entry in entries
         if (problem := _describe_evidence_problem(entry.details))
     )
-    summary = f"{len(entries)} bekräftelser med e-legitimation"
+    summary = pluralize(len(entries), "1 bekräftelse med e-legitimation", "bekräftelser med e-legitimation")
     return [Verification(summary, findings)] if entries else []
 
 

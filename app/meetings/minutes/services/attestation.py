@@ -25,7 +25,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent
@@ -441,8 +441,11 @@ def verify_minutes(session: Session) -> list[Verification]:
     versions, attestations = list_all_versions(session), list_all_attestations(session)
     version_findings = (*_check_versions(session, versions, attestations), *_check_attested_have_version(versions))
     return [
-        Verification(f"{len(versions)} låsta protokoll", version_findings),
-        Verification(f"{len(attestations)} underskrifter", tuple(_check_signatures(session, versions, attestations))),
+        Verification(pluralize(len(versions), "1 låst protokoll", "låsta protokoll"), version_findings),
+        Verification(
+            pluralize(len(attestations), "1 underskrift", "underskrifter"),
+            tuple(_check_signatures(session, versions, attestations)),
+        ),
     ]
 
 

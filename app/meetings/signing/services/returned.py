@@ -20,6 +20,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.read_ahead import reusable
 from app.kernel.database.audit_chain import Finding, Verification
+from app.kernel.text.swedish import pluralize
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.queries.frozen import list_redacted_version_ids
 from app.meetings.minutes.services import get_signable_version
@@ -152,7 +153,7 @@ def verify_signed_files(session: Session) -> Iterable[Verification]:
     evidence = queries.list_evidence(session)
     redacted_ids = list_redacted_version_ids(session)
     yield Verification(
-        f"{len(versions)} låsta filer som har justerats",
+        pluralize(len(versions), "1 låst fil som har justerats", "låsta filer som har justerats"),
         tuple(finding for version in versions for finding in _check_frozen_file(version, redacted_ids)),
     )
     yield Verification(
@@ -164,7 +165,7 @@ def verify_signed_files(session: Session) -> Iterable[Verification]:
         ),
     )
     yield Verification(
-        f"{len(evidence)} filer som visar en underskrift",
+        pluralize(len(evidence), "1 fil som visar en underskrift", "filer som visar en underskrift"),
         tuple(
             Finding(f"attestation {proof.attestation_id}", fault)
             for proof in evidence

@@ -21,7 +21,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.database.audit_chain import Finding, Verification
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import mark_duty
 from app.reporting.annual_report import documents, domain, notifications, queries
@@ -213,7 +213,10 @@ def verify_signatures(session: Session) -> list[Verification]:
         for document in adopted_documents
         for problem in _list_integrity_problems(document)
     )
-    return [Verification(f"{len(adopted_documents)} årsredovisningar och andra fastställda dokument", findings)]
+    scope = pluralize(
+        len(adopted_documents), "1 fastställt dokument", "årsredovisningar och andra fastställda dokument"
+    )
+    return [Verification(scope, findings)]
 
 
 def _list_integrity_problems(document: YearDocument) -> Iterator[str]:

@@ -104,7 +104,7 @@ def test_what_was_published_is_verified_against_the_log(db_session, minutes, pub
 
     (verified,) = services.verify_published(db_session)
 
-    assert (verified.scope, verified.findings) == ("1 publicerade versioner", ())
+    assert (verified.scope, verified.findings) == ("1 publicerad version", ())
 
 
 def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes, publish):

@@ -76,7 +76,7 @@ def test_the_chair_signs_and_the_evidence_holds_without_the_provider(provider, c
     attempt = db_session.scalars(select(OutsideAttempt)).one()
     assert (attempt.continuation, attempt.pending_evidence) == ("", "")
     report = audit_chain.verify(db_session)
-    assert "1 bekräftelser med e-legitimation" in report.looked
+    assert "1 bekräftelse med e-legitimation" in report.looked
     assert (report.findings, provider.read_log()["requests"]) == ((), [])
 
 

@@ -30,7 +30,7 @@ def test_when_nothing_is_changed_nothing_is_found(db_session, world):
     checked = [check.scope for check in returned.verify_signed_files(db_session)]
 
     assert checked == [
-        "1 låsta filer som har justerats",
+        "1 låst fil som har justerats",
         "1 dokument med underskrifterna ifyllda",
         "0 filer som visar en underskrift",
     ]

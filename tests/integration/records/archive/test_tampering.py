@@ -169,7 +169,7 @@ def test_untouched_data_has_no_findings(app, attested_session):
     verification = verify(app)
 
     assert verification.exit_code == 0, verification.output
-    for checked_count in ("1 låsta protokoll", "3 underskrifter", "1 anslag"):
+    for checked_count in ("1 låst protokoll", "3 underskrifter", "1 anslag"):
         assert f"  {checked_count}" in verification.output
 
 
