@@ -198,7 +198,7 @@ def is_in_use() -> bool:
     return settings().imap is not None or demonstration.is_open()
 
 
-def count_waiting_post(session: Session, actor: Actor) -> int:
+def count_waiting_emails(session: Session, actor: Actor) -> int:
     return queries.count_messages(session).waiting if actor.may(HANDLE_POST) and is_in_use() else 0
 
 

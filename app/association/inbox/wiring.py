@@ -15,7 +15,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(refetching.SENTENCES)
     app.register_blueprint(routes.pages)
     todo.tasks.subscribe(routes.list_post_tasks)
-    waiting_emails.provide(routes.count_waiting_post)
+    waiting_emails.provide(routes.count_waiting_emails)
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)
     worker.long_jobs.subscribe(screening.screen_next_message)
