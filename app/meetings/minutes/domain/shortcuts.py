@@ -4,6 +4,7 @@ from enum import StrEnum
 
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.sentences import closing_sentence
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import compute_progress_mark
 
@@ -51,7 +52,9 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
         return None
     if paragraph.proposal:
         return Shortcut.AS_PROPOSED
-    if paragraph.background or paragraph.notes:
+    # Closing the meeting writes a sentence in the last §'s notes. It says nothing about that §'s matter.
+    closing = closing_sentence(facts.closed_at, facts.hours.other_day) if facts.closed_at else ""
+    if paragraph.background or paragraph.notes.removesuffix(closing):
         return Shortcut.AS_WRITTEN
     return _find_shortcut_without_text(facts, paragraph)
 

@@ -1,11 +1,13 @@
 """The one-page minutes editor: shortcut buttons, choosing the attester, and presence."""
 
 from dataclasses import replace
+from datetime import time
 
 import pytest
 
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes import queries
+from app.meetings.minutes.domain.assumed import with_closing
 from app.meetings.minutes.domain.shortcuts import NO_OTHER_QUESTIONS, Shortcut, find_shortcut
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Attendance
@@ -108,6 +110,19 @@ def test_no_questions_shortcut_writes_the_standard_text(office, opened, db_sessi
     assert opened.facts.by_id(last.id).background == NO_OTHER_QUESTIONS
     with_sub_items = replace(last, standing=StandingPart.OTHER_QUESTIONS, background="", notes="", is_lettered=True)
     assert find_shortcut(facts, with_sub_items) is Shortcut.AS_WRITTEN
+
+
+@pytest.mark.parametrize(
+    ("notes", "shortcut"), [("", Shortcut.NO_QUESTIONS), ("En fråga om lokaler ställs.", Shortcut.AS_WRITTEN)]
+)
+def test_the_closing_sentence_does_not_count_as_text_in_other_questions(opened, notes, shortcut):
+    *earlier, last = opened.facts.paragraphs
+    last = replace(last, standing=StandingPart.OTHER_QUESTIONS, background="", notes=notes)
+
+    closed = with_closing(replace(opened.facts, paragraphs=(*earlier, last)), time(12), None)
+
+    assert "12.00" in closed.paragraphs[-1].notes
+    assert find_shortcut(closed, closed.paragraphs[-1]) is shortcut
 
 
 def test_attester_is_chosen_in_the_clause_among_serving_members(office, opened):
