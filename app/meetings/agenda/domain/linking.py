@@ -30,12 +30,15 @@ def list_named_applications(cases: Iterable[FundingCase], heading: str, clauses:
     report on a running initiative matches nothing.
     """
     text = " ".join([heading, *clauses])
+    is_funding_item = is_about_funding(heading, clauses)
     named = []
     for case in cases:
+        if not case.is_waiting:
+            continue
         name = _PROJECT_PREFIX.sub("", case.name)
         is_heading = _PROJECT_PREFIX.sub("", heading).casefold() == name.casefold()
-        is_mentioned = is_about_funding(heading, clauses) and mentions_name(text, name)
-        if case.is_waiting and name and (is_heading or is_mentioned or mentions_name(text, case.number)):
+        is_mentioned = is_funding_item and mentions_name(text, name)
+        if name and (is_heading or is_mentioned or mentions_name(text, case.number)):
             named.append(case)
     return named
 
