@@ -1,16 +1,17 @@
 """Insert margin notes into a rendered HTML document, and highlight the passages that they are about (ADR 77). Pure.
 
 A passage may span several elements, and its white space may differ from the document's. So the document is flattened
-into a list of characters without white space, each of which remembers its text node (a run). Passages are searched for
-in that list. Each note is then inserted after the block with its first passage, and the runs are split to wrap the
+into a string without white space, in which each position leads back to its text node (a run). Passages are searched for
+in that string. Each note is then inserted after the block with its first passage, and the runs are split to wrap the
 passages in ``<mark>``.
 """
 
 import re
+from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import accumulate, groupby
 from typing import NamedTuple, TypeAlias
 
 from lxml import etree, html
@@ -53,6 +54,24 @@ class _Run:
 class _Letter(NamedTuple):
     run: _Run
     offset: int
+
+
+class _FlatText:
+    """Some runs' text as one string without white space. A run is indexed only when a match falls in it."""
+
+    def __init__(self, runs: Sequence[_Run]) -> None:
+        parts = [_IGNORED_CHARACTER.sub("", run.text) for run in runs]
+        self.text = "".join(parts)
+        self._runs = runs
+        self._starts = list(accumulate(map(len, parts), initial=0))
+        self._offsets: dict[_Run, list[int]] = {}  # of the characters that are kept
+
+    def get_letter(self, position: int) -> _Letter:
+        index = bisect_right(self._starts, position) - 1
+        run = self._runs[index]
+        if run not in self._offsets:
+            self._offsets[run] = [offset for offset, char in enumerate(run.text) if not _IGNORED_CHARACTER.match(char)]
+        return _Letter(run, self._offsets[run][position - self._starts[index]])
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,24 +145,21 @@ def _find_passages(runs: Sequence[_Run], passages: Sequence[str]) -> list[list[_
     """Find one occurrence of each passage, as whole words. One after the previous passage is preferred."""
     if not passages:
         return []
-    letters: list[_Letter] = []
-    for run in runs:
-        letters += [_Letter(run, offset) for offset, char in enumerate(run.text) if not _IGNORED_CHARACTER.match(char)]
-    text = "".join(letter.run.text[letter.offset] for letter in letters)
+    flat = _FlatText(runs)
     spans: list[tuple[int, int]] = []
     for passage in passages:
         compact_passage = _IGNORED_CHARACTER.sub("", passage)
         if not compact_passage:
             continue
-        candidates = [
-            match.span()
-            for match in re.finditer(re.escape(compact_passage), text)
-            if match.span() not in spans and _is_whole_words(letters[match.start()], letters[match.end() - 1])
-        ]
+        candidates = []
+        for match in re.finditer(re.escape(compact_passage), flat.text):
+            start, end = match.span()
+            if (start, end) not in spans and _is_whole_words(flat.get_letter(start), flat.get_letter(end - 1)):
+                candidates.append((start, end))
         later = [span for span in candidates if spans and span > spans[-1]]
         if candidates:
             spans.append((later or candidates)[0])
-    return [letters[start:end] for start, end in spans]
+    return [[flat.get_letter(position) for position in range(start, end)] for start, end in spans]
 
 
 def _is_whole_words(first: _Letter, last: _Letter) -> bool:
