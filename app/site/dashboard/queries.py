@@ -1,7 +1,7 @@
 """The dashboard's queries on other packages' tables."""
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, String, and_, case, cast, exists, func, or_, select, true
@@ -19,6 +19,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import PaymentRequest
 from app.funding.reports.models import ProgressReport
+from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, Actor, ComingSeat, is_auditor, is_office
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, db
@@ -32,6 +33,7 @@ from app.reporting.annual_report.models import YearDocument, YearSection
 from app.site.dashboard.domain import Activity
 
 _MAX_UPCOMING_MEETINGS = 3
+_MAX_ACTIVITY_AGE = timedelta(days=365)  # or the whole log is read for a person who works alone
 
 # Members see only these events of their body's meetings, never drafts or logins.
 _MEMBER_VISIBLE_ACTIONS = [
@@ -221,6 +223,7 @@ def list_recent_activities(session: Session, actor: Actor, *, limit: int) -> lis
         is_office_or_auditor(actor),
         is_office(actor, None),
         limit,
+        since=clock.now() - _MAX_ACTIVITY_AGE,
         user_id=actor.user_id,
         body_ids=list_own_body_ids(actor),
     )
@@ -234,6 +237,7 @@ def _select_recent_activities(
     limit: int,
     /,
     *,
+    since: datetime,
     user_id: int,
     body_ids: list[int],
 ) -> Statement:
@@ -248,6 +252,7 @@ def _select_recent_activities(
     return (
         _select_activities()
         .where(
+            AuditEntry.at > since,
             # The first also leaves out automatic actions.
             or_(AuditEntry.user_id != user_id, AuditEntry.user_id.is_(None) & AuditEntry.action.in_(_BY_LINK_ACTIONS)),
             is_visible,

@@ -66,7 +66,7 @@ def test_overview_with_nothing_planned_shows_empty_states(client: HtmlClient, si
     assert page.heading == "Översikt"
     assert "Onsdag 15 februari 2017" in page.words
     assert "Inget sammanträde är planerat" in page.words
-    assert "Inga händelser ännu." in page.words
+    assert "Inga händelser det senaste året." in page.words
 
 
 def test_the_next_meetings_are_shown_with_how_far_they_have_come(
@@ -173,6 +173,10 @@ def test_news_shows_others_actions_once_and_omits_own(
     clock.move(days=30)
     sign_in(client, world.chair)
     assert list_new_marks(client.get("/oversikt/nytt")) == [False, False]
+
+    clock.move(days=365)
+    sign_in(client, world.chair)
+    assert list_new_marks(client.get("/oversikt/nytt")) == []
 
 
 def test_office_sees_others_actions_but_not_logins(
