@@ -2,12 +2,12 @@
 
 from flask import Flask
 
-from app.association.register.services.hooks import funding_cases
+from app.association.register.services.hooks import funding_cases, undecided_funding_cases
 from app.decisions.extracts.queries import applicant_contacts, applicant_letters
 from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
-from app.funding.rulings.queries.cases import list_funding_cases
+from app.funding.rulings.queries.cases import list_funding_cases, list_undecided_cases
 from app.funding.rulings.routes import board, differences, frame
 from app.funding.rulings.services import following
 from app.kernel.core import errors, hooks
@@ -22,5 +22,6 @@ def init_app(app: Flask) -> None:
     applicant_letters.provide(extracts.list_decision_letters)
     applicant_contacts.provide(extracts.list_applicant_contacts)
     funding_cases.provide(list_funding_cases)
+    undecided_funding_cases.provide(list_undecided_cases)
     case_returned.subscribe(following.catch_up)
     workspace_panels.subscribe(differences.build_meeting_panel)

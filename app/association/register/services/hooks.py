@@ -74,6 +74,9 @@ def find_matter(session: Session, case_id: int | None) -> RuledMatter | None:
 funding_cases: QuestionHook[[Session], list[FundingCase]] = QuestionHook()
 """Returns the cases of applications and imported grants, the oldest first."""
 
+undecided_funding_cases: QuestionHook[[Session], list[FundingCase]] = QuestionHook()
+"""Returns only the cases of the applications that wait for a decision, which are few however old the association is."""
+
 
 def list_funding_cases(session: Session) -> list[FundingCase]:
     return memo.memoize(session, "funding cases", lambda: funding_cases(session))

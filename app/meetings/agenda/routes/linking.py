@@ -35,7 +35,7 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
     ordinary_items = [item for item in items if item.standing is StandingPart.NONE]
     if not ordinary_items or meeting.body.kind is not BodyKind.BOARD:
         return []
-    cases = register_hooks.list_funding_cases(session)
+    cases = register_hooks.undecided_funding_cases(session)
     reports = list_report_matters(session, meeting)
     notes = []
     for item in ordinary_items:
@@ -50,13 +50,16 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
 
 
 def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, cases: list[FundingCase]) -> list[Note]:
-    """List the notes on an item's link to an application: missing, incomplete, or contradicted by typed text."""
+    """List the notes on an item's link to an application: missing, incomplete, or contradicted by typed text.
+
+    ``cases`` are the applications that wait for a decision.
+    """
     if item.ruled:  # fully linked
         return _list_second_verdict_notes(meeting, item)
     linked_case = next((case for case in cases if case.case_id == item.case_id), None)
-    if linked_case:  # a proposal is missing only if the application still waits for a decision
-        return [_build_unattached_note(session, meeting, item, linked_case)] if linked_case.is_waiting else []
-    if item.case_id:  # it is about a case that is not an application
+    if linked_case:  # the application waits for a decision, but the item lacks its proposal
+        return [_build_unattached_note(session, meeting, item, linked_case)]
+    if item.case_id:  # it is about a decided application, or another kind of case
         return []
     notes = [
         _build_link_note(meeting, item, f"ansökan {case.number}, {case.name}", "arende", case.case_id)
