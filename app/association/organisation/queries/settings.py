@@ -95,7 +95,7 @@ def count_body_seats(session: Session, kind: BodyKind, day: date) -> BoardSize:
 
 def _load_board_register(session: Session) -> BoardRegister:
     rows: dict[str, list[Any]] = defaultdict(list)
-    for row in db.fetch_rows(session, _select_settings()):
+    for row in db.fetch_tuples(session, _select_settings()):
         rows[row.kind].append(row)
     values = {row.name: row.value for row in rows["setting"] if row.name in domain.SETTING_NAMES}
     patterns = [BodyPattern(row.owner_id, row.number, row.name, row.id) for row in rows["pattern"]]

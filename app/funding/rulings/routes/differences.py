@@ -23,7 +23,7 @@ from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.agenda.domain import NOT_OVER, Panel, PanelLack
-from app.meetings.agenda.queries import load_agenda
+from app.meetings.agenda.queries.agenda import has_item_with_ruling
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -41,7 +41,7 @@ def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
     """List the differences on the meeting's page and beside its summons."""
     if meeting.state not in NOT_OVER or not actor.may(HANDLE_APPLICATION):
         return Panel()
-    if not any(item.ruled for item in load_agenda(session, meeting.id, ())):  # which the page has loaded
+    if not has_item_with_ruling(session, meeting.id):  # answered from the rows that the page has loaded
         return Panel()
     differing = [placement for placement in list_placements(session, meeting.id) if placement.differs]
     return Panel(lacks=tuple(PanelLack(_describe(each), _build_url(each), "warning") for each in differing))

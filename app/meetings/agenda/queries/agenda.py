@@ -142,7 +142,7 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
 
 def _load_item_rows(session: Session, meeting_id: int) -> Sequence[Any]:
     statement = _select_item_rows(meeting_id=meeting_id)
-    return memo.memoize(session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all())
+    return memo.memoize(session, f"agenda {meeting_id}", lambda: db.fetch_tuples(session, statement))
 
 
 def list_budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
@@ -151,6 +151,10 @@ def list_budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
         return []
     rows = _load_item_rows(session, meeting.id)
     return list(dict.fromkeys(row.id for row in rows if row.adopts_budget))
+
+
+def has_item_with_ruling(session: Session, meeting_id: int) -> bool:
+    return any(row.ruling and row.ruling["clauses"] for row in _load_item_rows(session, meeting_id))
 
 
 def load_agenda(session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow] | None = None) -> tuple[ItemRow, ...]:

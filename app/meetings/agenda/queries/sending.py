@@ -226,8 +226,7 @@ def _select_history(*, meeting_id: int) -> Statement:
 
 def load_history(session: Session, meeting: Meeting) -> tuple[StoryRow, ...]:
     """Return a meeting's latest audit events; one query."""
-    rows = db.fetch_rows(session, _select_history(meeting_id=meeting.id))
-    return tuple(StoryRow(row.at, row.who, row.action, row.sentence) for row in rows)
+    return tuple(db.fetch_all(session, StoryRow, _select_history(meeting_id=meeting.id)))
 
 
 def load_meeting_whole(session: Session, meeting: Meeting, *, as_draft: bool = True) -> MeetingWhole:
