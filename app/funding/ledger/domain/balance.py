@@ -10,7 +10,7 @@ from datetime import date
 
 from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
-from app.funding.ledger.domain.year_cost import YearCost, compute_cost_so_far, compute_year_cost
+from app.funding.ledger.domain.year_cost import YearCost, compute_cost_so_far, is_year_cost_known
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day, join_words
 
@@ -123,7 +123,7 @@ def compute_balance(ledger: Ledger, activity: Activity, day: date = date.max) ->
                 paid=ledger_on_day.total(Measure.PAID_FOR_YEAR, year, activity),
                 cost=cost,
                 has_grant=has_grant,
-                is_complete=not has_grant or compute_year_cost(source, year, activity) is not None,
+                is_complete=not has_grant or is_year_cost_known(source, year, activity),
                 unknown=activity.lacks_payments(None),
             )
         )

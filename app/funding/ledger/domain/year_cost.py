@@ -58,12 +58,16 @@ def sum_undecided(ledger: Ledger, year: int, activity: Activity) -> int:
     return _sum_claimed_costs(ledger, year, activity, in_doubt=True)
 
 
-def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost | None:
-    """Return an initiative's cost, once accepted reports cover the whole year. ``ledger`` is the present one."""
+def is_year_cost_known(ledger: Ledger, year: int, activity: Activity) -> bool:
+    """Return whether accepted reports cover the whole year, and none of its disallowed costs is undecided."""
     reported_to = ledger.reported_to(year, activity)
-    if reported_to is None or reported_to < date(year, 12, 31) or sum_undecided(ledger, year, activity):
-        return None
-    return compute_cost_so_far(ledger, year, activity)
+    is_reported = reported_to is not None and reported_to >= date(year, 12, 31)
+    return is_reported and not sum_undecided(ledger, year, activity)
+
+
+def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost | None:
+    """Return an initiative's cost for a whole year, once that is known. ``ledger`` is the present one."""
+    return compute_cost_so_far(ledger, year, activity) if is_year_cost_known(ledger, year, activity) else None
 
 
 def compute_cost_so_far(ledger: Ledger, year: int, activity: Activity) -> YearCost:
