@@ -105,8 +105,9 @@ def write_missing_sections(helena):
         helena.link("Skriv: ")
         helena.fill("Text", "Så var det under {{ar}}.")
         helena.press(re.compile("^Markera som klart"))
-        helena.page.get_by_role("link", name=title, exact=True).click()
-        helena.wait_for_page(title)
+        if helena.page.get_by_role("heading", level=1).inner_text() != title:  # the last section leads back by itself
+            helena.page.get_by_role("link", name=title, exact=True).click()
+            helena.wait_for_page(title)
 
 
 def lock_document(helena, title):
