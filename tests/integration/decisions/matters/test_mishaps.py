@@ -59,3 +59,14 @@ def test_the_model_notices_a_board_that_forgets_its_vacant_seats(office, monkeyp
         office.check()
 
     assert broken.value.names == {"I20"}
+
+
+def test_a_decision_after_a_called_off_resumption_is_locked_once_the_adjournment_is_corrected(office):
+    play(office, [*HELD, "adjourn", "call_off_resumption", ("enter_ruling", {"percent": 40})])
+    office.do("lock")
+    assert office.refusals["lock", "freeze.incomplete"] == 1
+
+    play(office, ["mend_and_lock", "sign"])
+
+    assert office.refusals["problem", "freeze.never_reached"] == 1
+    assert office.meetings[0].resumed_on

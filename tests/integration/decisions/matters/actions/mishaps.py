@@ -223,6 +223,10 @@ def adjourn(office, meeting):
         resumes_at=time(9),
         **office.about_meeting(meeting),
     )
+    _close_on_next_day(office, meeting)
+
+
+def _close_on_next_day(office, meeting):
     times = {"opened_at": time(9), "closed_at": time(14), "closed_on": meeting.day + DAY}
     set_times(office.session, place="Kansliet", **times, **office.about_meeting(meeting))
     meeting.resumed_on = meeting.day + DAY
@@ -243,6 +247,15 @@ def call_off_resumption(office, meeting):
     for paragraph in office.paragraphs:
         if paragraph.meeting is meeting and not paragraph.is_dropped:
             paragraph.is_tabled, paragraph.is_untreated = False, True
+
+
+def undo_call_off(office, meeting):
+    """The meeting resumed after all, so its §§ have their decisions again."""
+    adjourning.undo_call_off(office.session, **office.about_meeting(meeting))
+    _close_on_next_day(office, meeting)
+    for paragraph in office.paragraphs:
+        if paragraph.meeting is meeting:
+            paragraph.is_untreated = False
 
 
 def _list_stand_ins(office):

@@ -33,7 +33,7 @@ from tests.integration.decisions.matters.actions.deciding import (
     find,
     undo,
 )
-from tests.integration.decisions.matters.actions.mishaps import give_up
+from tests.integration.decisions.matters.actions.mishaps import give_up, undo_call_off
 from tests.integration.decisions.matters.actions.preparing import list_budget
 from tests.integration.decisions.matters.actions.registry import (
     BOOLEANS,
@@ -267,6 +267,7 @@ ADVICE = {
     "Ta bort ärendet där": _take_off_elsewhere,
     "Ange att det utgår, och ta bort": _let_it_lapse,
     "Skriv minst en att-sats": lambda office, paragraph, *_: add_free_clause(office, paragraph),
+    "Flytta den, eller rätta ajourneringen": lambda office, paragraph, *_: undo_call_off(office, paragraph.meeting),
 }
 
 
