@@ -228,6 +228,7 @@ class Model:
     def move(self, source, target, kronor):
         """Move budget, and return whether that is allowed. What replaces a waiver takes no paid money with it."""
         owed, waived = self.owed_by_line, self.waived_in_effect
+        moved_before = abs(self.moved[target])  # can exceed the tenth of a year that has shrunk since
         lacking = kronor - max(self.compute_budget(source) - self.paid[source], 0)
         self.moved.update({source: -kronor, target: kronor})
         replaced = max(waived[target] - self.compute_excess(target), 0)
@@ -236,7 +237,7 @@ class Model:
         self.waived = waived - Counter({target: replaced})
         self.waived = self.waived_in_effect
         tenth = sum(GRANTED[line] - self.cut[line] + self.added[line] for line in (source, target)) // 10
-        is_within_limits = abs(self.moved[target]) <= tenth and self.compute_budget(source) >= 0
+        is_within_limits = abs(self.moved[target]) <= max(tenth, moved_before) and self.compute_budget(source) >= 0
         return is_within_limits and not (replaced and self.owed > owed.total())
 
     def set_off(self, day):
