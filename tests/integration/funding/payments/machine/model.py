@@ -62,7 +62,8 @@ class Model:
 
     @property
     def is_final(self):
-        return bool(self.report and self.report.is_final)
+        """A final report counts as one while it reaches the last day, which reopening and ending again can move."""
+        return bool(self.report and self.report.is_final and self.report.covers_to >= self.last_day)
 
     def covers(self, year):
         return self.is_final or bool(self.report and self.report.covers_to >= date(year, 12, 31))

@@ -393,8 +393,6 @@ class Office:
             return self._require_refusal(self._reopen)
         self._reopen()
         model.is_ended, model.last_day = False, model.agreed_day
-        if model.report and model.report.covers_to < model.agreed_day:
-            model.report.is_final = False
         return model.last_day
 
     def settle_short(self):
