@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -13,6 +14,7 @@ from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.tailoring import FormPreset, serialize_form
 from app.funding.applications.models import Application, Call
 from app.funding.applications.services import Colleague
 from app.funding.applying.domain.checks import hash_submission
@@ -313,3 +315,19 @@ def test_inviting_colleague_requires_email_address(db_session, fatima, applicant
     nobody = Colleague("Arvid", "Tornberg", " ")
     with pytest.raises(DomainError, match="collaborator_email_missing"):
         invite(db_session, actor=applicant, application_id=application.id, colleague=nobody)
+
+
+def test_a_scan_that_is_already_attached_becomes_the_application_without_a_copy(db_session, office):
+    application = create_application_for(db_session, on_paper=True)
+    application.own_form = serialize_form(replace(application.form, start=FormPreset.FILE))
+    for filename, content in (("budget.pdf", PDF + b"\n"), ("skanning.pdf", PDF)):
+        add_file(db_session, actor=office, application_id=application.id, filename=filename, content=content)
+    scan = submissions.Scan("ansokan.pdf", PDF)
+
+    submissions.submit_application(
+        db_session, actor=office, application_id=application.id, received_on=date(2017, 2, 10), scan=scan
+    )
+
+    titles = {row.file_version.filename: row.title for row in queries.list_attachments(db_session, application.id)}
+    assert titles.keys() == {"budget.pdf", "skanning.pdf"}
+    assert titles["skanning.pdf"] == submissions.RECEIVED_TITLE != titles["budget.pdf"]

@@ -7,20 +7,39 @@ from sqlalchemy import func, select
 
 from app.association.register.models import Record
 from app.funding.agreements.queries.annex import cite_application
-from app.funding.applications.domain import CompletionState
+from app.funding.applications.domain import ApplicationState, CompletionState, DecisionKind
 from app.funding.applications.models import Preparation
+from app.funding.applications.queries import find_section_row
 from app.funding.applying.services import completions
+from app.funding.casework.domain.registration import Registration
+from app.funding.casework.services import amending
+from app.funding.casework.services.received import Received
+from app.funding.rulings.domain import Ruling
+from app.funding.rulings.queries import list_applied_lines
 from app.funding.rulings.queries.history import load_history
+from app.funding.rulings.services.proposals import save_proposal
 from app.kernel.core.actor import Role
+from app.kernel.core.clock import now
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
 from app.meetings.minutes.queries.writing import list_paragraphs
+from tests.factories.applications import create_application
 from tests.factories.economy import create_financed_initiative
 from tests.factories.meetings import create_meeting, director
 from tests.factories.minutes import seed_minutes_opened
 from tests.factories.people import create_world
-from tests.integration.funding.casework.test_registering import BUDGET, FILE, PAGE, drop, find_latest, read_all, submit
+from tests.integration.funding.casework.test_registering import (
+    BUDGET,
+    FILE,
+    PAGE,
+    add_item,
+    drop,
+    find_latest,
+    read_all,
+    submit,
+)
+from tests.support.effects import refused
 from tests.support.emails import build_eml
 
 
@@ -109,13 +128,7 @@ def test_email_answers_the_request_but_a_correction_does_not(office, db_session,
     application = find_latest(db_session)
     assert application.begun_on == date(2017, 2, 1)
     assert "inte inskickad" not in office.get(f"/ansokningar/{application.id}").words
-    request = completions.request_completion(
-        db_session,
-        actor=director(world),
-        application_id=application.id,
-        points=[("budget", "Hyran?")],
-        due_on=date(2017, 3, 1),
-    )
+    request = ask_about_budget(db_session, world, application)
     correct(office, application, ore_2017="90 000")
     assert request.state is CompletionState.OPEN
     assert f"kompletterar={application.id}" in office.get(f"/ansokningar/{application.id}/komplettering/1").text
@@ -149,3 +162,109 @@ def test_application_in_a_paragraph_is_corrected_until_that_has_a_ruling(client,
     row.ruling = {"verdict": "adopt", "terms": {}, "clauses": ["bevilja ansökan"]}
     db_session.commit()
     assert client.get(f"{PAGE}?rattar={application.id}").location == f"/ansokningar/{application.id}"
+
+
+@pytest.fixture
+def registered(office, db_session, world):
+    submit(office, drop(office))
+    return find_latest(db_session)
+
+
+def ask_about_budget(session, world, application):
+    return completions.request_completion(
+        session,
+        actor=director(world),
+        application_id=application.id,
+        points=[("budget", "Hyran?")],
+        due_on=date(2017, 3, 1),
+    )
+
+
+def amend_without_answers(session, world, application):
+    facts = Registration({}, date(2017, 2, 15), ())
+    amending.amend(
+        session, actor=director(world), application_id=application.id, version=1, received=Received(()), facts=facts
+    )
+
+
+def add_item_about(session, world, application):
+    item = add_item(session, world, "bevilja ansökan")
+    item.case_id = application.case_id
+    session.commit()
+    return item
+
+
+def test_withdrawn_application_cannot_be_corrected(db_session, world):
+    application = create_application(db_session, state=ApplicationState.WITHDRAWN)
+    with refused(db_session, "registering.settled"):
+        amend_without_answers(db_session, world, application)
+
+
+def test_extension_cannot_be_corrected_into_a_request_for_money(office, db_session, world):
+    initiative, _ = create_financed_initiative(db_session, world)
+    url = drop(office, query=f"?insats={initiative.application_id}")
+    submit(office, url, {"received_on": "2017-02-01", "ends_on": "2018-06-30"})
+    change = find_latest(db_session)
+
+    page = correct(office, change, 422, ore_2018_1="40 000")
+
+    assert "En förlängning kan inte bli en ansökan om ytterligare medel" in page.words
+    assert change.applied_ore == 0
+
+
+def test_correction_is_refused_while_a_completion_is_half_written(db_session, world, registered):
+    ask_about_budget(db_session, world, registered)
+    row = find_section_row(db_session, registered.id, "budget")
+    row.content = {**row.content, "applied": {"2017": 90_000_00}}
+
+    with refused(db_session, "registering.unsent"):
+        amend_without_answers(db_session, world, registered)
+
+
+def test_completion_that_came_today_is_answered_at_the_present_time(office, db_session, world, registered, clock):
+    request = ask_about_budget(db_session, world, registered)
+    clock.stop("2017-02-15T12:05")
+
+    submit(office, drop(office, BUDGET, query=f"?kompletterar={registered.id}"), {"received_on": "2017-02-15"})
+
+    assert (request.state, request.answered_at) == (CompletionState.ANSWERED, now())
+
+
+def test_correction_is_added_below_a_background_that_a_person_wrote(office, db_session, world, registered):
+    item = add_item_about(db_session, world, registered)
+
+    correct(office, registered, ore_2017="500 000")
+
+    assert " ".join(item.background.words.split()).startswith(
+        "Egen text. Uppgifterna har därefter ändrats. Älvsta folkhögskola ansöker om 550 000"
+    )
+
+
+def test_correction_that_the_background_does_not_mention_leaves_it(office, db_session, world, registered):
+    item = add_item_about(db_session, world, registered)
+
+    correct(office, registered, signatory="Bo Ek, rektor")
+
+    assert (len(registered.submissions), item.background.words) == (2, "Egen text.")
+
+
+def test_correction_leaves_the_item_of_a_meeting_that_has_been_held(office, db_session, world, registered):
+    item = add_item_about(db_session, world, registered)
+    item.meeting.state = MeetingState.MINUTES_DRAFTING
+    db_session.commit()
+
+    correct(office, registered, ore_2017="500 000")
+
+    assert (registered.applied_ore, item.background.words) == (550_000_00, "Egen text.")
+
+
+def test_amount_cannot_be_corrected_to_less_than_the_proposal_grants(office, db_session, world, registered):
+    (line,) = list_applied_lines(db_session, registered.id)
+    ruling = Ruling(DecisionKind.GRANT_IN_PART, {(2017, line.position): 80_000_00}, reasons="Ramen räcker inte.")
+    save_proposal(db_session, actor=director(world), application_id=registered.id, version=0, proposed_ruling=ruling)
+    db_session.commit()
+
+    page = correct(office, registered, 422, ore_2017="70 000")
+
+    assert "Förslaget till beslut stämmer inte med de nya uppgifterna" in page.words
+    assert registered.applied_ore == 150_000_00

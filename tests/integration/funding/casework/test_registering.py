@@ -1,34 +1,42 @@
 """Registering an application that came as a file or by e-mail."""
 
 from datetime import date
+from email.message import EmailMessage
 from io import BytesIO
+from random import Random
 
 import pytest
+from PIL import Image
 from sqlalchemy import select
 
 from app.association.inbox.models import InboxMessage
 from app.association.register.models import Record
 from app.devtools.seed_minutes_play import one_page_pdf
+from app.documents.files.models import FileVersion
 from app.documents.files.services import read_content
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application, Preparation
+from app.funding.casework.services import received
 from app.funding.preparation.services.agenda import list_application_papers
 from app.funding.rulings.queries import find_proposal
 from app.kernel.core.actor import Role
 from app.kernel.database import secrecy
+from app.kernel.text.emails import Attachment
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
 from app.meetings.agenda.services import agenda
 from app.meetings.minutes.queries.writing import list_paragraphs
 from app.records.erasure.queries.unsent import list_unsent_files
+from app.records.erasure.services import erase_unsent_files
 from tests.factories.economy import create_financed_initiative
 from tests.factories.inbox import create_inbox_message
 from tests.factories.meetings import create_meeting, director
 from tests.factories.minutes import seed_minutes_opened
 from tests.factories.people import create_world
 from tests.integration.funding.applying.applicant_acts import open_call
+from tests.support.effects import refused
 from tests.support.emails import build_eml
 
 PAGE = "/ansokningar/registrera"
@@ -251,3 +259,59 @@ def test_unregistered_file_is_kept_for_a_day(office, db_session, clock):
     assert list_unsent_files(db_session) == []
     clock.stop("2017-02-17T12:00")
     assert [file.filename for file in list_unsent_files(db_session)] == ["Ansökan.pdf"]
+
+
+def store_and_read(session, world, email):
+    (file_id,) = received.store_uploads(session, actor=director(world), uploads=[Attachment("Post.eml", email)])
+    return received.read_stored(session, [session.get(FileVersion, file_id)])
+
+
+def test_an_upload_needs_a_file(db_session, world):
+    with refused(db_session, "registering.no_file"):
+        received.store_uploads(db_session, actor=director(world), uploads=[])
+
+
+def test_an_email_cannot_be_uploaded_with_other_files(db_session, world):
+    uploads = [Attachment("Post.eml", build_eml(date=SENT)), Attachment("Budget.pdf", BUDGET)]
+    with refused(db_session, "registering.one_message"):
+        received.store_uploads(db_session, actor=director(world), uploads=uploads)
+
+
+def test_an_upload_that_was_erased_cannot_be_registered(db_session, world, clock):
+    (file_id,) = received.store_uploads(db_session, actor=director(world), uploads=[Attachment("Ansökan.pdf", FILE)])
+    clock.stop("2017-02-17T12:00")
+    erase_unsent_files(db_session)
+    db_session.flush()
+    db_session.expire_all()
+
+    with refused(db_session, "registering.gone"):
+        received.read_stored(db_session, [db_session.get(FileVersion, file_id)])
+
+
+def test_a_message_that_is_not_in_the_inbox_cannot_be_registered(db_session):
+    with refused(db_session, "inbox.handled"):
+        received.read_inbox(db_session, 1)
+
+
+def test_an_email_without_text_offers_only_its_files(db_session, world):
+    read = store_and_read(db_session, world, build_eml("", date=SENT, files={"Ansökan.pdf": FILE}))
+    assert (read.text, [file.filename for file in read.files]) == ("", ["Ansökan.pdf"])
+
+
+def test_an_email_without_text_or_a_usable_file_is_refused(db_session, world):
+    with refused(db_session, "registering.nothing_usable"):
+        store_and_read(db_session, world, build_eml("", date=SENT, files={"Kort.vcf": b"BEGIN:VCARD"}))
+
+
+def test_a_logotype_in_the_signature_is_not_offered_as_the_application(db_session, world):
+    logotype = BytesIO()  # noise, so that it has too many bytes to be left out for its size alone
+    Image.frombytes("RGB", (100, 100), Random(0).randbytes(30_000)).save(logotype, "PNG")
+    email = EmailMessage()
+    email["From"], email["Date"] = "asa@kommun.example", SENT
+    email.set_content("Vi söker medel.")
+    email.add_attachment(logotype.getvalue(), "image", "png", filename="logo.png", disposition="inline", cid="<logo>")
+
+    read = store_and_read(db_session, world, email.as_bytes())
+
+    assert [file.filename for file in read.message.files] == ["logo.png"]
+    assert ([file.filename for file in read.files], read.refusals) == (["Meddelandets text"], [])

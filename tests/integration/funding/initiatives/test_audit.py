@@ -14,7 +14,7 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from tests.factories.economy import KR, create_financed_initiative
 from tests.factories.people import create_world
-from tests.support.effects import record_effects
+from tests.support.effects import record_effects, refused
 
 
 @pytest.fixture
@@ -81,3 +81,11 @@ def test_an_import_its_description_and_its_undoing_are_logged(db_session, direct
         ("initiative.described", "angav insatsens inriktning och mål"),
         ("initiative.moved_out", "ångrade importen av insatsen Steget"),
     ]
+
+
+def test_the_import_of_a_standing_initiative_cannot_be_undone(db_session, director):
+    initiative = import_grant(db_session, director, date(2017, 1, 1), date(2017, 12, 31))
+    initiative.budgeted_from = 2017
+
+    with refused(db_session, "initiative.standing"):
+        services.delete_imported_initiative(db_session, actor=director, initiative=initiative)

@@ -25,11 +25,13 @@ from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.prose import check_prose
 from app.funding.initiatives import queries
+from app.funding.initiatives.domain import NO_DAY
 from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.notifications import list_awaited
 from app.funding.reports.services import extend_deadline
+from app.funding.rulings.services import standing
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import NotFound
 from app.kernel.core.features import Feature
@@ -41,6 +43,7 @@ from tests.factories.economy import create_financed_initiative
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import send_report
 from tests.factories.year_documents import create_written_document
+from tests.support.effects import refused
 
 # Teamet has 300 000 kr. Dialogen has 100 000 kr on the account for structural work, and 200 000 kr of salaries.
 BOOKS = """#FLAGGA 0
@@ -475,3 +478,34 @@ def test_the_office_creates_a_project_that_a_budget_then_finds_by_name(office):
     assert sorted(projects) == ["Bron", "Dialogen", "Teamet"]
     assert (projects["Bron"].direction, projects["Bron"].case.heading) == ("structural", "Eget projekt: Bron")
     assert [row.activity_id for row in budget.lines] == [projects["Bron"].activity_id]
+
+
+def hand_over_team(office, year):
+    return standing.hand_over_project(
+        office.session, actor=office.actor, project=office.team, owner="Norrsele kommun", year=year
+    )
+
+
+def test_a_project_is_not_handed_over_from_a_year_that_it_has_reported_on(office):
+    office.report_year()
+
+    with refused(office.session, "initiative.reported_in"):
+        hand_over_team(office, 2016)
+
+
+def test_a_project_is_not_ended_before_a_year_that_it_has_reported_on(office):
+    office.report_year()
+
+    standing.end_project_before(office.session, office.team, 2016)
+
+    assert office.team.ends_on == date(2017, 12, 31)
+
+
+def test_a_project_that_is_handed_over_in_its_first_year_leaves_its_start_and_case_to_the_grant(office):
+    office.describe(office.team)
+    case_id = office.team.case_id
+
+    grant = hand_over_team(office, 2015)
+
+    assert (grant.starts_on, grant.case.id) == (date(2015, 9, 1), case_id)
+    assert (office.team.case, office.team.starts_on, office.team.ends_on) == (None, NO_DAY, NO_DAY)

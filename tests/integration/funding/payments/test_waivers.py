@@ -8,7 +8,7 @@ import pytest
 
 from app.finance.ledger.queries import list_accruals
 from app.funding.payments import queries
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjusting, waivers
 from tests.factories.economy import KR, RENT, STAFF
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
 from tests.integration.funding.payments.test_debts import list_waived, regrant
@@ -107,3 +107,14 @@ def test_waivers_are_not_voided_twice(db_session, clock):
         cashier.adjust(adjusting.void_waivers)
 
     assert cashier.account.owed == 10_000 * KR
+
+
+def test_only_the_latest_waiver_is_lowered_if_that_is_enough(db_session, clock):
+    cashier = waive_a_cut(db_session, clock, rent=0)
+    cashier.adjust(adjusting.void_waivers)
+    for kronor in (7_000, 3_000):
+        cashier.adjust(adjusting.waive_debt, ore=kronor * KR)
+
+    waivers.lower_waivers(db_session, cashier.initiative, {STAFF: 1_000 * KR})
+
+    assert list_waived(cashier) == [7_000, 2_000]

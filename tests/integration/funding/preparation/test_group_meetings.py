@@ -13,6 +13,7 @@ from app.association.register import queries as register
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.models import GroupMeeting
+from app.funding.applying.services.submissions import create_submission
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.queries import for_board as board_queries
@@ -414,3 +415,32 @@ def test_the_report_says_that_the_applicants_official_was_present(db_session, wo
     lines = [paragraph.text for paragraph in docx.Document(BytesIO(files.read_content(report))).paragraphs]
     [line] = (line for line in lines if line.startswith(f"Gun Berg företräder {application.organisation}"))
     assert line.endswith("har inte anmält jäv.")
+
+
+def correct_meeting_day(db_session, world, application, day):
+    rounds.reschedule_round(
+        db_session, actor=director_actor(world), application_id=application.id, meets_on=day, due_on=None
+    )
+    return get_latest_round(db_session, application)
+
+
+def test_the_notes_stay_when_a_matter_is_moved_to_an_earlier_day(db_session, world, meeting):
+    application = add_application_to_meeting(db_session, world, meeting)
+    get_latest_round(db_session, application).notes = "Behovet är stort."
+
+    moved = correct_meeting_day(db_session, world, application, date(2017, 2, 9))
+
+    assert (moved.meets_on, moved.notes) == (date(2017, 2, 9), "Behovet är stort.")
+
+
+def test_a_corrected_day_before_the_completion_starts_no_new_round(db_session, world, meeting):
+    application = add_application_to_meeting(db_session, world, meeting)
+    first = get_latest_round(db_session, application)
+    about = {"actor": director_actor(world), "application_id": application.id, "version": first.version_id}
+    rounds.set_position(db_session, **about, stance=Stance.GRANT, ore=None, text="", notes="")
+    create_submission(db_session, actor=director_actor(world), application=application)
+    assert get_latest_round(db_session, application).is_outdated
+
+    moved = correct_meeting_day(db_session, world, application, date(2017, 2, 13))
+
+    assert (moved.id, moved.meets_on, moved.position) == (first.id, date(2017, 2, 13), Stance.GRANT)

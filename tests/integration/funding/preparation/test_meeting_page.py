@@ -12,6 +12,7 @@ from app.association.organisation.queries import get_association
 from app.decisions.matters.services import find_matter
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import GroupMeeting
+from app.funding.applications.queries import find_section_row
 from app.funding.applying.services.completions import request_completion
 from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.preparation import queries
@@ -22,6 +23,7 @@ from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import WaitingMatter
@@ -556,3 +558,16 @@ def test_the_times_page_says_before_and_after_that_the_meeting_moves(
     assert len(outbox()) == count
     assert (notice in page.words) is bool(count)
     assert (f"Tiden är sparad. Gruppens möte är flyttat. {notice}" in answer.words) is bool(count)
+
+
+def test_a_proposal_that_is_refused_in_the_handover_names_its_application(client, db_session, world, applications):
+    post(client, TYPED)
+    db_session.expire_all()
+    row = find_section_row(db_session, applications[1].id, "purpose")
+    row.content = {**row.content, "purposes": []}  # a grant must serve a purpose of the law
+
+    with pytest.raises(DomainError, match=r"group\.not_proposed") as refusal:
+        handover.hand_over(db_session, actor=director_actor(world), meeting_id=1, board_meeting_id=None)
+
+    assert refusal.value.details["name"] == "Tidig kontakt"
+    assert "7" in refusal.value.details["reasons"]

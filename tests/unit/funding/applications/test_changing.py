@@ -18,6 +18,7 @@ from app.funding.agreements.domain import (
 from app.funding.applications.domain import DecisionKind, changes
 from app.funding.applications.domain.changes import Change, Grant, Topic
 from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.casework.domain.registration import choose_topic
 from app.funding.rulings.domain import Matter, Ruling, build_change_lines, normalise_end_date, validate_ruling
 from app.funding.rulings.domain.terms import list_fields
 from app.kernel.core.errors import DomainError
@@ -152,3 +153,20 @@ def test_the_ruling_has_an_end_date_only_if_the_change_moves_it(topic, ends_on, 
     matter = Matter("Älvby kommun", "Vägen ut", ends_on=ends_on, change=Change(topic, BEFORE))
 
     assert [field.default for field in list_fields(matter, ()) if field.name == "ends_on"] == defaults
+
+
+def test_a_change_that_carries_no_money_is_stored_without_a_carrying_year():
+    change = Change(Topic.TIME, BEFORE, carries_from=None)
+
+    stored = changes.serialize_change(change)
+
+    assert not stored.keys() & {"carried", "carries_from"}
+    assert changes.deserialize_change(stored) == change
+
+
+def test_a_new_cost_without_more_money_is_not_registered_as_an_extension():
+    amounts = changes.build_initial_amounts(Change(Topic.MONEY, BEFORE))
+    amounts |= {"ore_2018_2": 0, "text_3": "Tolk", "ore_2018_3": 20_000}
+
+    with pytest.raises(DomainError, match=r"registering\.new_cost"):
+        choose_topic(BEFORE, {"change": {"ends_on": "2019-06-30"}, "amounts": amounts})

@@ -110,3 +110,9 @@ def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
 def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(query_value, span, first):
     assert parse_span(query_value) is span
     assert get_first_year(span, date(2017, 2, 15)) == first
+
+
+def test_the_export_calls_a_declined_grant_declined_and_not_granted():
+    row = listed(state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED, declined_on=date(2017, 3, 1))
+
+    assert row.word == "Sökanden har avstått"

@@ -254,3 +254,15 @@ def test_a_repayment_for_one_year_leaves_what_is_claimed_for_another():
 
     assert split_repayment({STAFF: 60}, claims) == {1: {STAFF: 10}, 2: {STAFF: 50}}
     assert split_repayment({STAFF: 125}, claims) == {1: {STAFF: 70}, 2: {STAFF: 55}}
+
+
+def test_a_claim_that_gets_none_of_a_repayment_does_not_stop_it():
+    lines = [LineAccount(STAFF, 800, paid=800, used=750), LineAccount(NEXT, 500, paid=500, used=500)]
+    claims = [OpenClaim(1, 20, {2017: 20}), OpenClaim(2, 30, {2018: 30})]
+    debt = Debt(Account(lines, {(1, 2017): 800, (1, 2018): 500}), claims)
+
+    validate_repaid_lines(debt, {NEXT: 30})
+
+    assert split_repayment({NEXT: 30}, claims) == {2: {NEXT: 30}}
+    with pytest.raises(DomainError, match="repaid_line"):  # one öre more reaches the claim for 2017
+        validate_repaid_lines(debt, {NEXT: 31})

@@ -13,6 +13,7 @@ from app.funding.applications.domain.opinions import (
     UNITY_WORDS,
     CountedOpinion,
     Unity,
+    describe_past_position,
     propose_position,
     tally_opinions,
 )
@@ -224,3 +225,7 @@ def test_every_kind_has_its_word():
 def test_a_round_without_opinions_takes_no_last_day_for_them():
     with pytest.raises(DomainError, match=r"preparation\.due_without_opinions"):
         validate_due_date(date(2017, 2, 20), None, today=date(2017, 2, 15), meeting_only=True)
+
+
+def test_a_past_position_names_no_amount_if_none_was_applied_for():
+    assert describe_past_position("LSG", Stance.GRANT, None, applied_ore=0) == "LSG tillstyrkte ansökan."

@@ -57,3 +57,11 @@ def test_a_years_amount_is_placed_only_if_there_is_one_way(years, amounts):
     lines = [AppliedLine(1, "Lön", {2027: 500, 2028: 200}), LINES[1]]
     position = Position("LSG", Stance.GRANT_IN_PART, sum(years.values()), years=years)
     assert draft_proposal(position, lines).amounts == amounts
+
+
+@pytest.mark.parametrize(
+    ("text", "ore", "amounts"), [("Lön", 400, {(2027, 1): 400}), ("Lön", 550, {}), ("Resor", 400, {})]
+)
+def test_an_earlier_versions_amount_is_placed_only_if_it_still_fits_its_cost(text, ore, amounts):
+    position = Position("LSG", Stance.GRANT_IN_PART, ore, supported_lines=[AppliedLine(1, text, {2027: ore})])
+    assert draft_proposal(position, LINES).amounts == amounts

@@ -71,3 +71,13 @@ def test_an_answered_request_is_closed_until_it_is_reopened_with_time_to_answer(
     completions_by_mail.reopen_request(db_session, **request)
 
     assert (completion.state, completion.due_on) == (CompletionState.OPEN, date(2017, 3, 15))
+
+
+def test_a_record_that_lacks_the_email_does_not_answer_the_request(db_session, office_actor, completion, record):
+    other = saved_mail.register(db_session, office_actor, build_eml("Annat.", date=ARRIVED), record.case_id)
+    follow_up = list_follow_ups(db_session, office_actor, record)[0]
+
+    with refused(db_session, "completion.nothing_to_attach"):
+        follow_up.run(db_session, office_actor, other)
+
+    assert completion.state is CompletionState.OPEN
