@@ -28,6 +28,7 @@ from app.meetings.agenda.services import (
     waiting,
     withdrawing,
 )
+from app.meetings.agenda.services.marks import choose_mark_of_copy
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.outcomes import set_outcome
 from app.meetings.packets.services import making
@@ -36,6 +37,7 @@ from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
 from app.records.erasure.services import erase_record
 from tests.factories import cycle, meetings, other_formats, saved_mail
+from tests.factories.deciding import mark_secret
 from tests.support.emails import build_eml
 
 MARK = Confidentiality("21 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
@@ -314,3 +316,26 @@ def test_rule_o3_a_record_is_cited_by_number_until_its_title_is_approved(desk, o
 
     press(office, letter)
     assert desk.list_annexes() == [as_annex(letter), (f"Intyg ({letter.number})", "")]
+
+
+def test_a_file_that_another_item_also_has_stays_readable_when_its_record_is_taken_back(desk, world, as_user):
+    letter = desk.report(desk.receive("Årsmötet"))
+    other = desk.run(agenda.add_item, meeting=desk.meeting, heading="Ombud till årsmötet")
+    papers = [("Inbjudan", letter.files[0].file_version.id, "")]
+    desk.run(annexes.attach_stored_files, meeting=desk.meeting, item_id=other.id, papers=papers)
+    desk.summon()
+    (number,) = (row.number for row in items.list_annexes(desk.session, desk.meeting.id) if row.item_id == other.id)
+
+    desk.run(reporting.take_back_report, record=letter)
+
+    assert desk.list_annexes() == [("Inbjudan", "")]
+    assert as_user(world.chair).get(f"{MEETING}/las-handlingar/bilaga/{number}").status_code == 200
+
+
+def test_a_copy_of_an_item_gets_no_mark_of_its_own_from_their_common_case(desk):
+    item = desk.run(agenda.add_item, meeting=desk.meeting, heading="Skrivelser", case_id=desk.case.id)
+    mark_secret(desk.session, desk.case.id)
+    desk.session.flush()
+
+    assert secrecy.list_grounds(desk.session, item)
+    assert choose_mark_of_copy(desk.session, item) == ""

@@ -5,11 +5,14 @@ import json
 import pytest
 
 from app.decisions.matters.services import audit
+from app.kernel.core.errors import DomainError
 from app.kernel.database.exchange.transfer import ImportRefused
 from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.attendance_list.domain import HEADER
 from app.meetings.attendance_list.queries import list_rows
 from app.meetings.corrections import queries, services
+from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.first_page import FirstPageChange
 from app.meetings.minutes import exchange
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.writing import list_attendances
@@ -175,3 +178,10 @@ def test_extracts_do_not_quote_it_when_a_paragraph_is_secret(db_session, meeting
     assert services.list_extract_texts(db_session, meeting.id, [2]) == [
         "Rättelse 1 gäller protokollets första sida och återges inte här."
     ]
+
+
+def test_a_correction_of_the_first_page_needs_a_reason(db_session, world, meeting):
+    request = CorrectionRequest("", "", reason="", first_page=FirstPageChange(place="Folkets hus"))
+
+    with pytest.raises(DomainError, match=r"correction\.no_reason"):
+        services.prepare_correction(db_session, actor=cycle.office(world), meeting=meeting, number=0, request=request)

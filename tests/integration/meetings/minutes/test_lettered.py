@@ -46,3 +46,17 @@ def test_only_a_sub_item_whose_subheading_stands_gets_a_paragraph_of_its_own(db_
         separate_sub_item(db_session, **common, paragraph_id=seeded.facts.at(1).id, item_id=item.id)
     with pytest.raises(DomainError, match=r"minutes\.subheading_gone"):
         separate_sub_item(db_session, **common, paragraph_id=shared.id, item_id=item.id)
+
+
+def test_the_last_sub_item_takes_the_rest_of_the_text_to_its_own_paragraph(db_session: Session) -> None:
+    seeded = seed_minutes_summoned(db_session)
+    common = {"actor": seeded.actor, "meeting": seeded.meeting}
+    item = agenda.add_item(db_session, **common, heading="Hyran", kind=ItemKind.INFORMATION, subordinate=True)
+    open_meeting(db_session, **common)
+    shared = get_paragraph(db_session, next(each.id for each in seeded.facts.paragraphs if each.sub_items))
+    shared.background = shared.background.append({"stycke": "Den stiger i mars."})
+
+    separated = separate_sub_item(db_session, **common, paragraph_id=shared.id, item_id=item.id)
+
+    assert (separated.heading, separated.background.words) == ("Hyran", "Den stiger i mars.")
+    assert "Den stiger i mars." not in shared.background.words

@@ -19,8 +19,9 @@ from app.meetings.minutes.domain.facts import MotionFacts, PropositionFacts
 from app.meetings.minutes.domain.options import TODAY
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
 from app.meetings.minutes.models import Adjournment, Paragraph
-from app.meetings.minutes.services import deliberating, freezing, outcomes, returning, writing
+from app.meetings.minutes.services import deliberating, freezing, leaving_out, outcomes, returning, rulings, writing
 from app.meetings.minutes.services.adjournments import adjourn, remove_adjournment
+from app.meetings.minutes.services.decisions import add_clause, set_reworded
 from tests.factories import board, cycle
 from tests.integration.meetings.minutes.deliberating_help import build_option
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -278,3 +279,39 @@ def test_the_database_itself_refuses_an_adjournment_that_takes_no_time(held_meet
     )
     with pytest.raises(IntegrityError):
         held_meeting.session.flush()
+
+
+def test_asking_to_print_a_proposal_that_was_never_called_reworded_changes_nothing(held_meeting):
+    before = held_meeting.row().version_id
+
+    held_meeting.do(set_reworded, digest="", is_reworded=False)
+
+    assert (held_meeting.about("Förlängning").draft.is_reworded, held_meeting.row().version_id) == (False, before)
+
+
+@pytest.fixture
+def at_application(db_session, world):
+    """An open meeting, and its § with a ruling on an application."""
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    board.enter_ruling(db_session, world, application)
+    driver = HeldMeeting(db_session, world, meeting)
+    return driver, next(each for each in driver.facts.paragraphs if each.case_id == application.case_id)
+
+
+def test_a_withdrawal_cannot_be_recorded_in_a_paragraph_that_has_a_motion(db_session, at_application):
+    driver, paragraph = at_application
+    mover = next(person.id for person in driver.facts.attendees if person.chairs)
+    assert leaving_out.can_record_withdrawal(db_session, paragraph.case_id)
+
+    driver.do(deliberating.save_motion, paragraph.heading, motion=MotionFacts(0, MotionKind.APPROVAL, (mover,)))
+
+    assert not leaving_out.can_record_withdrawal(db_session, paragraph.case_id)
+
+
+def test_free_text_beside_a_grant_cannot_be_said_to_change_a_documents_wording(at_application):
+    driver, paragraph = at_application
+    driver.do(add_clause, paragraph.heading, clause="följa upp insatsen i höst")
+
+    with pytest.raises(DomainError, match=r"decision\.changed"):
+        driver.do(rulings.confirm_text, paragraph.heading, changes_wording=True)

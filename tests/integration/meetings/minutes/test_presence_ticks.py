@@ -6,6 +6,7 @@ import pytest
 
 from app.meetings.minutes.domain.movements import is_attending
 from app.meetings.minutes.domain.roster import build_roster
+from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.services import changes, movements
 from tests.integration.meetings.minutes.test_page import WRITE, mark_presence, pair
 
@@ -124,3 +125,35 @@ def test_a_guest_is_added_from_a_paragraph_and_a_tick_does_not_rewrite_her_visit
     guest = opened.facts.attendees[-1]
     assert tick(office, 6, guest.id).tree.xpath("//*[@id='meddelanden']/*[contains(@class, 'notice-warning')]")
     assert opened.facts.attendee(guest.id) == guest
+
+
+def move(opened, service, person_id, **values):
+    service(opened.session, actor=None, meeting=opened.meeting, attendance_id=person_id, **values)
+    opened.session.commit()
+
+
+def test_marking_somebody_present_who_already_is_records_nothing(opened, pair):
+    member, _ = pair
+    before = opened.facts.attendees
+
+    move(opened, movements.set_presence_from, member, paragraph_id=opened.facts.at(5).id, present=True)
+
+    assert opened.facts.attendees == before
+
+
+def test_a_substitute_serves_until_the_member_arrives(opened, pair):
+    member, substitute = pair
+    move(opened, movements.set_presence_from, substitute, paragraph_id=opened.facts.at(1).id, present=True)
+
+    move(opened, movements.record_movement, member, kind=ChangeKind.ARRIVED, from_paragraph_id=opened.facts.at(5).id)
+
+    assert (list_served(opened, substitute), list_served(opened, member)) == ([1, 2, 3, 4], [*range(5, 15)])
+
+
+def test_nobody_replaces_a_member_who_leaves_after_the_last_paragraph(opened, pair):
+    member, substitute = pair
+    move(opened, movements.set_presence_from, substitute, paragraph_id=opened.facts.at(1).id, present=True)
+
+    move(opened, movements.record_movement, member, kind=ChangeKind.LEFT, from_paragraph_id=opened.facts.at(14).id)
+
+    assert (list_served(opened, substitute), list_served(opened, member)) == ([], [*range(1, 15)])

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services import freezing, rough_notes, writing
 from tests.integration.meetings.minutes.test_page import BUDGET_PLACE, WRITE
 
 NOTE = "Hyran diskuterades <länge>\n- 5 platser *kvar*"
@@ -55,3 +55,13 @@ def test_a_note_outlives_its_paragraph(office, opened, paragraph):
 
     assert opened.facts.paragraph(paragraph.id) is None
     assert "Hyran diskuterades" in office.get("/sammantraden/2016-11-18/las-handlingar").words
+
+
+def test_a_note_whose_paragraph_is_removed_is_shown_beside_no_other(office, opened, paragraph):
+    url, form = read_form(office, paragraph)
+    office.post(url, data=form | {"text": NOTE})
+    assert list(rough_notes.map_notes(opened.session, opened.facts, opened.actor)) == [paragraph.id]
+
+    office.post(f"{WRITE}/{paragraph.place}/ta-bort", data={"paragraph": paragraph.id})
+
+    assert rough_notes.map_notes(opened.session, opened.facts, opened.actor) == {}

@@ -15,11 +15,13 @@ from app.documents.files.services.templates import read_delivered_template
 from app.documents.kinds import PROTOKOLL
 from app.kernel.core.errors import DomainError
 from app.kernel.text.rich_text import RichText
+from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.decisions import store_decision
+from app.meetings.minutes.services.outcomes import set_outcome
 from app.meetings.review import queries
-from app.meetings.review.services.word_files import add_edits, read_edits
+from app.meetings.review.services.word_files import add_edits, apply_edit, read_edits
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import record_act
 from tests.factories import cycle, immediately
@@ -414,3 +416,27 @@ def test_rule_imm_a_change_in_an_attested_paragraph_cannot_be_applied(db_session
     (comment,) = list_comments(db_session, meeting)
     assert comment.text == "Ändring i Word av en paragraf som redan är justerad. Den kan inte föras in."
     assert not comment.is_applicable
+
+
+def test_a_changed_att_sats_is_not_applied_once_its_matter_is_withdrawn(db_session, world, meeting, office):
+    upload(office, fetch(office).replace("säga upp", "förlänga").save())
+    (comment,) = list_comments(db_session, meeting)
+    common = {"actor": cycle.office(world), "meeting": meeting}
+    set_outcome(db_session, **common, paragraph_id=comment.paragraph_id, outcome=Outcome.WITHDRAWN)
+
+    assert comment.is_applicable
+    with pytest.raises(DomainError, match=r"review\.not_applicable"):
+        apply_edit(db_session, **common, comment_id=comment.id)
+
+
+def test_a_verdict_from_word_is_not_applied_once_its_paragraph_has_got_a_ruling(db_session, world, meeting, office):
+    upload(office, fetch(office).replace("säga upp hyresavtalet", "avslå ansökan om hyresavtalet").save())
+    (comment,) = list_comments(db_session, meeting)
+    premises = get_paragraph(db_session, "Nya lokaler")
+    draft = cycle.load_minutes_facts(db_session, meeting).by_id(premises.id).draft
+    ruling = MatterRuling(Verdict.ADOPT, clauses=("anslå 90 000 kr till flytten",))
+    store_decision(db_session, premises, replace(draft, ruling=ruling))
+
+    assert comment.is_applicable
+    with pytest.raises(DomainError, match=r"review\.not_applicable"):
+        apply_edit(db_session, actor=cycle.office(world), meeting=meeting, comment_id=comment.id)

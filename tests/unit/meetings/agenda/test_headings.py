@@ -220,3 +220,26 @@ def test_a_line_that_repeats_itself_is_read_to_its_end(repeated):
     line = repeated * 2000 + "x"
 
     assert [item.heading for item in read_agenda(line)] == [line]
+
+
+def test_a_bulleted_att_sats_joins_the_proposal_above_it():
+    (item,) = read_agenda("1. Budget\natt anta budgeten\n• att följa upp den")
+    assert item.clauses == ["anta budgeten", "följa upp den"]
+
+
+def test_indented_headings_that_are_numbered_in_another_style_are_sub_items():
+    items = read_agenda("4. Ekonomi\n    1) Budget\n    2) Bokslut")
+    assert [(item.heading, item.subordinate) for item in items] == [
+        ("Ekonomi", False),
+        ("Budget", True),
+        ("Bokslut", True),
+    ]
+
+
+def test_quantities_that_happen_to_rise_stay_in_their_headings():
+    assert split_headings("3 nya insatser\n10 SUS-platser") == ("3 nya insatser", "10 SUS-platser")
+
+
+def test_a_line_that_names_the_presenter_belongs_to_the_item_above():
+    (item,) = read_agenda("1. Budget\nFöredragande: Ada Ek")
+    assert (item.heading, item.presenter, item.notes) == ("Budget", "Ada Ek", [])

@@ -95,3 +95,8 @@ def test_settling_one_citation_leaves_the_others():
 
     assert settled.wording.background == "Avtalets bilaga 9 gäller. Läs också bilaga 10."
     assert settled.references[1] == text.references[1]
+
+
+def test_an_awaited_annex_is_followed_once_it_is_added_although_another_is_still_missing():
+    text = type_text("Se bilaga 2. Läs också bilaga 3.", {71: 1}).follow({71: 1, 72: 2}, added_id=72)
+    assert text.follow({71: 4, 72: 5}).wording.background == "Se bilaga 5. Läs också bilaga 3."

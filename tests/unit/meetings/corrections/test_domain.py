@@ -16,7 +16,9 @@ from app.meetings.corrections.domain import (
     list_paragraph_texts,
     validate_text_correction,
 )
+from app.meetings.corrections.domain.first_page import FirstPageChange, PersonChange, describe_change, is_valid_json
 from tests.unit.meetings.minutes.matters import grant
+from tests.unit.meetings.minutes.people import MAX, board, minutes, person
 
 ROW = {
     "tal": 62,
@@ -89,3 +91,26 @@ def test_rule_unl_a_rattelse_of_a_ruling_has_a_reason_and_corrects_no_text(texts
         build_ruling_correction(CorrectionRequest.of(*texts), grant(600), grant(400))
 
     assert (refused.value.code, refused.value.field) == (code, field)
+
+
+@pytest.mark.parametrize(
+    ("values", "is_valid"),
+    [
+        ({"opened_at": "09:15", "closed_at": "16:45"}, True),
+        ({"closed_at": "kvart i fem"}, False),
+        ({"unknown_field": ""}, False),
+        ({"people": [{"index": 0, "first": "1"}]}, False),
+    ],
+)
+def test_an_imported_change_of_the_first_page_needs_known_fields_real_times_and_whole_numbers(values, is_valid):
+    assert is_valid_json(FirstPageChange().to_json() | values, attendee_count=5) is is_valid
+
+
+def test_a_correction_spells_out_that_a_guest_was_absent():
+    facts = minutes(board(person(MAX)))
+    absent = PersonChange(index=5, is_present=False, first=1, last=14)
+
+    was, should_be = describe_change(facts, FirstPageChange(people=(absent,)))
+
+    assert "Max Boberg" in was
+    assert should_be == "Frånvarande: Max Boberg"

@@ -13,6 +13,7 @@ from app.meetings.minutes.domain.decision_checks import (
     confirmation_problems,
     decision_problems,
     find_confirmation_query,
+    with_wording_answer,
 )
 from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
 from app.meetings.minutes.domain.endings import Ending
@@ -230,3 +231,16 @@ def test_the_answer_that_the_audit_reads_in_signed_paragraphs_keeps_its_words():
 
     assert DECIDES_NOTHING == "Paragrafen varken avgör eller ändrar beslutet om"
     assert query.statement == f"{DECIDES_NOTHING} ansökan"
+
+
+def test_text_beside_a_document_that_is_not_adopted_cannot_change_its_wording():
+    facts, paragraph = matter(
+        ruling=REFUSAL,
+        proposal=(),
+        draft=draft_from_proposal(REFUSAL.clauses, REFUSAL).with_clause("tacka för förslaget", ClauseSource.FREE),
+    )
+    decision = compute_decision(facts, paragraph)
+    query = find_confirmation_query(paragraph, decision, "planen")
+
+    assert query is not None
+    assert with_wording_answer(query, decision, "planen") == query

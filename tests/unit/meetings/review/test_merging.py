@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.meetings.review.domain.merging import merge_lines
+from app.meetings.review.domain.merging import iter_possible_originals, merge_lines, merge_words
 
 
 @pytest.mark.parametrize(
@@ -22,3 +22,17 @@ from app.meetings.review.domain.merging import merge_lines
 )
 def test_both_changes_apply_unless_they_touch_the_same_words(original, one, other, merged):
     assert merge_lines(original.split("|"), one.split("|"), other.split("|")) == (merged and merged.split("|"))
+
+
+def test_a_very_long_line_counts_as_changed_in_full():
+    middle = " ord" * 1000
+    original, edited = f"Först{middle} sist", f"Början{middle} sist"
+
+    assert merge_words(original, edited, original) == edited
+    assert merge_words(original, edited, f"Först{middle} slut") is None
+
+
+@pytest.mark.parametrize(("differences", "guesses"), [(8, 256), (9, 0)])
+def test_no_original_is_guessed_for_lines_that_differ_in_too_many_places(differences, guesses):
+    one = " ".join(f"tåg dag{number}" for number in range(differences))
+    assert len(set(iter_possible_originals(one, one.replace("tåg", "buss")))) == guesses
