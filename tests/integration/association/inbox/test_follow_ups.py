@@ -271,3 +271,14 @@ def test_an_applications_name_or_our_number_in_the_text_proposes_its_case(reques
     chosen = [open_message(office, db_session, content)[1]["case_id"] for content in post]
 
     assert chosen == [str(application.case_id), str(application.case_id), ""]
+
+
+def test_an_automatic_reply_to_a_summons_is_not_offered_as_an_answer(summons, office, db_session):
+    def count_offers(content):
+        page = office.get(f"{INBOX}/{create_inbox_message(db_session, content).id}")
+        assert page.status_code == 200
+        return len(page.tree.xpath("//input[@name='deed'][contains(@value, ':absent')]"))
+
+    answer = build_answer(summons, "Jag är bortrest.")
+
+    assert [count_offers(answer), count_offers(b"Auto-Submitted: auto-replied\n" + answer)] == [1, 0]

@@ -174,3 +174,11 @@ def test_rule_f12_nobody_steps_in_for_a_seat_that_never_ends(db_session, world):
 
     assert propose_substitute(db_session, seat_id=seat.id, last_day=LAST_DAY).name == "Britt Westin"
     assert propose_substitute(db_session, seat_id=seat.id, last_day=date.max) is None
+
+
+def test_a_setting_that_is_changed_twice_in_a_day_corrects_the_first_change(db_session, world):
+    for seats in (6, 8):
+        charter = replace(settings_queries.get_charter(db_session), board_seats=seats)
+        association_services.change_settings(db_session, actor=None, charter=charter)
+
+    assert settings_queries.count_board_seats(db_session, LAST_DAY) == BoardSize(8, is_confirmed=True)

@@ -8,10 +8,13 @@ from sqlalchemy import select
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import members as member_services
+from app.association.organisation.services.closing import save_body
 from app.funding.applications.models import GroupMeeting
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
+from app.meetings.minutes.services.session import open_meeting
 from tests.factories import meetings as make
+from tests.factories.people import create_person, create_seat
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation
 from tests.integration.funding.preparation.test_summoning import NEW, OCCASION, SUMMONS, press
 
@@ -66,3 +69,26 @@ def test_a_seat_that_outlasts_its_body_gives_no_rights(db_session, world):
     db_session.commit()
 
     assert [len(seat_queries.load_seats(db_session, member, day).seats) for day in (LAST_DAY, LATER)] == [1, 0]
+
+
+def test_a_seat_that_would_begin_after_the_last_day_is_removed(db_session, world, director):
+    body = member_services.add_body(db_session, actor=director, name="Presidiet", kind=BodyKind.PRESIDIUM)
+    for name, first_day in (("Tyra Tidig", LAST_DAY), ("Sten Sen", LATER)):
+        create_seat(db_session, create_person(db_session, name), Role.REGULAR, body=body, valid_from=first_day)
+
+    save_body(db_session, actor=director, body_id=body.id, name=body.name, kind=body.kind, ended_on=LAST_DAY)
+
+    seats = seat_queries.list_body_seats(db_session, body_id=body.id)
+    assert [(seat.valid_from, seat.valid_to) for seat in seats] == [(LAST_DAY, LAST_DAY)]
+
+
+def test_a_later_seat_that_was_used_at_a_meeting_is_kept(db_session, world, director):
+    body = member_services.add_body(db_session, actor=director, name="Presidiet", kind=BodyKind.PRESIDIUM)
+    seat = create_seat(db_session, world.chair.person, Role.CHAIR, body=body, valid_from=date(2017, 2, 1))
+    meeting = make.create_meeting(db_session, world, body_id=body.id, held_on=date(2017, 2, 10))
+    make.send_summons(db_session, world, meeting)
+    open_meeting(db_session, actor=director, meeting=meeting)
+
+    save_body(db_session, actor=director, body_id=body.id, name=body.name, kind=body.kind, ended_on=date(2017, 1, 31))
+
+    assert [row.id for row in seat_queries.list_body_seats(db_session, body_id=body.id)] == [seat.id]

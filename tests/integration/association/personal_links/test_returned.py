@@ -270,3 +270,13 @@ def test_a_stopped_link_in_an_email_is_renewed_only_for_its_owner(db_session, ne
     assert renew_links(db_session, text, "annan@post.example") is None
     renewed = renew_links(db_session, text, LISBET.upper())
     assert new_client().get(urlsplit(renewed).path).status_code == 200
+
+
+def test_a_large_upload_is_not_searched_while_the_request_waits(monkeypatch):
+    searched = []
+    monkeypatch.setattr(checking, "_LARGEST_UPLOAD_AT_ONCE", 5)
+    monkeypatch.setattr(checking, "_search", lambda content, _seconds: searched.append(content))
+
+    checking.read_uploads_ahead([b"Ett stort brev", b"Litet"])
+
+    assert searched == [b"Litet"]

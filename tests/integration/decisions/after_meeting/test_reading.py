@@ -1,11 +1,14 @@
 """Reading the documents before the press, and what is said after it."""
 
+from app.decisions.circulation.services import find_signed_minutes
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import DecisionLetter
+from tests.factories import cycle
 from tests.integration.decisions.after_meeting import test_press
 from tests.integration.decisions.after_meeting.page import fill_press, press
 from tests.integration.decisions.after_meeting.test_press import PAGE, count
 from tests.integration.funding.rulings.test_revisions import FULL_GRANT, revise
+from tests.support import tampering
 
 world = test_press.world
 granted = test_press.granted
@@ -47,3 +50,12 @@ def test_the_letters_email_lists_the_conditions_under_one_label(db_session, worl
     press(as_user(world.director), PAGE, only="letter")
 
     assert "\nVillkor:\n– Rapport i maj.\n– Lokalen ingår.\n" in outbox()[-1].body
+
+
+def test_minutes_without_a_document_that_was_signed_here_are_not_circulated(db_session, world):
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    assert find_signed_minutes(db_session, meeting).version.id == version.id
+
+    tampering.execute(db_session, "DELETE FROM attested_document")  # as when they were signed in another installation
+
+    assert find_signed_minutes(db_session, meeting) is None

@@ -20,7 +20,7 @@ from app.decisions.matters.services import appeals, audit, find_matter, stating
 from app.decisions.matters.services.signed import check_correction, on_corrected
 from app.decisions.own_duties.models import OwnDuty
 from app.decisions.own_duties.queries import list_active
-from app.decisions.own_duties.services import DutyFacts, add_duty
+from app.decisions.own_duties.services import DutyFacts, add_duty, set_ended
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, WithdrawnAnnex
@@ -572,3 +572,16 @@ def test_rule_o3_an_inherited_mark_spares_a_published_file(
     )
 
     assert read(as_user(world.board_users[2]), LIST) == [OLD] * is_open
+
+
+def test_a_review_that_had_ended_before_a_repeal_stays_ended_when_that_is_taken_back(db_session, world, office):
+    path = add(office, review_on="2017-04-01").location
+    review = db_session.scalars(select(OwnDuty)).one()
+    set_ended(db_session, actor=cycle.office(world), duty=review, is_ended=True, day=date(2017, 2, 1))
+    db_session.commit()
+
+    for repealed_on in ("2017-02-15", ""):
+        assert send(office, f"{path}/andra", repealed_on=repealed_on, repeal_reference="§ 9").status_code == 303
+
+    db_session.expire_all()
+    assert review.ended_on == date(2017, 2, 1)

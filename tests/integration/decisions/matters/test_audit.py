@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
 from sqlalchemy import select
 
 from app.association.organisation.services.board_size import confirm_board_seats
+from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import Verdict
+from app.decisions.assignments.services import give_commission
 from app.decisions.matters.models import DecisionFinding
-from app.decisions.matters.services import audit, find_matter, stating
+from app.decisions.matters.queries import list_signed
+from app.decisions.matters.services import audit, find_matter, invariants, lifecycle, stating
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import AgendaItem
 from app.meetings.agenda.services import agenda
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Outcome
@@ -126,3 +131,70 @@ def test_an_old_paragraph_is_no_finding_while_it_waits_and_grants_nothing_once_r
 
     with pytest.raises(DomainError, match=r"matter\.not_open"):
         stating.state_ruling(db_session, actor=cycle.office(world), ruling=grant, **where)
+
+
+def test_a_ruling_in_effect_that_differs_from_the_signed_one_is_found(db_session, world, monkeypatch):
+    case_id = board.create_decided_application(db_session, world).case_id
+    matter = find_matter(db_session, case_id)
+    (signed,) = list_signed(db_session, case_id)
+    rejection = replace(signed.ruling, verdict=Verdict.REJECT)
+    monkeypatch.setattr(type(matter), "find_ruling_in_effect", lambda _matter, _record_id: rejection)
+
+    found = [(each.invariant, each.sentence, each.paragraph_id) for each in invariants.check_matter(matter)]
+
+    assert ("I1", "Det beslut som gäller är ett annat än det som justerades.", signed.paragraph_id) in found
+
+
+def test_a_ruling_that_stays_in_effect_after_a_later_paragraph_is_found(db_session, world):
+    application = board.create_decided_application(db_session, world)
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    agenda.add_item(
+        db_session, actor=cycle.office(world), meeting=meeting, heading="Omprövning", case_id=application.case_id
+    )
+    board.summon_and_open(db_session, world, meeting)
+    board.enter_ruling(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
+    board.close_and_attest(db_session, world, meeting)
+    _, later = list_signed(db_session, application.case_id)
+    assert list_sentences(db_session) == []
+
+    tampering.execute(db_session, "DELETE FROM application_decision WHERE record_id = :later", later=later.record_id)
+    tampering.execute(
+        db_session,
+        "UPDATE application_decision SET stage = 'decision', record_id = former_record_id, former_record_id = NULL "
+        "WHERE former_record_id IS NOT NULL",
+    )
+
+    assert "Ärendet har avgjorts igen i en senare paragraf." in list_sentences(db_session)
+
+
+def test_a_matter_that_is_proposed_at_two_meetings_is_found(db_session, world):
+    application = board.create_ready_application(db_session, world)
+    board.place_on_agenda(db_session, world, application)
+    item = db_session.scalars(select(AgendaItem).filter_by(case_id=application.case_id)).one()
+    later = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    copy = agenda.add_item(db_session, actor=cycle.office(world), meeting=later, heading=item.heading)
+
+    copy.case_id, copy.ruling = item.case_id, item.ruling
+
+    assert list_sentences(db_session) == ["Ärendet är uppe till beslut på flera sammanträden."]
+
+
+def test_an_assignment_that_is_decided_but_not_registered_is_found(db_session, world):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    where = {"meeting": meeting, "paragraph_id": immediately.get_case_paragraph(db_session, meeting).id}
+    assignment = {"what": "att ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 6, 30)}
+    give_commission(db_session, actor=cycle.office(world), **where, **assignment)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    assert list_sentences(db_session) == []
+
+    tampering.execute(db_session, "DELETE FROM commission")
+
+    assert list_sentences(db_session) == ["Beslutet ger ett uppdrag som inte är registrerat."]
+
+
+def test_a_matter_cannot_move_to_another_agenda_once_its_meeting_has_begun(db_session, world, application):
+    later = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    matter, proposal = find_matter(db_session, application.case_id), AgendaMatter(application.case_id, "Ansökan")
+
+    with pytest.raises(DomainError, match=r"matter\.meeting_begun"):
+        lifecycle.place_on_agenda(matter, actor=cycle.office(world), meeting_id=later.id, proposal=proposal)

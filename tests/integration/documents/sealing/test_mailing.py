@@ -15,9 +15,11 @@ from app.documents.files import services as files
 from app.documents.files.domain import DOCX, PDF
 from app.documents.kinds import FORMS, KINDS
 from app.documents.pdf import ConversionError, libreoffice
+from app.documents.sealing import queries
 from app.documents.sealing import services as sealing
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import export_job
+from app.documents.sealing.services.mailing import order_pdf
 from app.kernel.database import erasure
 from app.kernel.jobs import worker
 from app.kernel.mail import outbox as mail
@@ -244,3 +246,12 @@ def test_a_later_message_tries_a_failed_pdf_again(db_session, deliver, convert):
         assert deliver() == []
         convert(converter)
         assert [list_files(message)[0][0] for message in deliver()] == [name]
+
+
+def test_no_pdf_is_ordered_of_a_file_that_is_erased_meanwhile(db_session, clock, monkeypatch):
+    file = store(db_session)
+    monkeypatch.setattr(queries, "lock_unless_erased", lambda *_: None)
+
+    order_pdf(db_session, file.sha256)
+
+    assert db_session.scalars(select(PdfExport)).all() == []

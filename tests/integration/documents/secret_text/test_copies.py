@@ -20,6 +20,7 @@ from app.documents.screening.models import FindingApproval
 from app.documents.screening.services import approve_findings
 from app.documents.secret_text.queries import load_check
 from app.documents.secret_text.queries.fields import FIELDS
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db, holds, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage
@@ -30,6 +31,8 @@ from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure import queries as exposures
 from app.records.exposure.services.checking import run_check, run_check_if_due
+from app.records.record_requests import services as requests
+from app.records.record_requests.domain import Answer, Delivery, Outcome, Upload
 from app.records.record_requests.services import answering
 from tests.factories import cycle, meetings, office_files, saved_mail
 from tests.integration.after_the_meeting import world
@@ -282,3 +285,16 @@ def test_the_text_of_a_marked_attachment_is_found_in_typed_text_only(desk, world
     run_worker(desk.session)
 
     assert (desk.list_matches(f"Obs! {SECRET}."), answering.list_findings(desk.session, other)) == ([SECRET], [])
+
+
+def test_an_uploaded_copy_in_the_answer_to_a_request_needs_a_reason(desk):
+    desk.mark()
+    request = desk.run(requests.receive_request, received_on=date(2016, 11, 1), subject="Brevet")
+    answer = Answer(Outcome.GIVEN, Delivery.EMAIL, "press@tidningen.example", frozenset())
+    values = {"request_id": request.id, "answer": answer}
+
+    with pytest.raises(DomainError, match=r"record_request\.unapproved"):
+        desk.run(answering.answer_request, uploads=[Upload("a.docx", UPLOADS["a.docx"]())], **values)
+    desk.run(answering.answer_request, uploads=[Upload("b.docx", office_files.word("Utkast", "Hej"))], **values)
+
+    assert request.outcome is Outcome.GIVEN

@@ -1,6 +1,7 @@
 """A comparison that runs out of time says so, and the worker finishes it."""
 
 import sqlite3
+from dataclasses import replace
 from io import BytesIO
 
 import pytest
@@ -13,8 +14,8 @@ from app.documents.signed_papers import queries, services
 from app.documents.signed_papers.domain import Outcome
 from app.documents.signed_papers.models import PaperRecheck
 from app.documents.signed_papers.services import rechecks
-from app.kernel.core.state_machine import MAX_ATTEMPTS, JobState
-from tests.factories import cycle
+from app.kernel.core.state_machine import MAX_ATTEMPTS, JobState, RetryableError
+from tests.factories import cycle, other_formats
 from tests.integration.documents.files.test_files import store
 from tests.integration.meetings.signing.test_compared_paper import PAGE, upload
 from tests.support import scans
@@ -111,3 +112,27 @@ def test_the_uploader_is_warned_and_a_failed_comparison_is_a_task_until_the_scan
     form = office.get(path).form() | {"file": (BytesIO(draw("Ny")), "ny.pdf"), "reason": "Skarpare"}
     assert warning in office.get(office.post(path, data=form).location).words
     assert list_task_links(office) == []
+
+
+def test_a_picture_that_cannot_be_converted_just_now_leaves_the_comparison_unfinished(app, monkeypatch):
+    def time_out(*_, **__):
+        raise RetryableError("pdf.timeout")
+
+    monkeypatch.setattr(services, "picture_to_pdf", time_out)
+
+    check = services.check_scan(build_word(TEXT), "papper.heic", other_formats.HEIC)
+
+    assert (check.comparison.outcome, check.is_finished) == (Outcome.NOT_COMPARED, False)
+
+
+def test_a_difference_that_was_confirmed_at_the_upload_is_not_asked_about_again(db_session, director):
+    word, paper = build_word(TEXT), draw(TEXT.replace("150", "450"))
+    locked = store(db_session, content=word, media_type=DOCX)
+    scan = store(db_session, content=paper, filename="papper.pdf")
+    check = replace(services.check_scan(word, scan.filename, paper, seconds=120), is_finished=False, is_confirmed=True)
+    services.accept_scan(db_session, actor=director, scan=scan, locked=locked, check=check)
+
+    recheck = run_job(db_session)
+
+    assert (recheck.outcome, recheck.settled_by, recheck.differences) == (Outcome.DIFFERS, director.name, [])
+    assert queries.list_unsettled(db_session) == []

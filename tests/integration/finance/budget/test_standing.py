@@ -5,19 +5,21 @@ from datetime import date
 import pytest
 
 from app.association.register.services.cases import open_case
+from app.finance.budget.services.standing import make_standing
 from app.finance.ledger.queries import read_outlook
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.queries.in_force import check_change_allowed, find_in_force
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.queries import list_all_initiatives
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import read_initiative
+from app.funding.ledger.queries import build_initiative_activity, read_initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.queries.citations import map_citations
 from app.funding.reports.queries import get_schedule
 from app.funding.rulings.domain import WHOLE_AMOUNT
 from app.funding.rulings.queries.frame import load_frame_year
 from app.funding.rulings.queries.invariants import list_money_violations
+from app.kernel.core.errors import DomainError
 from tests.factories.reports import send_report
 
 NAME, OWNER = "Lotsteamet", "Norrsele kommun"
@@ -195,3 +197,21 @@ def test_a_row_within_an_adopted_frame_is_refused(desk):
 
     assert desk.send(f"{row_path(desk)}/staende", {"owner": OWNER}).status_code == 422
     assert all(initiative.is_own for initiative in list_all_initiatives(desk.session))
+
+
+def get_activity(desk):
+    (item,) = (item for item in desk.plan(2017).amounts if item.name == NAME)
+    return item.activity
+
+
+def test_an_own_project_is_not_handed_over_before_its_budget_is_adopted(desk):
+    row = {"new-0-name": NAME, "new-0-line": "individual", "new-0-own": "y", "new-0-0": "900 000"}
+    desk.fill(desk.send("/budget/2017", {}).request.path, row)
+
+    with pytest.raises(DomainError, match=r"standing\.not_adopted"):
+        make_standing(desk.session, actor=desk.actor, year=2017, activity=get_activity(desk), owner=OWNER)
+
+
+def test_an_initiative_that_is_already_standing_is_refused(desk, team):
+    with pytest.raises(DomainError, match=r"initiative\.cannot_stand"):
+        make_standing(desk.session, actor=desk.actor, year=2017, activity=build_initiative_activity(team))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import UTC, date, datetime
 
 import pytest
 from sqlalchemy import select, update
@@ -15,16 +15,18 @@ from app.decisions.circulation import services as circulation
 from app.decisions.circulation.domain import Audience
 from app.decisions.public_minutes import services as public_minutes
 from app.documents.files import services as files
-from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.outbox import OutboxMessage, queue_mail
 from app.meetings.agenda.models import AgendaItem
+from app.meetings.minutes.models import Paragraph
 from app.records.exposure import queries, routes
 from app.records.exposure.queries.findings import list_findings
-from app.records.exposure.services import checking
+from app.records.exposure.services import checking, copies
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
 from app.records.record_requests.services.answering import answer_request
-from tests.factories import cycle
+from tests.factories import cycle, immediately
 from tests.integration.after_the_meeting import world
+from tests.integration.documents.secret_text.test_copies import SECRET, Desk
 
 __all__ = ["world"]
 PROVISION = "39 kap. 2 § OSL"
@@ -106,3 +108,30 @@ def test_a_released_record_is_found_unless_a_reason_was_given(db_session, world,
     send_as_release_4(db_session)
 
     assert [finding.reference for finding in list_findings(db_session, TODAY)] == references
+
+
+@pytest.mark.parametrize(("subject_type", "count"), [("office_message", 1), ("reminder", 0)])
+def test_secret_words_in_an_email_are_found_only_if_the_office_wrote_it(db_session, world, subject_type, count):
+    desk = Desk(db_session, world)
+    about = {"subject_type": subject_type, "subject_id": 1}
+    queue_mail(db_session, recipient="siv@example.se", heading="Hej", body=f"{SECRET}.", **about)
+    deliver(db_session)
+
+    desk.mark()
+
+    reference = f"Text med sekretess ur ärende {desk.record.case.number}"
+    assert [finding.reference for finding in copies.list_findings(db_session, {}, TODAY)] == [reference] * count
+
+
+@pytest.mark.parametrize(("sent_on", "count"), [(1, 0), (21, 1)])
+def test_an_email_copies_a_closed_session_only_if_it_was_sent_after_the_meeting(db_session, world, sent_on, count):
+    words = "Folke Rundqvist utreds för dyslexi"
+    about = {"subject_type": "office_message", "subject_id": 1}
+    mail = queue_mail(db_session, recipient="siv@example.se", heading="Hej", body=f"{words}.", **about)
+    mail.sent_at = datetime(2016, 11, sent_on, 9, tzinfo=UTC)
+    meeting = cycle.create_closed_meeting(db_session, world)
+    paragraph = db_session.get_one(Paragraph, immediately.get_case_paragraph(db_session, meeting).id)
+    paragraph.heading, paragraph.behind_closed_doors = words, True
+    db_session.commit()
+
+    assert len(copies.list_findings(db_session, {}, TODAY)) == count

@@ -382,3 +382,18 @@ def test_a_scan_with_a_poor_text_layer_is_read_from_its_picture(db_session, offi
 
     [(_, _, passage)] = search(office, "hälsopedagogen")
     assert passage.startswith("Vi anställer en hälsopedagog i höst.")
+
+
+def test_a_scan_that_is_given_up_keeps_the_text_that_was_read(db_session, clock):
+    register_file(db_session, REPORT)
+    run_worker(db_session)
+    row = db_session.scalars(select(SearchFile)).one()
+    passage_ids = set(db_session.scalars(select(SearchPassage.id)))
+    row.state, row.scans_left, row.attempts, row.due_at = FileState.SCANNING, [2], 3, kernel_clock.now()
+    db_session.commit()
+
+    assert reading._claim_next(FileState.SCANNING) is None
+
+    db_session.expire_all()
+    assert (row.state, row.scans_left) == (FileState.DONE, [])
+    assert set(db_session.scalars(select(SearchPassage.id))) == passage_ids != set()

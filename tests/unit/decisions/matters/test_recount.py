@@ -8,6 +8,7 @@ import pytest
 
 from app.association.register.domain.amounts import list_named_amounts
 from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.decisions.matters.services import invariants
 from app.decisions.matters.services.recount import PROPOSAL, REJECTION, recount
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes.domain.drafts import Draft, DraftClause
@@ -164,3 +165,11 @@ def test_a_qualified_majority_is_of_all_who_take_part(majority, yes_count, not_t
     facts = minutes([*others, replace(last, changes=changes)], paragraphs=[paragraph])
 
     assert list_allowed(recount(facts, paragraph)) == allowed
+
+
+def test_a_question_about_a_motion_that_nobody_made_is_a_violation():
+    counted = count("PA", motions=(MOTIONS["B"],))
+
+    assert list(invariants._check_questions(counted)) == [
+        ("I5", "En proposition eller omröstning gäller inget av det som föreslås eller yrkas.")
+    ]

@@ -22,6 +22,7 @@ from app.decisions.public_minutes.domain import (
     describe_signature,
     explain_mask,
     format_mask,
+    get_text,
     hash_finding_key,
     highlight_matches,
     iter_texts,
@@ -392,3 +393,10 @@ def test_absent_members_are_published_as_the_signed_minutes_have_them():
         {"namn": "Ulla Marklén", "roll": "ledamot", "organisation": "Malå"}
     ]
     assert public()["franvarande"] == []  # minutes from before they were listed
+
+
+def test_a_path_that_the_minutes_lack_has_no_text():
+    minutes = {"paragrafer": [{"rubrik": "Ekonomi"}]}
+    paths = ("paragrafer.0.rubrik", "paragrafer.1.rubrik", "paragrafer.0.bakgrund")
+
+    assert [get_text(minutes, path) for path in paths] == ["Ekonomi", "", ""]

@@ -243,3 +243,9 @@ def test_a_figure_between_two_headings_is_put_under_neither():
 def test_a_single_line_with_a_gap_is_a_table_only_if_its_parts_are_short():
     assert lay_out(("Hyra", 0, 0), ("120 000", 200, 0)) == [[["Hyra", "120 000"]]]
     assert lay_out(("Hyra", 0, 0), (LINE, 200, 0)) == [f"Hyra … {LINE}"]
+
+
+def test_a_line_that_does_not_fit_leaves_no_empty_paragraph():
+    text = collect([Block(LINE), Block("x" * uploads.MAX_CHARACTERS)])
+
+    assert (text.blocks, text.is_cut) == ((Block(LINE),), True)

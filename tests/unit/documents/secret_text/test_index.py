@@ -77,3 +77,7 @@ def test_a_letter_counts_without_its_signature_and_what_it_answers(subject, coun
     lines = ["Från: Tyra", f"Ämne: {subject}", "Hej!", SENTENCE, "Med vänlig hälsning", "Tyra, Storgatan, Älvby"]
 
     assert list_own_sentences("\n".join([*lines, "Från: Maj", "Ämne: Brev", earlier])) == [SENTENCE, earlier][:count]
+
+
+def test_a_blank_name_matches_nothing():
+    assert search("Tyra Holmkvist är här", " ", PassageKind.NAME) == []

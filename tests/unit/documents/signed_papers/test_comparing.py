@@ -12,6 +12,7 @@ from app.documents.pdf.paper_text import PaperPage
 from app.documents.signed_papers.domain import Outcome
 from app.documents.signed_papers.services.comparing import compare
 from app.documents.signed_papers.services.locked_text import read_locked_text
+from app.documents.word.marks import CODE_LABEL
 
 HEADING = "§ 1 Ekonomi"
 DECISION = "Styrelsen beviljar kommunen 50 platser under hela nästa år."
@@ -149,3 +150,13 @@ def test_a_misread_code_does_not_turn_the_header_into_added_text():
 def test_the_words_of_a_short_page_that_was_not_read_are_not_said_to_be_missing():
     assert check(write(CLOSING), OPENING, None, is_exact=False) == (Outcome.PARTLY, [])
     assert check(write(CLOSING), OPENING, is_exact=False)[0] is Outcome.DIFFERS
+
+
+def test_a_wrong_check_code_is_reported_although_a_page_was_not_read():
+    write().save(locked := BytesIO())
+    pages = [read_page(text, is_exact=True) for text in (f"{OPENING}\nLåst version, {CODE_LABEL} 3333-3333", None)]
+
+    comparison = compare(read_locked_text(locked.getvalue()), "4444-4444", pages)
+
+    assert comparison.outcome is Outcome.DIFFERS
+    assert [difference.paper for difference in comparison.differences] == ["3333-3333"]

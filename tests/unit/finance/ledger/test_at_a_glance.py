@@ -258,3 +258,11 @@ def test_the_history_draws_the_limit():
     )
 
     assert [chart.get_series_cells(row)[2].text for row in chart.table.rows] == ["–", "700"]
+
+
+def test_initiatives_without_a_forecast_of_their_own_are_not_summed_as_a_saving():
+    rows = {TEAM: {"budget": 600_000}, STEPS: {"budget": 300_000}, POOL: {"booked": 900_000}}
+    pace = Pace(build_year(rows, YEAR_END), {})
+
+    assert [initiative.row.sum(Stage.FORECAST) for initiative in pace.initiatives] == [None, None]
+    assert pace.deviations == []

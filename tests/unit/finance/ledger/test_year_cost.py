@@ -147,3 +147,12 @@ def test_an_accrual_says_what_is_assumed_or_undecided_about_an_old_claim():
     assert replace_nbsp(undecided.remark) == (
         "Preliminärt: ange på den senaste godkända rapporten om återkrävda kostnader på 2 kr ingår."
     )
+
+
+def test_an_accrual_names_an_earlier_year_that_was_paid_but_not_reported():
+    earlier = [entry(stage, GRANT, date(2026, 3, 1))._replace(year=2026) for stage in (Stage.GRANTED, Stage.PAID)]
+    entries = [entry(Stage.GRANTED, GRANT), entry(Stage.PAID, GRANT), *reports((FEBRUARY, GRANT, YEAR_END))]
+
+    (accrual,) = list_accruals(2027, [*earlier, *entries])
+
+    assert accrual.remark == "Saldot för 2026 är inte inräknat: godkänd rapport saknas."
