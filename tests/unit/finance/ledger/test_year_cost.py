@@ -4,6 +4,8 @@ import random
 from dataclasses import replace
 from datetime import date
 
+import pytest
+
 from app.finance.ledger.domain.year_end import Comparison, list_accruals, reconcile
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain import Ending, Entry, Ledger, Stage
@@ -156,3 +158,11 @@ def test_an_accrual_names_an_earlier_year_that_was_paid_but_not_reported():
     (accrual,) = list_accruals(2027, [*earlier, *entries])
 
     assert accrual.remark == "Saldot för 2026 är inte inräknat: godkänd rapport saknas."
+
+
+@pytest.mark.parametrize(("repayments", "cost"), [([], 500), ([(NOVEMBER, 30)], 500), ([(JANUARY, 30)], 470)])
+def test_a_withdrawn_old_claim_lowers_the_cost_only_by_what_was_repaid_after_the_year(repayments, cost):
+    claimed, *repaid = claim(100, None, repayments)
+    withdrawn = claimed._replace(endings=(Ending(MARCH, MARCH),))
+
+    assert compute_cost(GRANT, withdrawn, *repaid, *reports((FEBRUARY, GRANT, YEAR_END))) == cost
