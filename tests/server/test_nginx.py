@@ -36,10 +36,12 @@ http {{
 """
 
 
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+def reserve_port(stack: ExitStack) -> int:
+    """Return a port that the system gives nobody else until the stack closes. Nginx can still listen on it."""
+    holder = stack.enter_context(socket.socket())
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.bind(("127.0.0.1", 0))
+    return holder.getsockname()[1]
 
 
 @pytest.fixture
@@ -52,8 +54,9 @@ def front(app, db_session, tmp_path):
     certificate.private_key_pem.write_to_path(str(tmp_path / "key"))
     for part in certificate.cert_chain_pems:
         part.write_to_path(str(tmp_path / "cert"), append=True)
-    plain, secure = free_port(), free_port()
     with ExitStack() as stack:
+        plain = reserve_port(stack)
+        secure = reserve_port(stack)
         settings = app.extensions["settings"]
         address = f"https://{NAME}:{secure}"
         production = {"KLUBBA_ENV": "production", "KLUBBA_URL": address, "KLUBBA_PROXIES": "1"}
