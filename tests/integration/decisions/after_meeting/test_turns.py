@@ -79,6 +79,17 @@ def test_a_post_that_asks_for_no_progress_is_done_whole_and_holds_no_lock_betwee
     assert (ALL_DONE in after.words, count_sent(db_session), is_locked) == (True, [1, 1, 5], [False] * 5)
 
 
+def test_a_turn_whose_time_is_up_leaves_its_other_rows_to_the_next(db_session, granted, office, monkeypatch):
+    monkeypatch.setattr(domain, "ROWS_PER_TURN", 6)
+    monkeypatch.setattr(services, "_TURN_SECONDS", 0)
+
+    first = office.post(PRESS, data=fill(office, granted))
+    assert ("Utfört: 2 av 6 rader" in first.words, count_sent(db_session)) == (True, [1, 0, 0])
+
+    last = go_on(office, go_on(office, first))
+    assert (ALL_DONE in last.words, count_sent(db_session)) == (True, [1, 1, 5])
+
+
 def test_a_letter_that_changes_between_two_turns_is_left_and_its_lines_are_shown(
     db_session, granted, office, monkeypatch
 ):
