@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from app.factory import PACKAGES, create_app
 
 __all__ = ["PACKAGES", "__version__", "create_app"]
-__version__ = "1.1.0"
+__version__ = "1.2.0"
 
 
 def __getattr__(name: str) -> Any:
