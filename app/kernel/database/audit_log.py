@@ -273,6 +273,17 @@ def _select_entries(limit: int, *, table: str, row_id: int) -> Statement:
     )
 
 
+def find_latest_id(session: Session) -> int | None:
+    """Return the highest id of any entry, or None if the log is empty."""
+    entry_id: int | None = execute(session, _select_latest_id()).scalar()
+    return entry_id
+
+
+@prepared
+def _select_latest_id() -> Statement:
+    return select(func.max(AuditEntry.id))
+
+
 def in_year(year: int) -> tuple[ColumnElement[bool], ...]:
     """Return the conditions that select a calendar year's entries, in Swedish time."""
     start, end = (datetime(number, 1, 1, tzinfo=clock.STOCKHOLM) for number in (year, year + 1))

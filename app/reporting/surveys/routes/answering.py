@@ -2,6 +2,7 @@
 
 import hmac
 import secrets
+from datetime import datetime
 from http import HTTPStatus
 from typing import Any
 
@@ -13,7 +14,7 @@ from app.kernel.core import clock
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.settings import settings
-from app.kernel.database import db
+from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, anonymous_view, requires
 from app.kernel.http.web import ViewResponse, redirect_to
@@ -28,6 +29,7 @@ _TICKET_HALF = 32  # hexadecimal digits: the random number, then its signature
 
 def build_questionnaire_context(survey: Survey | queries.Link, questionnaire: Questionnaire) -> dict[str, Any]:
     """Build the template context for a group's questions, in the URL's language."""
+    secret_names = _load_secret_names(audit_log.find_latest_id(db.session()), clock.now().replace(microsecond=0))
     languages = wording.list_offered_languages(survey.translations, questionnaire.questions)
     requested = (candidate for candidate in languages if candidate.code == request.args.get("sprak"))
     language = next(requested, wording.SWEDISH)
@@ -36,12 +38,21 @@ def build_questionnaire_context(survey: Survey | queries.Link, questionnaire: Qu
         "questions": questionnaire.questions,
         "intro": survey.intro,
         "languages": languages,
-        "translate": wording.Translator(
-            language, survey.translations.get(language.code, {}), list_secret_names(db.session())
-        ),
+        "translate": wording.Translator(language, survey.translations.get(language.code, {}), secret_names),
         "words": wording.WORDS,
         "genders": tuple(wording.GENDER_ANSWERS.items()),
     }
+
+
+@cache_per_app(maxsize=1)
+def _load_secret_names(_latest_entry_id: int | None, _second: datetime) -> frozenset[str]:
+    """Return the secret names, which are cached until an action is logged, and for one second at most (ADR 71).
+
+    Answers are not logged. On PostgreSQL each of them outdates ``secrecy_cache``, so without this cache every
+    respondent's pages would run the secrecy query. The second covers a change that is not logged, or whose entry is
+    committed after one with a higher id.
+    """
+    return list_secret_names(db.session())
 
 
 def _get_link_or_404(session: Session, code: str) -> queries.Link:
