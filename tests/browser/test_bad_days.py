@@ -17,6 +17,8 @@ from app.kernel.core import clock as kernel_clock
 from app.meetings.agenda.domain import MeetingState
 from tests.browser import acts, agenda
 
+pytestmark = pytest.mark.thorough(reason="CI has the rules of writing and autosave in the browser")
+
 DAY = "2017-02-24"
 AGENDA = f"/sammantraden/{DAY}/dagordning"
 EDITOR = f"/sammantraden/{DAY}/protokoll/skriv"

@@ -12,6 +12,8 @@ from tests.browser.acts import SAVED
 from tests.browser.meetings.test_autosave import AGENDA, HEADING, load_planned_meeting
 from tests.browser.test_style_guide import visit
 
+pytestmark = pytest.mark.thorough(reason="CI has the rules of writing and autosave in the browser")
+
 FILL_STORAGE = """() => {
   for (let size = 2 ** 22, count = 0; size >= 1; count += 1) {
     try { localStorage.setItem(`filler-${count}`, 'x'.repeat(size)) } catch { size /= 2 }

@@ -15,6 +15,8 @@ from tests.browser.meetings import test_reading as papers
 from tests.browser.test_style_guide import visit
 from tests.support import browser
 
+pytestmark = pytest.mark.thorough(reason="what an old release left in a browser does not change")
+
 with zipfile.ZipFile(ROOT / "tests/releases/3.scripts.zip") as archive:
     SCRIPTS = {name: archive.read(name) for name in archive.namelist()}
 WORKERS = {"arbetare.js": "papers-worker.js", "utan-nat.js": "way-in-worker.js"}

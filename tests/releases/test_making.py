@@ -74,6 +74,7 @@ def test_release_archives_sort_numerically_and_have_no_owner(tmp_path: Path):
     assert members == {".": (0, 0, "", ""), "./meeting.json": (0, 0, "", "")}
 
 
+@pytest.mark.thorough(reason="only a release uses it, and that runs every tier first")
 @pytest.mark.slow
 def test_the_demonstration_has_the_meeting_and_the_application_that_a_release_exports(make_app, tmp_path: Path):
     url, file = demonstration.create_empty_database(tmp_path)

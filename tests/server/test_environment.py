@@ -41,11 +41,13 @@ def install(checkout, **variables):
     return status, [file.read_text().strip() for file in checkout.glob(".venv/lib/*/*/sample-1.dist-info/INSTALLER")]
 
 
+@pytest.mark.thorough(reason="it changes seldom, and starts programs of its own")
 @pytest.mark.slow
 def test_pip_takes_over_when_uv_fails(checkout):
     assert install(checkout, UV_CONFIG_FILE="missing.toml") == (0, ["pip"])
 
 
+@pytest.mark.thorough(reason="it changes seldom, and starts programs of its own")
 @pytest.mark.slow
 def test_a_wrong_hash_installs_nothing_and_the_next_attempt_starts_anew(checkout):
     lock = checkout / "requirements/base.txt"

@@ -60,6 +60,7 @@ def environment(tmp_path):
     database.drop_postgresql("klubba_production")
 
 
+@pytest.mark.thorough(reason="it changes seldom, and starts programs of its own")
 @pytest.mark.slow
 @pytest.mark.postgres
 def test_web_worker_and_nightly_copy_run_as_the_units_say(environment, tmp_path):

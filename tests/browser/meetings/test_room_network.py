@@ -33,6 +33,8 @@ from tests.browser.holding import (
     wait_until_no_local_copies,
 )
 
+pytestmark = pytest.mark.thorough(reason="CI has the rules of writing and autosave in the browser")
+
 
 @pytest.fixture
 def chromium(whole_chromium: Browser) -> Browser:

@@ -11,12 +11,12 @@ from playwright.sync_api import expect
 from tests.browser.acts import Visitor
 from tests.browser.counting import Counter, Installation
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 MOMENT = "2027-01-12T14:00+01:00"
 MAX_CLICKS = 30
 LONG_WAIT = 300_000  # ms, for the first start and for LibreOffice
-WITH_LIBREOFFICE = pytest.param(
-    "pdf", marks=[pytest.mark.libreoffice, pytest.mark.thorough(reason="a second first start, for the PDF alone")]
-)
+WITH_LIBREOFFICE = pytest.param("pdf", marks=pytest.mark.libreoffice)
 
 
 def open_guide(visitor):

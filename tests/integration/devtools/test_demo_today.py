@@ -32,14 +32,11 @@ from app.site.dashboard.queries import list_recent_activities
 from tests.integration.kernel.http.rights.people import find_user
 from tests.support.paper import map_notes
 
-pytestmark = [pytest.mark.slow, pytest.mark.sqlite_only]
-_OTHER_SEASON = pytest.mark.thorough(reason="loads a demonstration of its own, and CI has one day")
-_OTHER_MOMENTS = ("2027-01-04T09:30", "2027-03-16T09:30", "2027-09-05T09:30", "2027-11-30T09:30")
+pytestmark = [pytest.mark.sqlite_only, pytest.mark.thorough(reason="loads a demonstration of its own")]
+_MOMENTS = ("2027-01-02T05:30", "2027-01-04T09:30", "2027-03-16T09:30", "2027-09-05T09:30", "2027-11-30T09:30")
 
 
-@pytest.mark.parametrize(
-    "moment", ["2027-01-02T05:30", *(pytest.param(moment, marks=_OTHER_SEASON) for moment in _OTHER_MOMENTS)]
-)
+@pytest.mark.parametrize("moment", _MOMENTS)
 def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(
     db_session, client, sign_in, clock, monkeypatch, moment
 ):

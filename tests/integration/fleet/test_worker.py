@@ -54,6 +54,7 @@ def queue_mail(app):
         outbox.queue_mail(session, recipient="a@b.example", heading="Hej", body="Hej", subject_type="t", subject_id=1)
 
 
+@pytest.mark.thorough(reason="it changes seldom, and starts programs of its own")
 def test_a_locked_database_holds_up_nobody_and_an_idle_one_is_left_alone(fleet, monkeypatch):
     locked = fleet.create("a-locked")
     fleet.write("b-missing")

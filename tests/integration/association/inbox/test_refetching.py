@@ -24,7 +24,7 @@ from tests.integration.association.inbox.test_fetching import check, deliver, fe
 from tests.integration.association.inbox.test_pages import INBOX, list_records
 from tests.support import careless_imap
 
-pytestmark = pytest.mark.dovecot
+pytestmark = [pytest.mark.dovecot, pytest.mark.thorough(reason="it needs a failing server; CI has test_fetching.py")]
 
 THROTTLED = b"Request is throttled. Suggested Backoff Time: 900000 milliseconds"
 

@@ -14,6 +14,8 @@ from tests.integration.decisions.after_meeting.page import fill_press, map_rows,
 from tests.integration.decisions.after_meeting.test_press import PAGE, READY, count, set_court
 from tests.integration.decisions.public_minutes.minutes import SECRET
 
+pytestmark = pytest.mark.thorough(reason="only a very large meeting needs several turns")
+
 world = test_press.world
 granted = test_press.granted
 

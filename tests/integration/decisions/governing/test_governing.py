@@ -41,7 +41,7 @@ from tests.factories.meetings import create_meeting
 from tests.factories.office_files import pdf
 from tests.integration.decisions.matters.sitting import Sitting
 
-pytestmark = pytest.mark.usefixtures("clock")
+pytestmark = [pytest.mark.usefixtures("clock"), pytest.mark.thorough(reason="a styrdokument changes seldom")]
 NAME = "Delegationsordning"
 LIST = "/forbundet/styrdokument"
 OLD, NEW, THIRD = (pdf(words) for words in ("Gammal", "Ny", "Tredje"))

@@ -19,7 +19,7 @@ from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, Sitting, hold
 from tests.integration.decisions.matters.test_budget_rulings import BudgetSitting, propose_and_hold
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="rare in an office; CI has the ordinary decision")
 
 ADOPTED = (1_000_000, [1_000_000, 3_000_000])
 

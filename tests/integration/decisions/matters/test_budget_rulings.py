@@ -39,6 +39,8 @@ from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, Sitting, hold
 from tests.support.snapshots import snapshot
 
+pytestmark = pytest.mark.thorough(reason="done once a year; CI's whole year does it once")
+
 PAGE = "/budget/2018/1"
 OPEN, TEAMS = "Individinriktade insatser, ej fördelat 2018", "Samverkansteamen 2018"
 MOVED = {OPEN: "1 500 000", TEAMS: "2 500 000"}

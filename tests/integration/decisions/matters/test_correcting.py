@@ -38,6 +38,8 @@ from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION,
 from tests.support import snapshots
 from tests.support.second_factor import build_signing_credentials
 
+pytestmark = pytest.mark.thorough(reason="rare in an office; CI has the ordinary decision")
+
 REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
 
 

@@ -36,6 +36,8 @@ from tests.integration.decisions.matters.test_machine import SIGNED, play
 from tests.support import snapshots
 from tests.support.html_client import form_values
 
+pytestmark = pytest.mark.thorough(reason="rare in an office; CI has the ordinary decision")
+
 IN_DOUBT = "decision.in_doubt"
 AGREED = ["offer_agreement", "sign_agreement"]
 

@@ -34,6 +34,8 @@ from tests.support import tampering
 from tests.support.second_factor import build_signing_credentials
 from tests.support.snapshots import snapshot
 
+pytestmark = pytest.mark.thorough(reason="rare in an office; CI has the ordinary decision")
+
 PREPARED_ON, HELD_ON, NEXT = date(2017, 2, 17), date(2017, 2, 24), date(2017, 3, 24)
 REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
 

@@ -10,7 +10,7 @@ from tests.integration.decisions.matters.office import Office, create_associatio
 from tests.integration.decisions.matters.test_machine import HELD, play
 from tests.support import snapshots
 
-pytestmark = pytest.mark.sqlite_only
+pytestmark = [pytest.mark.sqlite_only, pytest.mark.thorough(reason="rare in an office; CI has the ordinary decision")]
 
 SUMMONED, SIGNED = HELD[:-1], ["lock", "sign"]
 TWO_OF_FIVE = ["resign", "resign", *SUMMONED, ("hold", {"away": 1})]

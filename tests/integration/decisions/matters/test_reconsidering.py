@@ -16,6 +16,8 @@ from tests.integration.decisions.matters.test_correcting import list_amounts
 from tests.integration.decisions.matters.test_machine import SIGNED, do_nothing, play
 from tests.support import snapshots
 
+pytestmark = pytest.mark.thorough(reason="rare in an office; CI has the ordinary decision")
+
 REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
 
 

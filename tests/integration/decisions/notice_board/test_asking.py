@@ -20,6 +20,8 @@ from app.kernel.mail.transport import FolderMailer
 from app.meetings.agenda.domain import MeetingState
 from tests.factories import cycle
 
+pytestmark = pytest.mark.thorough(reason="it needs a gap in a notice's display, which is rare")
+
 BOARD = "/sammantraden/2016-11-18/efter"
 NOTICES = "/sammantraden/2016-11-18/anslag"
 QUESTION = "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"

@@ -25,7 +25,11 @@ from app.documents.pdf.loosening import iter_loosened_copies
 from tests.integration.documents.word.test_templates import render_sample
 from tests.support import printing
 
-pytestmark = [pytest.mark.libreoffice, pytest.mark.poppler, pytest.mark.slow]
+pytestmark = [
+    pytest.mark.libreoffice,
+    pytest.mark.poppler,
+    pytest.mark.thorough(reason="it converts every kind; CI checks other examples"),
+]
 STEP = int(os.environ.get("PAGE_BREAK_STEP", "0"))
 ROWS = 4  # of each table
 MARK = re.compile(r"Q\d+Z")

@@ -16,7 +16,7 @@ from tests.integration.documents.word.test_marks import DRAFT, LOCKED, make
 from tests.integration.documents.word.test_templates import template
 from tests.support import scans
 
-pytestmark = pytest.mark.libreoffice
+pytestmark = [pytest.mark.libreoffice, pytest.mark.thorough(reason="it reads every page with OCR")]
 
 CHANGES = {
     "får 90": "får 80",

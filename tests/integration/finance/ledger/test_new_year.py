@@ -32,6 +32,8 @@ from tests.factories.changes import KR, Story
 from tests.factories.reports import send_report
 from tests.support import measures
 
+pytestmark = pytest.mark.thorough(reason="done once a year; CI's whole year does it once")
+
 THIS, NEXT = Key("Medfinansiering", 2017), Key("Medfinansiering", 2018)
 SIE = """#FLAGGA 0
 #FORMAT PC8

@@ -24,7 +24,7 @@ from tests.integration.funding.calls.test_word_form import upload_word_form
 from tests.support.effects import refused
 from tests.support.word_editing import WordFile, save_in_libreoffice
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="most applicants write on the web")
 
 BLOCKS = [
     {"mellanrubrik": "Läget i dag"},

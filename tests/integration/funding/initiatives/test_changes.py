@@ -52,6 +52,8 @@ from tests.factories.people import actor_for
 from tests.factories.reports import send_report
 from tests.support.effects import refused
 
+pytestmark = pytest.mark.thorough(reason="few grants change; CI has the ordinary grant and its balance")
+
 ORIGINAL_KRONOR_BY_YEAR = dict.fromkeys(range(2017, 2021), 150_000)
 
 

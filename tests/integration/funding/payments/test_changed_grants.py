@@ -25,6 +25,8 @@ from tests.factories.people import actor_for
 from tests.integration.funding.initiatives.test_changes import Story, word_text
 from tests.support.effects import record_effects
 
+pytestmark = pytest.mark.thorough(reason="few grants change; CI has the ordinary grant and its balance")
+
 LINE = Key("Medfinansiering", 2017)
 
 

@@ -21,7 +21,7 @@ from tests.integration.funding.payments.machine.model import COSTS
 from tests.integration.funding.payments.machine.office import Office
 from tests.integration.funding.rulings.test_revisions import revise
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="few grants change; CI has the ordinary grant and its balance")
 
 THOUSAND = 1000 * KR
 YEARS = (2017, 2018)

@@ -20,6 +20,8 @@ from tests.integration.funding.payments.test_debts import regrant
 from tests.integration.funding.payments.test_requests import LIST, read_sheet_rows
 from tests.integration.funding.rulings.test_revisions import revise
 
+pytestmark = pytest.mark.thorough(reason="few grants change; CI has the ordinary grant and its balance")
+
 
 def get_application(desk):
     return find_agreement(desk.session, desk.found.application_id).application

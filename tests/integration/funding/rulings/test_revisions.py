@@ -47,6 +47,8 @@ from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for, create_world
 from tests.integration.meetings.minutes.exchange_help import reset_database
 
+pytestmark = pytest.mark.thorough(reason="few grants change; CI has the ordinary grant and its balance")
+
 CAUSE = "Rättelse 1 av § 5"
 REJECTION = Ruling(DecisionKind.REJECT, reasons="Ramen är förbrukad.")
 REFERRAL = Ruling(DecisionKind.REFER_BACK, refer_to="till kansliet")

@@ -37,6 +37,8 @@ from tests.factories.people import create_login, create_person, create_seat, cre
 from tests.factories.reports import send_report
 from tests.integration.funding.casework.test_registering import drop, find_latest, submit
 
+pytestmark = pytest.mark.thorough(reason="an association imports once; CI has the import pages")
+
 LIST = DATA / "4-beviljade-insatser" / "beviljade_insatser.csv"
 TEXT = DATA / "4-beviljade-insatser" / "Pågående insatser.docx"
 KR = 100

@@ -17,6 +17,8 @@ from app.kernel.database.append_only import SEALED_TABLES
 from app.kernel.database.db import Base
 from tests.factories.moving import DATA, submit_review, upload_for_import
 
+pytestmark = pytest.mark.thorough(reason="an association imports once; CI has the import pages")
+
 FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
 OF_KIND = {
     kind: [path for path in sorted(DATA.glob(f"{FOLDERS[kind]}-*/*")) if path.suffix != ".json"] for kind in KINDS

@@ -32,6 +32,8 @@ from app.records.archive import services as archive
 from tests.factories import cycle, office_files, people
 from tests.factories.moving import DATA, submit_review, upload_for_import
 
+pytestmark = pytest.mark.thorough(reason="an association imports once; CI has the import pages")
+
 MINUTES = DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
 SIGNED = DATA / "2-tidigare-protokoll" / "Styrelseprotokoll 250214 (justerat).pdf"
 REGISTER = DATA / "3-diarium" / "Diarium 2025.xlsx"

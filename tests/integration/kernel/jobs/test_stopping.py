@@ -13,6 +13,8 @@ from app.kernel.jobs import worker
 from tests.conftest import build_settings
 from tests.support import processes
 
+pytestmark = pytest.mark.thorough(reason="it changes seldom, and starts programs of its own")
+
 
 def work_until_another_thread_takes_a_signal(url, folder):
     settings = build_settings(url, folder)
@@ -27,7 +29,6 @@ def work_until_another_thread_takes_a_signal(url, folder):
     worker.run_until(stop, app, settings, pause=60)
 
 
-@pytest.mark.slow
 @pytest.mark.sqlite_only
 def test_a_signal_that_another_thread_takes_stops_the_worker(app, shared_database, tmp_path):
     stopped = processes.run(work_until_another_thread_takes_a_signal, shared_database.url, tmp_path)

@@ -16,7 +16,7 @@ from tests.factories.meetings import create_meeting
 from tests.support.installations import empty_app, run, store
 from tests.support.schema_dump import dump
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="few installations change database; CI has backup and restore on both")
 
 
 def get_database_url(app):

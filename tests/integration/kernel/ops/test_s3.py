@@ -36,7 +36,7 @@ from tests.integration.records.erasure.conftest import GROUND
 from tests.support import s3
 from tests.support.installations import empty_app, run, store
 
-pytestmark = pytest.mark.s3
+pytestmark = [pytest.mark.s3, pytest.mark.thorough(reason="it changes seldom, and starts programs of its own")]
 
 CONTENT = b"Diagnos: Hittepasjukan"
 

@@ -15,6 +15,8 @@ from app.meetings.minutes import exchange
 from tests.factories import people
 from tests.integration.meetings.minutes.exchange_strategies import MEMBERS, meetings
 
+pytestmark = pytest.mark.thorough(reason="a random search; CI has the fixed cases in test_exchange.py")
+
 
 def import_and_reexport(session: Session, content: bytes, day: date) -> bytes:
     """Import a file, export it again, and roll back."""
@@ -26,7 +28,6 @@ def import_and_reexport(session: Session, content: bytes, day: date) -> bytes:
         session.expunge_all()
 
 
-@pytest.mark.slow
 @settings(
     max_examples=15,
     deadline=None,

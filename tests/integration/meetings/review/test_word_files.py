@@ -28,7 +28,7 @@ from tests.factories import cycle, immediately
 from tests.support.snapshots import snapshot
 from tests.support.word_editing import WordFile, save_in_libreoffice
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="CI has the usual edits in test_everyday_word_edits.py")
 
 MEETING = "/sammantraden/2016-11-18"
 REVIEW = f"{MEETING}/granskning"

@@ -25,6 +25,8 @@ from tests.integration.records.archive.conftest import make_pdfs, register_deleg
 from tests.support import page_lint
 from tests.support.snapshots import snapshot
 
+pytestmark = pytest.mark.thorough(reason="done once a year; CI's whole year does it once")
+
 M = "{http://www.loc.gov/METS/}"
 E = "{https://DILCIS.eu/XML/ERMS}"
 XSD = Path(eark_validator.__file__).parent / "ipxml" / "resources" / "schema"
@@ -374,7 +376,6 @@ def test_command_reports_a_pdf_that_cannot_be_generated(app, db_session, year, t
 
 
 @pytest.mark.libreoffice
-@pytest.mark.slow
 def test_command_generates_missing_pdfs(app, db_session, world, year, tmp_path, clock):
     clock.stop("2017-01-10T12:00")
     register_delegated_decision(db_session, world, date(2017, 1, 9))

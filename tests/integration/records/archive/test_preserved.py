@@ -69,6 +69,7 @@ def hash_files(root: Path) -> set[str]:
     return {hashlib.sha256(path.read_bytes()).hexdigest() for path in root.rglob("*") if path.is_file()}
 
 
+@pytest.mark.thorough(reason="done once a year; CI's whole year does it once")
 @pytest.mark.slow
 def test_every_preserved_row_and_file_of_the_demonstration_is_in_a_package(demonstrated, tmp_path):
     preserved = [kind for kind in KINDS if kind.fixed_term.startswith("Bevaras")]

@@ -20,6 +20,8 @@ from app.meetings.minutes.models import Attestation, MinutesVersion
 from tests.factories import cycle, immediately
 from tests.support import tampering
 
+pytestmark = pytest.mark.thorough(reason="it tests the check of a package, which is made once a year")
+
 
 @pytest.fixture
 def attested_session(db_session, world):

@@ -35,6 +35,8 @@ from tests.factories import year_documents as make
 from tests.integration.decisions.matters.sitting import Sitting, hold
 from tests.integration.reporting.annual_report.conftest import REPORT
 
+pytestmark = pytest.mark.thorough(reason="done once a year; CI's whole year does it once")
+
 
 @pytest.fixture
 def proposal(db_session, world):

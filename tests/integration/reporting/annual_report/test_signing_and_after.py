@@ -28,6 +28,8 @@ from tests.integration.reporting.annual_report.conftest import REPORT
 from tests.support.oidc_provider import bind
 from tests.support.second_factor import build_signing_credentials
 
+pytestmark = pytest.mark.thorough(reason="done once a year; CI's whole year does it once")
+
 TODAY = date(2017, 2, 15)
 BY_AUDITOR = {"auditor": "Bo Ek", "day": TODAY, "file": make.AUDIT}
 

@@ -18,6 +18,8 @@ from app.kernel.mail.outbox import OutboxMessage
 from tests.support import demonstration, people
 from tests.support.html_client import Page
 
+pytestmark = pytest.mark.thorough(reason="it follows every link; CI has the rights table")
+
 STARTS = ("/oversikt", "/oversikt/att-gora")
 DIRECTOR = "helena@klubba.example"
 OFFICE = {DIRECTOR, "jonas@klubba.example"}
@@ -128,7 +130,6 @@ def signed_in(app: Flask, session: Session, user: User) -> FlaskClient:
     return client
 
 
-@pytest.mark.slow
 def test_users_may_open_every_link_in_their_tasks_and_emails(demonstrated):
     # Signed in first: within an application context every request would be by the same person.
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
@@ -168,11 +169,7 @@ def test_emails_contain_no_relative_urls(demonstrated):
     assert [relative_url for body in bodies for relative_url in re.findall(r"(?<!\S)/\w+/\S*", body)] == []
 
 
-LONGEST_CRAWL = pytest.mark.thorough(reason="CI runs the same test for three other roles")
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("who", [pytest.param("margareta", marks=LONGEST_CRAWL), "karin", "lena", "fatima"])
+@pytest.mark.parametrize("who", ["margareta", "karin", "lena", "fatima"])
 def test_no_page_links_to_what_its_reader_may_not_open(demonstrated, who):
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         user = session.scalars(select(User).where(User.email == f"{who}@klubba.example")).one()

@@ -69,6 +69,7 @@ def check_every_end(motions, results, seen):
         assert proposition_sentences(facts, 1)[-1].endswith(f"bifaller {NAMES[winner]}."), results
 
 
+@pytest.mark.thorough(reason="an exhaustive search; CI has fixed cases")
 @pytest.mark.parametrize("others", [(), (AGAINST, APPROVAL)], ids=["two amendments", "and avslag and bifall"])
 def test_the_lock_is_reached_from_every_order_and_accepts_only_a_side_that_has_won(others):
     seen = set()
@@ -122,6 +123,7 @@ def lock_and_recount(keys, order):
     return paragraph.ruling, [each for each in (*objections, counted.has_vanished_winner()) if each]
 
 
+@pytest.mark.thorough(reason="an exhaustive search; CI has fixed cases")
 @pytest.mark.parametrize("keys", MIXED.values(), ids=MIXED)
 def test_the_audit_accepts_what_the_lock_accepts_when_amendments_concern_different_parts(keys):
     pairs = [winner + loser for winner, loser in permutations("PRAB", 2)]

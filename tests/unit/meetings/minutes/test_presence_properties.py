@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
@@ -44,6 +45,8 @@ from tests.unit.meetings.minutes.people import (
     minutes,
     person,
 )
+
+pytestmark = pytest.mark.thorough(reason="a random search; CI has fixed cases")
 
 K = ChangeKind
 PLACES = 5

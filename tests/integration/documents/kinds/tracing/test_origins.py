@@ -118,6 +118,7 @@ def test_every_field_has_a_declared_origin(kind):
     assert list_undeclared(replace(kind, fields={**kind.fields, "ny": optional("Ett nytt fält.")})) == ["ny"]
 
 
+@pytest.mark.thorough(reason="it traces every value in every kind of document")
 def test_every_printed_value_is_traced_and_a_second_meeting_asks_little(play, db_session):
     play.hold_meeting(**FIRST)
     assert list_untraced(db_session, play) == []
@@ -127,6 +128,7 @@ def test_every_printed_value_is_traced_and_a_second_meeting_asks_little(play, db
     assert play.questions == ["closed_at", "attendance"]  # at most three
 
 
+@pytest.mark.thorough(reason="it traces every value in every kind of document")
 def test_a_planted_default_and_a_lost_mark_are_found(play, db_session, monkeypatch):
     format_time_and_place = summons_documents.format_time_and_place
     monkeypatch.setattr(

@@ -120,6 +120,7 @@ def play(office, new_client, sign_in, script):
             return
 
 
+@pytest.mark.thorough(reason="a random search, which every release repeats")
 @pytest.mark.parametrize("seed", SEEDS)
 def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, seed, record_property):
     office, script = Office(db_session, clock, Random(seed), new_client, sign_in), []
