@@ -17,7 +17,7 @@ from itertools import groupby
 from time import monotonic
 from typing import Any
 
-from sqlalchemy import JSON, Table, Text, case, func, or_, select, text, type_coerce
+from sqlalchemy import JSON, Table, Text, case, func, literal, or_, select, text, type_coerce, union_all
 from sqlalchemy import cast as sql_cast
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Mapped, Session, defer, mapped_column
@@ -105,9 +105,14 @@ def list_seals(session: Session) -> list[AuditSeal]:
 
 
 def seal_if_due(session: Session) -> None:
-    """Seal new rows if ``SEAL_INTERVAL`` has passed since the last seal. Run by the worker."""
+    """Seal new rows if ``SEAL_INTERVAL`` has passed since the last seal. Run by the worker.
+
+    At an idle association it has always passed, so the tables are locked only if one of them has a new row.
+    """
     newest = get_head(session)
-    if newest is None or clock.now() - newest.sealed_at >= SEAL_INTERVAL:
+    if newest and clock.now() - newest.sealed_at < SEAL_INTERVAL:
+        return
+    if _list_tables_to_seal(session):
         seal_new_rows(session)
 
 
@@ -119,13 +124,30 @@ def seal_new_rows(session: Session) -> int:
     """
     total = 0
     if _try_lock_tables(session):
-        for name in sorted(SEALED_TABLES):
+        for name in _list_tables_to_seal(session):
             while count := _seal_table(session, name):
                 total += count
                 if write_lock.is_batch_over(session):
                     with db.committing(session):
                         pass
     return total
+
+
+def _list_tables_to_seal(session: Session) -> list[str]:
+    """List the names of the tables that have an unsealed row, in alphabetical order."""
+    last_sealed_ids = _map_last_sealed_ids(session)
+    last_ids = execute(session, _select_last_ids(*SEALED_TABLES))
+    return sorted(name for name, last_id in last_ids if last_id > last_sealed_ids[name])
+
+
+@prepared
+def _select_last_ids(*names: str) -> Statement:
+    """Select each table's name and highest id, which is 0 if it is empty."""
+    selects = []
+    for name in names:
+        table, _columns = SEALED_TABLES[name]
+        selects.append(select(literal(name), func.coalesce(func.max(table.c.id), 0)))
+    return union_all(*selects)
 
 
 def _try_lock_tables(session: Session) -> bool:
@@ -145,7 +167,8 @@ def _try_lock_tables(session: Session) -> bool:
 def _seal_table(session: Session, name: str) -> int:
     """Add one seal over a table's next batch of unsealed rows, and return their number."""
     table, columns = SEALED_TABLES[name]
-    rows = list(hash_rows(session, table, columns, after=last_sealed_id(session, name), limit=MAX_ROWS_PER_SEAL))
+    last_sealed_id = _map_last_sealed_ids(session)[name]
+    rows = list(hash_rows(session, table, columns, after=last_sealed_id, limit=MAX_ROWS_PER_SEAL))
     if not rows:
         return 0
     previous = get_head(session)
@@ -165,17 +188,18 @@ def _seal_table(session: Session, name: str) -> int:
     return len(rows)
 
 
-def last_sealed_id(session: Session, name: str) -> int:
-    """Return the id of a table's last sealed row, or 0."""
-    newest = select(func.max(AuditSeal.last_id)).where(AuditSeal.covers == name)
-    return session.scalar(newest) or 0
+def _map_last_sealed_ids(session: Session) -> dict[str, int]:
+    """Map each table's name to the id of its last sealed row, or to 0."""
+    statement = select(AuditSeal.covers, func.max(AuditSeal.last_id)).group_by(AuditSeal.covers)
+    return dict.fromkeys(SEALED_TABLES, 0) | dict(session.execute(statement).all())
 
 
 def count_unsealed(session: Session) -> int:
+    last_sealed_ids = _map_last_sealed_ids(session)
     total = 0
     for name, (table, _) in sorted(SEALED_TABLES.items()):
         statement = select(func.count()).select_from(table)
-        total += session.scalar(statement.where(table.c.id > last_sealed_id(session, name))) or 0
+        total += session.scalar(statement.where(table.c.id > last_sealed_ids[name])) or 0
     return total
 
 

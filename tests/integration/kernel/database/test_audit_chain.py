@@ -180,6 +180,18 @@ def test_the_worker_seals_every_few_minutes(db_session, clock):
     assert db_session.scalar(select(func.count()).select_from(AuditSeal)) == 2
 
 
+def test_the_worker_locks_out_no_writer_when_there_is_nothing_to_seal(db_session, clock, database_kind):
+    record_and_seal(db_session, "ett")
+    clock.move(minutes=5)
+
+    audit_chain.seal_if_due(db_session)
+
+    assert audit_chain.get_head(db_session).number == 1
+    if database_kind == "postgresql":
+        modes = "SELECT DISTINCT mode FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'relation'"
+        assert db_session.scalars(text(modes)).all() == ["AccessShareLock"]
+
+
 def test_nothing_is_sealed_while_somebody_writes(app, db_session, clock, database_kind):
     record_entries(db_session, "ett")
     if database_kind == "sqlite":  # has one writer at a time, so nobody else writes
