@@ -16,7 +16,7 @@ from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.queries import evidence
 from app.decisions.matters.services import lifecycle, quorum
-from app.decisions.matters.services.matter import Matter, find_matter
+from app.decisions.matters.services.matter import Matter, find_matter, list_matters
 from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -42,9 +42,8 @@ class Violation:
 def list_violations(session: Session) -> list[Violation]:
     """List the broken invariants of every matter and of all locked minutes."""
     violations: list[Violation] = []
-    for case_id in queries.list_case_ids(session):
-        if matter := find_matter(session, case_id):
-            violations += check_matter(matter)
+    for matter in list_matters(session):
+        violations += check_matter(matter)
     for meeting_id in queries.list_locked_meetings(session):
         violations += check_minutes(session, minutes.load_minutes(session, meeting_id))
     without_quorum = quorum.list_per_capsulam_without_quorum(session)

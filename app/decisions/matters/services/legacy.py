@@ -17,7 +17,7 @@ from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.queries.findings import list_altered_assignments, list_reported_at_meetings
-from app.decisions.matters.services.matter import Effect, Matter, find_matter
+from app.decisions.matters.services.matter import Effect, Matter, list_matters
 from app.kernel.text.swedish import format_day
 from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import queries as minutes
@@ -44,9 +44,8 @@ class FindingCandidate:
 def list_legacy_candidates(session: Session) -> list[FindingCandidate]:
     """List the candidates for every matter, assignment and report from 0.1.0 and 0.2.0."""
     candidates: list[FindingCandidate] = []
-    for case_id in queries.list_case_ids(session):
-        if matter := find_matter(session, case_id):
-            candidates += _check_matter(matter)
+    for matter in list_matters(session):
+        candidates += _check_matter(matter)
     return [*candidates, *_check_assignments(session), *_check_reports(session)]
 
 

@@ -12,10 +12,12 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.services import hooks as register_hooks
+from app.decisions.matters import queries
 from app.decisions.matters.queries.appeals import has_annulled_decision
 from app.decisions.matters.queries.between import describe_mentions, list_notes
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import memo
 
 
 @dataclass(frozen=True, slots=True)
@@ -255,3 +257,12 @@ class Matter(ABC):
 def find_matter(session: Session, case_id: int | None) -> Matter | None:
     matter = register_hooks.find_matter(session, case_id)
     return matter if isinstance(matter, Matter) else None
+
+
+def list_matters(session: Session) -> list[Matter]:
+    """List the matters of all cases that are not voided, once for all of an audit's checks."""
+
+    def load() -> list[Matter]:
+        return [matter for case_id in queries.list_case_ids(session) if (matter := find_matter(session, case_id))]
+
+    return memo.memoize(session, "matters", load)

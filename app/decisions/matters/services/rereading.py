@@ -18,7 +18,7 @@ from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.queries import evidence
 from app.decisions.matters.services.legacy import FindingCandidate
-from app.decisions.matters.services.matter import Matter, find_matter
+from app.decisions.matters.services.matter import Matter, find_matter, list_matters
 from app.decisions.matters.services.recount import PROPOSAL, Recount, has_same_substance, list_conditions, recount
 from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import format_day
@@ -32,12 +32,12 @@ def list_unsettled(session: Session) -> list[FindingCandidate]:
     """List the candidates for every matter's latest ruling, and for decisions that carry none."""
     candidates: list[FindingCandidate] = []
     load_minutes = cache(partial(minutes.load_minutes, session))
-    for case_id in queries.list_case_ids(session):
-        if queries.list_applied(session, case_id) and (matter := find_matter(session, case_id)):
+    for matter in list_matters(session):
+        if queries.list_applied(session, matter.case_id):
             candidates += _check_matter(matter, load_minutes)
     for decision in evidence.list_text_decisions(session):
-        if matter := find_matter(session, decision.case_id):
-            candidates += _check_text_decision(matter, decision)
+        if decided_matter := find_matter(session, decision.case_id):
+            candidates += _check_text_decision(decided_matter, decision)
     return candidates
 
 
