@@ -170,15 +170,15 @@ def measure(folder: Path, count: int) -> bool:
         rng = random.Random(1)
         pairs = [(lone.time_page(meeting), rng.choice(directors).time_page(meeting)) for _ in range(SAMPLES)]
         alone, together = (statistics.quantiles(ms, n=20)[-1] for ms in zip(*pairs, strict=True))
+        times = f"{together:.1f} ms against {alone:.1f} ms alone."
+        verdicts = [_report("the meeting page's p95, times", together / alone, MAX_P95_RATIO, times)]
         follow_up = _measure_cpu_percent(background.pid, FOLLOW_UP_SECONDS)
         idle = _measure_cpu_percent(background.pid, LONGEST_REST)
         web_gb = max(map(_peak_gb, descendants.list_children(web.pid)))
-        times = f"{together:.1f} ms against {alone:.1f} ms alone."
         follow_up_note = f"{follow_up:.1f} % in the {FOLLOW_UP_SECONDS:.0f} s after the last page."
-        verdicts = [
+        verdicts += [
             _report("web process, GB", web_gb, MAX_GB),
             _report("worker, GB", _peak_gb(background.pid), MAX_GB),
-            _report("the meeting page's p95, times", together / alone, MAX_P95_RATIO, times),
             _report("idle worker, % of a core", idle, MAX_IDLE_PERCENT, follow_up_note),
         ]
     errors = [line for line in (folder / "log").read_text().splitlines() if " ERROR " in line]
