@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
@@ -10,6 +11,9 @@ if TYPE_CHECKING:
 
 __all__ = ["PACKAGES", "__version__", "create_app"]
 __version__ = "1.2.0"
+
+# pyHanko imports cryptography's deprecated DSA classes. An operator can do nothing about that.
+warnings.filterwarnings("ignore", "DSA is deprecated")
 
 
 def __getattr__(name: str) -> Any:
