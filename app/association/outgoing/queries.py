@@ -190,7 +190,7 @@ def list_telling_receipts(session: Session, rows: Rows) -> list[Receipt]:
     ]
 
 
-def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[Any]]:
+def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[*tuple[Any, ...]]]:
     """List the e-mails that have an attachment, or are filed under one of the tables."""
     subject_types = [table for table, ids in rows.items() if ids and table not in domain.SUBJECTS_WITHOUT_TEXT]
     statement = select(
@@ -215,11 +215,11 @@ def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[Any]]:
     return session.execute(statement).all()
 
 
-def _list_checksums(message: Row[Any]) -> frozenset[str]:
+def _list_checksums(message: Row[*tuple[Any, ...]]) -> frozenset[str]:
     return frozenset(list_checksums(message.attachments))
 
 
-def _has_text_of(message: Row[Any], rows: Rows) -> bool:
+def _has_text_of(message: Row[*tuple[Any, ...]], rows: Rows) -> bool:
     if message.id in rows.get(OutboxMessage.__tablename__, ()):
         return True
     if message.subject_id not in rows.get(message.subject_type, ()):

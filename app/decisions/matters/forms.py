@@ -83,7 +83,7 @@ class AppealForm(_AppealFields, forms.ConfirmForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        values = self.service_kwargs_except() | {"court_case": self.court_case.data or ""}
+        values = {**self.service_kwargs_except(), "court_case": self.court_case.data or ""}
         if self.outcome.data is not AppealOutcome.ANNULLED:
             values["remedied_on"] = None
         return {"course": AppealCourse(**values)}

@@ -82,7 +82,7 @@ def _send_reports(session: Session, office: Actor, project: Initiative, seed: Ow
 
 
 def _build_answers(sheet: Sheet, seed: OwnProject) -> dict[str, Any]:
-    answers = invented(sheet) | {"happened": seed.happened, "attended": seed.attended, "obstacles": "", "ahead": ""}
+    answers = dict(invented(sheet), happened=seed.happened, attended=seed.attended, obstacles="", ahead="")
     answers |= {
         name: 3 * count for name, count in answers.items() if name.startswith(("new-", "ended-", "why-", "from-"))
     }

@@ -149,8 +149,8 @@ class _BrandingApplier:
                 self._add_template_lines(part, side, template_stories[side, kind], clearance[side])
 
     def _add_part(self, section: Element, side: str, kind: str) -> XmlPart:
-        part: XmlPart
-        part, rel_id = getattr(self.document.part, f"add_{side}_part")()
+        added: tuple[XmlPart, str] = getattr(self.document.part, f"add_{side}_part")()
+        part, rel_id = added
         # After the earlier ones: LibreOffice 25.2 drops a footer that precedes its header.
         section.insert(
             len(find(section, "./w:headerReference | ./w:footerReference")),

@@ -10,7 +10,7 @@ from typing import Any
 from flask_wtf.file import FileField, FileRequired
 from markupsafe import Markup, escape
 from wtforms import BooleanField, Field, RadioField, SelectField
-from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
+from wtforms.fields.choices import SelectChoice
 from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_LABELS, AccountChart, charts, checks

@@ -159,8 +159,9 @@ def build_money_statements(
         period = f"1 januari–{format_day(year_books.now.ends_on)}" if year_books else None
         prose_fields.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
         prose_fields += fields.build_expected_fields("Prognos", forecast.operations(lines) if forecast else {})
-    faults = _run_checks(session, year_books, statements.tables, signed) if year_books else ()
-    faults = (*faults, *_check_placements(session, year_books)) if year_books else ()
+    faults: tuple[domain.FailedCheck, ...] = ()
+    if year_books:
+        faults = (*_run_checks(session, year_books, statements.tables, signed), *_check_placements(session, year_books))
     return replace(
         statements,
         exhibits={key: tuple(map(_prepare_for_print, parts)) for key, parts in statements.exhibits.items()},

@@ -125,7 +125,7 @@ def year_tabs(
 ) -> list[dict[str, Any]]:
     """Build one ``section_nav`` tab per year; ``url_arg`` is the URL argument for the year."""
     return [
-        {"label": year, "href": url_for(endpoint, **values | {url_arg: year}), "current": year == current_year}
+        {"label": year, "href": url_for(endpoint, **{**values, url_arg: year}), "current": year == current_year}
         for year in years
     ]
 

@@ -152,7 +152,9 @@ def run_if_changed(work: Callable[[], None], mark: object) -> None:
 
 def run_round(settings: Settings, mailer: Mailer) -> None:
     """Run every kind of work once, sequentially in this thread."""
-    for work in (partial(deliver_due_mail, settings, mailer), _run_periodic_tasks, *awaited_jobs, *long_jobs):
+    run_logging_errors(partial(deliver_due_mail, settings, mailer))
+    run_logging_errors(_run_periodic_tasks)
+    for work in (*awaited_jobs, *long_jobs):
         run_logging_errors(work)
 
 

@@ -254,7 +254,7 @@ class _Workbook:
         if kind == "b":
             return "Ja" if stored in _TRUE else "Nej"
         if kind == "d":
-            return _simplify_moment(self._dates.from_ISO8601(stored))  # type: ignore[no-untyped-call]
+            return _simplify_moment(self._dates.from_ISO8601(stored))
         return self._read_number(stored, style)
 
     def _read_number(self, stored: str, style: _Style) -> Any:

@@ -189,7 +189,7 @@ def decide(record_request_id: int) -> ViewResponse:
 
 def _send_decision(session: Session, request_id: int, form: forms.DecisionForm) -> None:
     """Send the form's decision, first registering a new delegated one if chosen."""
-    values = form.service_kwargs | {"actor": require_actor(), "request_id": request_id}
+    values = {**form.service_kwargs, "actor": require_actor(), "request_id": request_id}
     delegation = {name: values.pop(name) for name in ("decided_on", "decided_by_id", "ground")}
     if values["decision_key"] == forms.NEW_DELEGATION:
         values["decision_key"] = deciding.decide_by_delegation(

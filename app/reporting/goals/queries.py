@@ -320,7 +320,7 @@ def _load_frozen_areas(goal_year: GoalYear) -> list[Area]:
 
 
 def _deserialize_goal(stored: dict[str, Any]) -> JudgedGoal:
-    return JudgedGoal(**stored | {"verdict": GoalVerdict(stored["verdict"])})
+    return JudgedGoal(**{**stored, "verdict": GoalVerdict(stored["verdict"])})
 
 
 def load_gender_measures(session: Session, goal_year: GoalYear) -> list[gender.GenderComparison]:

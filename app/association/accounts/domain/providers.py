@@ -58,14 +58,14 @@ class Provider:
 
 def parse_providers(sections: Mapping[str, Any]) -> tuple[Provider, ...]:
     """Build the providers from a configuration that has passed validation."""
-    return tuple(
-        Provider(
-            provider_id,
-            **{name: value.strip() if type(value) is str else value for name, value in section.items()}
-            | {"kind": ProviderKind(section["kind"]), "levels": tuple(section.get("levels", ()))},
-        )
-        for provider_id, section in sections.items()
-    )
+    providers = []
+    for provider_id, section in sections.items():
+        values: dict[str, Any] = {
+            name: value.strip() if type(value) is str else value for name, value in section.items()
+        }
+        values.update(kind=ProviderKind(section["kind"]), levels=tuple(section.get("levels", ())))
+        providers.append(Provider(provider_id, **values))
+    return tuple(providers)
 
 
 def list_config_errors(sections: Mapping[str, Any], *, production: bool) -> list[str]:

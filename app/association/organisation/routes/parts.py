@@ -145,7 +145,7 @@ def edit_body(body_id: int) -> ViewResponse:
     is_board = stored_body.kind is BodyKind.BOARD
     form = forms.BoardForm(obj=stored_body) if is_board else forms.BodyForm(obj=stored_body)
     if form.validate_on_submit():
-        values = {"kind": stored_body.kind, "ended_on": None} | form.service_kwargs
+        values = {"kind": stored_body.kind, "ended_on": None, **form.service_kwargs}
         if form.run_service(closing.save_body, actor=require_actor(), body_id=body_id, **values):
             message = "Styrelsen är sparad." if is_board else "Organet är sparat."
             if stored_body.ended_on:

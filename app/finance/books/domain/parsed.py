@@ -121,7 +121,7 @@ class ParsedFile:
         years = {
             int(index): Balances(**_deserialize_dates(year_fields)) for index, year_fields in stored["years"].items()
         }
-        return cls(**_deserialize_dates(stored) | {"years": years})
+        return cls(**{**_deserialize_dates(stored), "years": years})
 
 
 def _serialize_dates(values: dict[str, Any]) -> dict[str, Any]:

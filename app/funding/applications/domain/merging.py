@@ -126,7 +126,8 @@ def _build_field_conflict_rows(field: Field, mine: Any, theirs: Any) -> list[Con
     conflict_rows = []
     mine, theirs = mine or [], theirs or []
     for index in range(max(len(mine), len(theirs))):
-        my_row, their_row = (rows[index] if index < len(rows) else {} for rows in (mine, theirs))
+        my_row = mine[index] if index < len(mine) else {}
+        their_row = theirs[index] if index < len(theirs) else {}
         for column in field.fields:
             pair = (
                 _format_as_input(column, my_row.get(column.name)),

@@ -215,12 +215,11 @@ class TopicForm(forms.Form):
     def with_choices(cls, *, begun: bool, on_paper: bool = False) -> TopicForm:
         """Build the form; an initiative that has ``begun`` can end early but not be cancelled."""
         form = cls()
-        form.topic.choices = {
-            **{str(topic): label for topic, label in TOPIC_WORDS.items() if not begun or topic != Topic.CANCEL},
-            WHOLE_FORM: "Nytt innehåll, som andra mål eller en annan målgrupp",
-        }
+        topics = {str(topic): label for topic, label in TOPIC_WORDS.items() if not begun or topic != Topic.CANCEL}
+        topics[WHOLE_FORM] = "Nytt innehåll, som andra mål eller en annan målgrupp"
         if on_paper and not form.is_submitted():  # the office registers these from the file
-            del form.topic.choices[Topic.TIME], form.topic.choices[Topic.MONEY]
+            del topics[Topic.TIME], topics[Topic.MONEY]
+        form.topic.choices = topics
         return form
 
 

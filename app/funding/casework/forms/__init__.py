@@ -75,8 +75,8 @@ class ListForm(Form):
 
     def to_filter(self) -> ApplicationFilter:
         """Convert the input to a filter, ignoring invalid values."""
-        years = self.year.choices or {}
-        kommuner = self.municipality.choices or {}
+        years = self.year.choices or ()
+        kommuner = self.municipality.choices or ()
         return ApplicationFilter(
             text=self.text.data or "",
             year=int(self.year.data) if self.year.data and self.year.data in years else None,

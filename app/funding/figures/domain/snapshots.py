@@ -37,7 +37,7 @@ def deserialize_tables(text: str) -> tuple[exhibits.Table, ...]:
 
 
 def _deserialize_chapter(stored: dict[str, Any]) -> exhibits.Chapter:
-    return exhibits.Chapter(**stored | {"parts": tuple(map(_deserialize_part, stored["parts"]))})
+    return exhibits.Chapter(**{**stored, "parts": tuple(map(_deserialize_part, stored["parts"]))})
 
 
 def _deserialize_part(stored: str | dict[str, Any]) -> exhibits.Part:
@@ -51,19 +51,19 @@ def _deserialize_part(stored: str | dict[str, Any]) -> exhibits.Part:
         return exhibits.Caption(**stored)
     if "table" in stored:
         return exhibits.Chart(
-            **stored | {"table": _deserialize_table(stored["table"]), "series": tuple(stored["series"])}
+            **{**stored, "table": _deserialize_table(stored["table"]), "series": tuple(stored["series"])}
         )
     return _deserialize_table(stored)
 
 
 def _deserialize_table(stored: dict[str, Any]) -> exhibits.Table:
     rows = tuple(map(_deserialize_row, stored["rows"]))
-    return exhibits.Table(**stored | {"columns": tuple(stored["columns"]), "rows": rows})
+    return exhibits.Table(**{**stored, "columns": tuple(stored["columns"]), "rows": rows})
 
 
 def _deserialize_row(stored: dict[str, Any]) -> exhibits.Row:
     cells = tuple(exhibits.Cell(**cell | {"unit": exhibits.Unit(cell["unit"])}) for cell in stored["cells"])
-    return exhibits.Row(**stored | {"cells": cells, "weight": exhibits.RowWeight(stored["weight"])})
+    return exhibits.Row(**{**stored, "cells": cells, "weight": exhibits.RowWeight(stored["weight"])})
 
 
 def _serialize_numbers(table: exhibits.Table) -> str:

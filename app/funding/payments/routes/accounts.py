@@ -184,7 +184,8 @@ def _offer_vat(form: forms.VatForm, initiative: Initiative, suggested_ore: int =
     if not any(payment.vat_ore for payment in payments):
         del form.vat
         return
-    form.vat.description += f" Insatsen har fått {format_kronor(sum_paid(payments).vat_ore)} i moms."
+    paid_vat = format_kronor(sum_paid(payments).vat_ore)
+    form.vat.description = f"{form.vat.description} Insatsen har fått {paid_vat} i moms."
     if not form.is_submitted():
         form.vat.data = suggested_ore or None
 

@@ -205,7 +205,7 @@ def _submit_and_check(payment_request: PaymentRequest, form: forms.OfficeEntryFo
     if warnings:
         flash("Rekvisitionen är registrerad. Läs varningarna innan du lämnar den till attest.", "warning")
         return
-    values = form.service_kwargs | {"version": payment_request.version_id}
+    values = {**form.service_kwargs, "version": payment_request.version_id}
     if form.run_service(requesting.mark_request_checked, actor=actor, row=payment_request, **values):
         flash("Rekvisitionen är registrerad och lämnad till attest.", "success")
     form.flash_errors()

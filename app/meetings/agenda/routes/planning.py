@@ -122,7 +122,7 @@ def new() -> ViewResponse:
 
 
 def _create(session: Session, form: MeetingForm, board_id: int, proposed_convener_id: int | None) -> Meeting:
-    values = {"body_id": board_id} | form.service_kwargs
+    values = {"body_id": board_id, **form.service_kwargs}
     del values["version"]
     meeting = services.create_meeting(session, actor=require_actor(), **values)
     if form.convener_id.raw_data and meeting.convener_id != proposed_convener_id:

@@ -329,7 +329,7 @@ def lead_on(day: date) -> ViewResponse:
             elif action == Outcome.NOTED:
                 outcomes.set_outcome(session, outcome=Outcome.NOTED, **common_kwargs)
             elif target_id := _find_target_paragraph_id(facts, paragraph, action):
-                access.set_current_paragraph(session, **common_kwargs | {"paragraph_id": target_id})
+                access.set_current_paragraph(session, **{**common_kwargs, "paragraph_id": target_id})
     except DomainError as error:
         flash(format_error(error), "error")
     ending = decision.ending if decision and action == SIDES[1] else None
