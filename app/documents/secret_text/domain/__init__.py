@@ -5,6 +5,8 @@ confidential sentence is indexed by each run of four distinctive words, so a par
 case, line breaks and small words in between. A sentence with three distinctive words must match all three, and one with
 two must match word for word. One with fewer is ignored.
 
+A passage with a personnummer is indexed without it too, since a sender removes the number before she sends a copy.
+
 Names and masked passages are often shorter than that, so they are searched for literally. A word's *key* is its
 normalised spelling, and a *mask* is a passage that the office has hidden in published minutes.
 """
@@ -15,12 +17,13 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from app.documents.secret_text.domain.words import is_distinctive, list_keys, split_words
-from app.kernel.text.sensitive import compile_names
+from app.kernel.text.sensitive import MASKED, compile_names, mask_personal_numbers
 
 _RUN = 4  # distinctive words
 _SHORTEST_RUN = 2
 _CONTEXT = 2  # words on each side of a masked passage
 _TWO_CAPITALS = re.compile(r"\b([A-ZÅÄÖ]\w+) ([A-ZÅÄÖ]\w+)")
+_MASKED_NUMBER = re.compile(rf",?\s*\(?{re.escape(MASKED)}\)?,?")  # with the commas or brackets around it
 
 
 class PassageKind(Enum):
@@ -42,6 +45,7 @@ class Passage(NamedTuple):
     provision: str = ""  # the legal ground, set only for a mask; for other kinds it is looked up from the row
     before: str = ""
     after: str = ""
+    senders: tuple[str, ...] = ()  # set only for a sentence in an e-mail: the addresses of all who wrote in it
 
     @property
     def is_unmistakable(self) -> bool:
@@ -71,17 +75,19 @@ class Index:
         self._literals: dict[str, list[Passage]] = {}  # by their longest word
         self._runs: dict[tuple[str, ...], list[str]] = {}  # the sentences that have each run of words
         for passage in self.passages:
-            if passage.kind in {PassageKind.SENTENCE, PassageKind.ENCLOSED}:
-                self._sentences.setdefault(passage.text, []).append(passage)
-            elif passage.text.strip():
-                self._literals.setdefault(max(passage.text.casefold().split(), key=len), []).append(passage)
+            for text in dict.fromkeys([passage.text, _drop_personal_numbers(passage.text)]):
+                if passage.kind in {PassageKind.SENTENCE, PassageKind.ENCLOSED}:
+                    self._sentences.setdefault(text, []).append(passage)
+                elif text.strip():
+                    longest_word = max(text.casefold().split(), key=len)
+                    self._literals.setdefault(longest_word, []).append(passage._replace(text=text))
         for sentence in self._sentences:
             for run in _list_runs(sentence) + _list_shortened_runs(sentence):
                 self._runs.setdefault(run, []).append(sentence)
 
     def search(self, text: str) -> list[Match]:
         """List the matches in order. The same words match once for each row that has them."""
-        matches = [*self._search_sentences(text), *self._search_literals(text)]
+        matches = dict.fromkeys([*self._search_sentences(text), *self._search_literals(text)])
         return sorted(matches, key=lambda match: (match.start, -match.end))
 
     def _search_sentences(self, text: str) -> Iterator[Match]:
@@ -123,6 +129,11 @@ class Index:
                     has_context = _has_context(passage, text, *hit.span())
                     if has_context or not _is_ordinary_use(passage, hit[0]):
                         yield Match(passage, *hit.span(), hit[0], has_context)
+
+
+def _drop_personal_numbers(text: str) -> str:
+    masked = mask_personal_numbers(text)
+    return _MASKED_NUMBER.sub("", masked).strip() if MASKED in masked else text
 
 
 def _list_runs(sentence: str) -> list[tuple[str, ...]]:

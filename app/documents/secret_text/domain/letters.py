@@ -7,10 +7,22 @@ from app.kernel.text.emails.quoting import is_forward_subject
 
 _HEADER = re.compile(r"(Från|From|Till|To|Kopia|Cc|Svar till|Datum|Date|Skickat|Sent|Ämne|Subject|Bilaga): (.*)")
 _QUOTE_OR_SIGNATURE = re.compile(r">|--$|.*\b(skrev|wrote)\b.*:$|(med )?(vänliga? )?(hälsning|mvh\b)", re.IGNORECASE)
+_ADDRESS = re.compile(r"[\w.+-]+@[\w.-]+\w")
 _MIN_DISTINCTIVE_WORDS = 3  # an e-mail is full of short everyday sentences
 
 
-def list_own_sentences(full_text: str) -> list[str]:
+def list_senders(full_text: str) -> tuple[str, ...]:
+    """List the sender, and then those of the forwarded and quoted messages: by address, or else by name."""
+    senders = []
+    for line in full_text.casefold().splitlines():
+        label, _, sender = line.partition(": ")
+        if label in {"från", "from"}:
+            address = _ADDRESS.search(sender)
+            senders.append(address[0] if address else sender)
+    return tuple(senders)
+
+
+def list_own_sentences(full_text: str, *, with_forwarded: bool = True) -> list[str]:
     """List the long sentences, without headers, signature and quoted text, which is often the association's own.
 
     ``full_text`` is the e-mail as text, in which a "From" header begins each message of the thread. The first message
@@ -25,7 +37,7 @@ def list_own_sentences(full_text: str) -> list[str]:
         if header and header[1] in {"Från", "From"}:
             is_included, includes_next_message = includes_next_message, False
         elif header and header[1] in {"Ämne", "Subject"}:
-            includes_next_message = is_included and is_forward_subject(header[2])
+            includes_next_message = with_forwarded and is_included and is_forward_subject(header[2])
         elif _QUOTE_OR_SIGNATURE.match(line):
             is_included = False
         elif is_included and not header:

@@ -6,7 +6,7 @@ need erasing.
 """
 
 from collections.abc import Collection, Iterable
-from functools import cached_property
+from functools import cache, cached_property, partial
 from textwrap import shorten
 from typing import Any
 
@@ -34,6 +34,7 @@ class Check:
         self.session = session
         self.index = Index(passages)
         self._is_standard: dict[str, bool] = {}  # by sentence
+        self._is_written_by_others = cache(partial(fields.is_written_by_others, session))
 
     def list_matches(self, text: str) -> list[Match]:
         matches = self.index.search(text)
@@ -56,6 +57,8 @@ class Check:
         if match.has_context or match.passage.kind is PassageKind.NAME:
             return False
         if match.passage.field and self._is_standard[match.passage.text]:
+            return True
+        if match.passage.senders and self._is_written_by_others(match.passage, match.text):
             return True
         words = set(filter(is_distinctive, list_keys(match.text)))
         return bool(words) and words <= self._own_name_words

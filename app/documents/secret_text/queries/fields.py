@@ -17,14 +17,15 @@ from sqlalchemy.orm import Session
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
 from app.documents.files.models import Document, FileVersion
 from app.documents.secret_text.domain import Passage, PassageKind
-from app.documents.secret_text.domain.letters import list_long_sentences, list_own_sentences
-from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences
+from app.documents.secret_text.domain.letters import list_long_sentences, list_own_sentences, list_senders
+from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences, split_words
 from app.kernel.database import db, erasure_log, secrecy
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4  # see ``is_recurring``
 _FIRST_CHARACTERS = 6000  # of a file; about two pages
+_MAX_OTHER_EMAILS = 100  # the newest that have the longest word; see ``is_written_by_others``
 _SHORT_ANSWER = 4  # words; an application's answers up to this length are skipped: addresses, job titles, costs
 
 
@@ -114,10 +115,12 @@ def _iter_record_file_passages(session: Session, record_ids: Collection[int]) ->
         parts = list(group)
         text = "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
         if parts[0].is_email:
-            kind, sentences = PassageKind.SENTENCE, list_own_sentences(text)
+            senders = list_senders(text)
+            for sentence in list_own_sentences(text):
+                yield Passage(PassageKind.SENTENCE, sentence, "record", record_id, senders=senders)
         else:
-            kind, sentences = PassageKind.ENCLOSED, list_long_sentences(text)
-        yield from (Passage(kind, sentence, "record", record_id) for sentence in sentences)
+            for sentence in list_long_sentences(text):
+                yield Passage(PassageKind.ENCLOSED, sentence, "record", record_id)
 
 
 def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
@@ -149,6 +152,33 @@ def is_recurring(session: Session, passage: Passage) -> bool:
     statement = select(func.min(key)).where(has_sentence, ~secrecy.is_secret(key, passage.table), key != passage.row_id)
     ids = session.scalars(statement.group_by(matter)).all()
     return len(ids) >= _ANY_USES or sum(row_id < passage.row_id for row_id in ids) >= _EARLIER_USES
+
+
+def is_written_by_others(session: Session, passage: Passage, words: str) -> bool:
+    """Return whether words from a marked e-mail are a standard phrase, such as a mail server's warning.
+
+    They are if an unmarked, incoming e-mail from another sender has them too. A forward, a quotation or the office's
+    own e-mail may be a leaked copy, so those do not count.
+    """
+    keys = list_keys(words)
+    spellings = [passage.text[word.start : word.end] for word in split_words(passage.text) if word.key in keys]
+    record, link, part = (db.Base.metadata.tables[name].c for name in ("record", "record_file", "search_passage"))
+    file_ids = (
+        select(FileVersion.id)
+        .where(FileVersion.media_type.in_(emails.MEDIA_TYPES), ~secrecy.is_secret(FileVersion.id))
+        .where(link.file_version_id == FileVersion.id, record.id == link.record_id, record.direction == "in")
+        .where(part.file_id == FileVersion.id, part.text.contains(max(spellings, key=len), autoescape=True))
+        .order_by(FileVersion.id.desc())
+        .limit(_MAX_OTHER_EMAILS)
+    )
+    statement = select(part.file_id, part.text).where(part.file_id.in_(session.scalars(file_ids).all()))
+    for _, parts in groupby(session.execute(statement.order_by(part.file_id, part.id)).all(), attrgetter("file_id")):
+        text = "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
+        senders = list_senders(text)
+        own_keys = list_keys(" ".join(list_own_sentences(text, with_forwarded=False)))
+        if senders and senders[0] not in passage.senders and " ".join(keys) in " ".join(own_keys):
+            return True
+    return False
 
 
 def list_own_name_words(session: Session) -> set[str]:

@@ -5,7 +5,7 @@ import unicodedata
 import pytest
 
 from app.documents.secret_text.domain import Index, Passage, PassageKind
-from app.documents.secret_text.domain.letters import list_own_sentences
+from app.documents.secret_text.domain.letters import list_own_sentences, list_senders
 
 SENTENCE = "Tyra Holmkvist är sjukskriven för utmattning och går i terapi på vårdcentralen."
 
@@ -81,3 +81,36 @@ def test_a_letter_counts_without_its_signature_and_what_it_answers(subject, coun
 
 def test_a_blank_name_matches_nothing():
     assert search("Tyra Holmkvist är här", " ", PassageKind.NAME) == []
+
+
+@pytest.mark.parametrize("number", ["[maskat: personnummer]", "19811228-9874", "8112289874"])
+@pytest.mark.parametrize(
+    ("kind", "secret", "copy"),
+    [
+        (
+            PassageKind.SENTENCE,
+            "Tyra Holmkvist ({}) har utmattning och ångest",
+            "Tyra Holmkvist () har utmattning och ångest",
+        ),
+        (PassageKind.SENTENCE, "Tyra Holmkvist, personnummer {}, har svår ångest", "Tyra Holmkvist har svår ångest"),
+        (PassageKind.SENTENCE, "Holmkvist, {}, har ångest", "Holmkvist har ångest"),
+        (PassageKind.SENTENCE, "Tyra Holmkvist {}", "Tyra Holmkvist"),
+        (PassageKind.COUNTERPART, "Tyra Holmkvist ({})", "Tyra Holmkvist"),
+        (PassageKind.MASK, "Tyra Holmkvist ({}) är sjuk", "Tyra Holmkvist är sjuk"),
+    ],
+)
+def test_a_copy_is_found_when_the_personal_number_has_been_removed(kind, secret, copy, number):
+    assert [match.text for match in Index([Passage(kind, secret.format(number))]).search(f"Obs! {copy}.")] == [copy]
+
+
+def test_a_masked_number_is_not_a_confidential_word():
+    index = Index([Passage(PassageKind.SENTENCE, "Tyra Holmkvist [maskat: personnummer] har svår ångest")])
+
+    assert index.search("Tuva Holmkvist [maskat: personnummer] har ringt") == []
+    assert len(index.search("Tyra Holmkvist [maskat: personnummer] har svår ångest")) == 1
+
+
+def test_the_senders_are_known_by_address_or_else_by_name():
+    text = "Från: Åsa Öberg <Asa@Kommun.example>\nÄmne: VB: Brev\nSe nedan.\nFrom: Maj Lind\nHej!"
+
+    assert list_senders(text) == ("asa@kommun.example", "maj lind")
