@@ -1,8 +1,9 @@
-"""Text that the office types into an e-mail: the gate that it passes, and its record (rules O2, O3, GDPR)."""
+"""Text that the office types into an e-mail: the check that it passes, and its record (rules O2, O3, GDPR)."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -23,7 +24,8 @@ from app.kernel.mail import review
 from app.kernel.mail.attachments import iter_parts
 from app.kernel.mail.outbox import Clearance, OutboxMessage
 from app.kernel.mail.templating import OwnLines, find_secret_case, render_text
-from app.kernel.text.sensitive import SensitiveFinding, personal_number_spans
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.kernel.text.stored_text import spell_out_links
 from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:
@@ -31,33 +33,70 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 _REVIEWED = "Avsändaren har prövat texten."
+_WHERE = "Texten"
 
 
-def check_typed_text(session: Session, text: str, *, field: str, about: Iterable[HasIdentity]) -> None:
-    """Refuse a text that plain e-mail must not carry. ``about`` are the rows that the e-mail is filed under."""
-    for row in about:
-        if case := find_secret_case(session, row.__tablename__, row.id):
-            raise DomainError("outgoing.secret_case", field=field, number=case.number)
-    for start, end in personal_number_spans(text):
-        raise DomainError("outgoing.personal_number", field=field, number=text[start:end])
+def check_typed_text(session: Session, about: HasIdentity, /, **texts: str) -> None:
+    """Check texts, given by form field, that are about to be e-mailed. Call it before anything is queued.
+
+    A personnummer is refused on its field. Confidential words are asked about, and the form brings the answer when it
+    is submitted again. That holds for later e-mail ``about`` the same row, which must therefore be stored already.
+
+    Raises:
+        DomainError: ``outgoing.personal_number``.
+        UnreviewedTextError: with the questions to show.
+    """
+    findings = screen_typed_text(session, about, texts, place=_get_place(about))
+    unreviewed = _map_unapproved(session, findings)
+    answer = review.get_answer(session)
+    if not unreviewed.keys() <= set(answer.keys):
+        raise review.UnreviewedTextError(unreviewed)
+    approve_findings(session, actor=answer.actor, findings=unreviewed.values(), reason=_REVIEWED)
+
+
+def screen_typed_text(
+    session: Session, about: HasIdentity, texts: Mapping[str, str], *, place: str
+) -> list[SensitiveFinding]:
+    """Refuse a personnummer on its field, and return the confidential words for the caller to ask about."""
+    check = secret_text.load_check(session)
+    words = []
+    for field, text in texts.items():
+        findings = secret_text.list_text_findings(check, spell_out_links(text), place=place, where=_WHERE, about=about)
+        for finding in findings:
+            if finding.what is not SensitiveKind.PERSONAL_NUMBER:
+                words.append(finding)
+            elif not _is_explained(session, about, finding):
+                raise DomainError("outgoing.personal_number", field=field, number=finding.text)
+    return words
+
+
+def _is_explained(session: Session, about: HasIdentity, number: SensitiveFinding) -> bool:
+    """Return whether somebody has said what the number is. An application's forms ask that, once for all its texts."""
+    in_row = replace(number, place=f"{about.__tablename__}:{about.id}")
+    return not screening.list_unapproved_findings(session, [in_row])
 
 
 def map_unreviewed(session: Session, text: str, *, about: HasIdentity) -> dict[str, SensitiveFinding]:
-    """Return the open questions about a text by their keys. An answer holds for e-mail ``about`` the same row."""
-    place = f"text:{about.__tablename__}:{about.id}"
+    """Return the questions that ``check_typed_text`` would ask, by their keys."""
     check = secret_text.load_check(session)
-    findings = secret_text.list_text_findings(check, text, place=place, where="Texten", about=about)
+    findings = secret_text.list_copy_findings(check, text, place=_get_place(about), where=_WHERE, about=about)
+    return _map_unapproved(session, findings)
+
+
+def _get_place(about: HasIdentity) -> str:
+    return f"text:{about.__tablename__}:{about.id}"
+
+
+def _map_unapproved(session: Session, findings: Iterable[SensitiveFinding]) -> dict[str, SensitiveFinding]:
     unapproved = screening.list_unapproved_findings(session, findings)
     return {screening.finding_key(finding): finding for finding in unapproved}
 
 
-def require_review(session: Session, text: str, *, about: HasIdentity) -> None:
-    """Ask about confidential words in a text, or store the answer that the form has brought."""
-    findings = map_unreviewed(session, text, about=about)
-    answer = review.get_answer(session)
-    if not findings.keys() <= set(answer.keys):
-        raise review.UnreviewedTextError(findings)
-    approve_findings(session, actor=answer.actor, findings=findings.values(), reason=_REVIEWED)
+def require_no_secret_case(session: Session, rows: Iterable[HasIdentity], *, field: str) -> None:
+    """Refuse a text that could only be read in the e-mail, if that is filed under a secret row and so withheld."""
+    for row in rows:
+        if case := find_secret_case(session, row.__tablename__, row.id):
+            raise DomainError("outgoing.secret_case", field=field, number=case.number)
 
 
 def approve_reviewed_file(session: Session, actor: Actor, file: FileVersion) -> None:
@@ -72,10 +111,10 @@ def accept_own_lines(
     """Return the lines for the e-mail, or None if none were typed. Refuses on the field ``own_lines``."""
     if not (text := text.strip()):
         return None
-    check_typed_text(session, text, field="own_lines", about=about)
+    require_no_secret_case(session, about, field="own_lines")
     if not is_emailed:
         raise DomainError("outgoing.no_email", field="own_lines")
-    require_review(session, text, about=about[0])
+    check_typed_text(session, about[0], own_lines=text)
     return OwnLines(actor.name if actor else SYSTEM_NAME, text)
 
 

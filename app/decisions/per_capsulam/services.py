@@ -14,7 +14,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.duties import Duty
-from app.association.outgoing.services import require_review
+from app.association.outgoing.services import check_typed_text
 from app.association.register import queries as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import PerCapsulam
@@ -216,7 +216,7 @@ def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_re
     facts = queries.load_asking_facts(session, question, nobody_recused=nobody_recused)
     if reasons := _list_blocking_reasons(session, question, facts):
         raise DomainError("transition.blocked", reasons=reasons)
-    require_review(session, question.heading, about=question)
+    check_typed_text(session, question, heading=question.heading)
     if question.case_id is None:
         question.case = register_cases.open_case(session, actor=actor, heading=question.heading)
         session.flush()
@@ -258,6 +258,7 @@ def withdraw_question(session: Session, *, actor: Actor, decision_id: int, reaso
     if not reason.strip():
         raise DomainError("per_capsulam.no_withdrawal_reason", field="reason")
     question = queries.get_question(session, decision_id, locked=True)
+    check_typed_text(session, question, reason=reason)
     full_stop = "" if reason.strip().endswith((".", "!", "?")) else "."  # a sentence follows it
     _end_without_decision(session, actor, question, PcEvent.WITHDRAW, reason.strip() + full_stop)
 

@@ -15,6 +15,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as files
@@ -350,7 +351,7 @@ def return_copy(session: Session, *, actor: Actor, application_id: int, reason: 
     if not agreement.is_handed_in:
         raise DomainError("agreement.not_handed_in")
     application = agreement.application
-    services.require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, reason=reason)
+    check_typed_text(session, application, reason=reason)
     agreement.signed_file = None
     label = "Begäran om nytt exemplar av överenskommelsen"
     message = services.store_text_file(session, actor, label, reason, [(agreement, "")])

@@ -19,7 +19,7 @@ from app.kernel.core import settings
 from app.kernel.database import memo, secrecy
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
-from app.kernel.text.sensitive import SensitiveFinding, scan_data
+from app.kernel.text.sensitive import SensitiveFinding
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -120,15 +120,14 @@ def build_application_url(application: Application, suffix: str = "") -> str:
 def list_letter_findings(session: Session, application: Application, data: object) -> list[SensitiveFinding]:
     """Find personnummer and other matters' confidential text in the data of a document for the applicant."""
     place = get_screening_place(application)
-    findings = list(scan_data(data, place=place, where="Brevet"))
     check = secret_text.load_check(session)
-    return findings + secret_text.list_text_findings(check, data, place=place, where="Brevet", about=application)
+    return secret_text.list_text_findings(check, data, place=place, where="Brevet", about=application)
 
 
 def screen_attachment(session: Session, application: Application, file: FileVersion) -> list[dict[str, str]]:
     """Return the attachments: the file, or none if it is secret or has an unapproved finding (rules O3, GDPR)."""
     attachments = [outbox.to_attachment(file)]
-    findings = list_letter_findings(session, application, file.data)
+    findings = list_letter_findings(session, application, file.data or file.filename)  # an upload has no data
     is_withheld = screening.list_unapproved_findings(session, findings) or secrecy.list_grounds(session, file)
     return [] if is_withheld else attachments
 

@@ -146,21 +146,21 @@ def require_no_personal_number_in_reason(reason: str) -> None:
 
 # The personnummer error code depends on where the text goes.
 IN_ANSWERS, IN_DECISION = "application.personal_number", "grant.personal_number"
-IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
+IN_QUESTION, IN_OPINION = "completion.personal_number", "opinion.personal_number"
 
 
 def require_no_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
     """Refuse texts, keyed by field, with an unapproved personnummer (rule F4, rule F6).
 
     ``place`` is their subject (``notifications.get_screening_place``); numbers approved there by
-    :func:`approve_false_positives` pass. Text for a letter gets the same scan as everything
-    outgoing.
+    :func:`approve_false_positives` pass. An applicant's question gets the same scan as everything
+    outgoing, since the answer quotes it.
 
     Raises:
         DomainError: ``code`` on the field, with the ``number``.
     """
     for field, text in texts.items():
-        for number in _iter_unapproved_numbers(session, spell_out_links(text), place, mailed=code == IN_LETTER):
+        for number in _iter_unapproved_numbers(session, spell_out_links(text), place, mailed=code == IN_QUESTION):
             raise DomainError(code, field=field, number=number)
 
 

@@ -19,7 +19,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import memo, secrecy
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.templating import case_numbers
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_personal_numbers
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_personal_numbers, scan_data
 
 other_passages: Hook[[Session], Collection[Passage]] = Hook()
 """Subscribers return passages that are not from a marked field: masked words, and the names of secret initiatives."""
@@ -99,9 +99,17 @@ def describe_source(session: Session, passage: Passage) -> str:
 
 
 def list_text_findings(
+    check: Check, data: Any, *, place: str, where: str, about: HasIdentity | None = None
+) -> list[SensitiveFinding]:
+    """Find personnummer and confidential words. All typed text and file names pass this before they are e-mailed."""
+    numbers = scan_data(data, place=place, where=where)
+    return [*numbers, *list_copy_findings(check, data, place=place, where=where, about=about)]
+
+
+def list_copy_findings(
     check: Check, data: Any, *, place: str, where: str, about: HasIdentity | None = None, is_file: bool = False
 ) -> list[SensitiveFinding]:
-    """Check a text, or every string in a document's data. All matches make one finding, and so one question.
+    """Compare a text, or every string in a document's data. All matches make one finding, and so one question.
 
     The finding's key depends on the matching words, so the user's answer lasts until other words match. There is no
     finding if the text is ``about`` a secret row, since that row's mark already withholds the text.

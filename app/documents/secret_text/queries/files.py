@@ -10,7 +10,7 @@ from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
 from app.documents.secret_text.domain.words import iter_strings
-from app.documents.secret_text.queries import list_text_findings, load_check
+from app.documents.secret_text.queries import list_copy_findings, load_check
 from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.core.read_ahead import reusable
@@ -89,7 +89,7 @@ def map_copy_findings(session: Session, files: Mapping[str, str]) -> dict[str, S
             continue
         data = file.data if is_final else read_stored_text(sha256, file.media_type)
         if any(map(check.index.search, iter_strings(data))):
-            for finding in list_text_findings(check, data, place=f"file:{sha256}:", where=files[sha256], is_file=True):
+            for finding in list_copy_findings(check, data, place=f"file:{sha256}:", where=files[sha256], is_file=True):
                 findings[sha256] = finding
         elif data is not None:
             clean.add(entry)

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
 from app.association.accounts.services import quotas
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.finance.budget import documents, notifications, queries
@@ -64,7 +65,7 @@ def send_proposal(
         raise DomainError("consultation.no_draft", year=year)
     if due_on < clock.today():
         raise DomainError("consultation.day", field="due_on")
-    require_no_personal_numbers(message=message)
+    check_typed_text(session, budget, message=message)
     members, case_id = (queries.list_members(session, year), get_or_open_case_id(session, actor, budget_year))
     document = (find_full_plan_document(session, year) if whole else None) or documents.build_budget_document(
         session, budget

@@ -5,6 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
@@ -13,7 +14,7 @@ from app.finance.budget import documents, notifications, queries, services
 from app.finance.budget.domain import sharing
 from app.finance.budget.domain.sharing import Basis, EntryKind, Request
 from app.finance.budget.models import Contribution, ContributionEntry, ContributionYear
-from app.funding.payments.domain import format_giro_account, require_no_personal_numbers
+from app.funding.payments.domain import format_giro_account
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -121,7 +122,7 @@ def request_contributions(
         raise DomainError("contribution.nothing")
     if payment_request.due_on < clock.today():
         raise DomainError("contribution.due", field="due_on")
-    require_no_personal_numbers(message=payment_request.message)
+    check_typed_text(session, contribution_year, message=payment_request.message)
     contribution_year.giro = format_giro_account(payment_request.giro_kind, payment_request.giro)
     contributions = [queries.get_contribution(contribution_year, member_id) for member_id in payment_request.by_member]
     for contribution in contributions:

@@ -5,7 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.outgoing.services import require_review
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.documents.files import services as file_services
 from app.documents.files import services as files
@@ -111,8 +111,7 @@ def request_completion(
         form=application.form, state=application.state, points=points, due_on=due_on, today=clock.today()
     )
     text = "\n\n".join(map(spell_out_links, [*(text for _, text in points), message]))
-    require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, points=text)
-    require_review(session, text, about=application)
+    check_typed_text(session, application, points=text)
     earlier = application_queries.list_completion_requests(session, application.id)
     if any(earlier_request.state is CompletionState.OPEN for earlier_request in earlier):
         raise DomainError("completion.already_open")

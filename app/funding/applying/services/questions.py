@@ -5,6 +5,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
@@ -48,7 +49,8 @@ def ask_question(
             when it gives no more time.
     """
     application = queries.get_application(session, application_id)
-    _validate_text(session, application, text)
+    _require_text(text)
+    require_no_personal_numbers(session, get_screening_place(application), services.IN_QUESTION, text=text)
     if wanted_until is not None:
         validate_requested_extension(wanted_until, find_current_deadline(session, application), clock.today())
     quotas.spend_unless_office(session, limits.QUESTIONS, actor)
@@ -72,11 +74,9 @@ def ask_question(
     return question
 
 
-def _validate_text(session: Session, application: Application, text: str) -> None:
-    """Refuse a text that is empty or has an unapproved personnummer."""
+def _require_text(text: str) -> None:
     if not text.strip():
         raise DomainError("question.empty", field="text")
-    require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, text=text)
 
 
 def _register_question(session: Session, actor: Actor | None, question: Question) -> None:
@@ -112,7 +112,8 @@ def answer_question(
     question = rows.get_question(session, application_id, question_id)
     if question.answered_at is not None:
         raise DomainError("question.answered")
-    _validate_text(session, application, text)
+    _require_text(text)
+    check_typed_text(session, application, text=text)
     if given_until is not None:
         _extend_deadline(session, actor, application, given_until)
     question.answer, question.given_until = text.strip(), given_until

@@ -2,19 +2,13 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.outgoing.services import require_review
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.services import cases as register_cases
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
-from app.funding.applications.notifications import get_screening_place
-from app.funding.applications.services import (
-    advance_application,
-    record_audit,
-    register_in_case,
-    require_no_personal_numbers,
-)
+from app.funding.applications.services import advance_application, record_audit, register_in_case
 from app.funding.applying.queries import find_change_obstacle
 from app.funding.applying.services.completions import restore_last_submission
 from app.funding.preparation import queries as preparation_queries
@@ -63,8 +57,7 @@ def dismiss_application(session: Session, *, actor: Actor, application_id: int, 
     """
     reason = _require_reason(reason)
     application = queries.get_application_for_update(session, application_id)
-    require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, reason=reason)
-    require_review(session, reason, about=application)
+    check_typed_text(session, application, reason=reason)
     log_text = f"avskrev ansökan: {reason}"
     advance_application(session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason)
     if open_completion := queries.find_open_completion_request(session, application.id):

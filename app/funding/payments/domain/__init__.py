@@ -197,7 +197,7 @@ def format_giro_account(kind: str, text: str) -> str:
 
 
 def require_no_personal_numbers(**texts: str) -> None:
-    """Refuse a personnummer in texts, keyed by field, since they are e-mailed and passed on."""
+    """Refuse a personnummer in texts, keyed by field, that are stored and passed on."""
     for name, text in texts.items():
         for number in truncated_personal_numbers(spell_out_links(text)):
             raise DomainError("payment.personal_number", field=name, number=number)

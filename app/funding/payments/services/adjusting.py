@@ -10,18 +10,13 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
+from app.association.outgoing.services import check_typed_text
 from app.documents.files.services import Source
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
-from app.funding.payments.domain import (
-    DEFINITE_ENTRY_WORDS,
-    PaymentKind,
-    format_giro_account,
-    require_no_personal_numbers,
-    validate_vat,
-)
+from app.funding.payments.domain import DEFINITE_ENTRY_WORDS, PaymentKind, format_giro_account, validate_vat
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
 from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment, validate_repaid_lines
@@ -74,11 +69,11 @@ class Claim:
 
 
 def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
-    """Lock and load the account; refuse a stale version or a personnummer in the note."""
+    """Lock and load the account; refuse a stale version, and check the note, which the owner gets."""
     queries.lock_initiative(session, adjustment.initiative)
     if adjustment.version != queries.get_account_version(session, adjustment.initiative):
         raise DomainError("payment.changed")
-    require_no_personal_numbers(note=adjustment.note)
+    check_typed_text(session, adjustment.initiative, note=adjustment.note)
     return queries.get_account(session, adjustment.initiative)
 
 

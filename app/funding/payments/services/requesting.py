@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.accounts.services.strong import append_interventions, confirm_strongly
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
@@ -379,7 +380,7 @@ def _reject_with_note(
     session: Session, actor: Actor, payment_request: PaymentRequest, event: RequestEvent, note: str
 ) -> None:
     """Return, refuse or stop a request; register the reason and e-mail the payees."""
-    domain.require_no_personal_numbers(note=note)
+    check_typed_text(session, payment_request.initiative, note=note)
     log_text, status_text = _REJECTION_TEXTS[event]
     advance_request(session, actor, payment_request, event, f"{log_text}: {note}")
     payment_request.remark = note
@@ -507,7 +508,7 @@ def _record_paid(session: Session, actor: Actor, payment_request: PaymentRequest
 def mark_unpaid(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
     """Undo the paid mark and e-mail the payees; the payment stays on its list."""
     lock_request(session, row, version)
-    domain.require_no_personal_numbers(note=note)
+    check_typed_text(session, row.initiative, note=note)
     advance_request(session, actor, row, RequestEvent.UNPAY, f"registrerade att rekvisitionen inte är betald: {note}")
     payment = _require_payment(row)
     days = {"paid_on": payment.paid_on, "marked_paid_on": payment.marked_paid_on, "undone_on": clock.today()}

@@ -14,8 +14,8 @@ from app.association.outgoing import services as outgoing
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, OpinionState
 from app.funding.applications.models import Opinion, Preparation
-from app.funding.applications.notifications import Recipient, build_application_url, get_screening_place
-from app.funding.applications.services import IN_OPINION, get_case_id, record_audit, require_no_personal_numbers
+from app.funding.applications.notifications import Recipient, build_application_url
+from app.funding.applications.services import get_case_id, record_audit
 from app.funding.preparation import domain, notifications, queries
 from app.funding.preparation.services import links, opinions
 from app.funding.rulings.domain import describe_application
@@ -193,7 +193,7 @@ def reopen_opinion(session: Session, *, actor: Actor, opinion_id: int, reason: s
         raise DomainError("opinion.not_reopenable")
     if not (reason := reason.strip()):
         raise DomainError("opinion.reopen_reason_missing", field="reason")
-    require_no_personal_numbers(session, get_screening_place(round_.application), IN_OPINION, reason=reason)
+    outgoing.check_typed_text(session, round_.application, reason=reason)
     sent.replaced_at = clock.now()
     session.flush()
     reopened = Opinion(

@@ -5,7 +5,7 @@ recipients, while a changed one goes to everybody. An application is named only 
 recused members get these e-mails too (rule PREP).
 
 A *sending* is one registered version. A *consultation* is a meeting with the member organisations (medlemssamråd).
-``check_typed_text`` refuses a personnummer, and ``require_review`` asks the user about any confidential words.
+``check_typed_text`` refuses a personnummer, and asks the user about any confidential words.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
-from app.association.outgoing.services import approve_reviewed_file, check_typed_text, require_review
+from app.association.outgoing.services import approve_reviewed_file, check_typed_text
 from app.association.personal_links.services import replace_token
 from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
@@ -119,8 +119,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     draft = draft_summons(session, meeting)
     names = _require_unsent_recipients(draft)
     # Leave out the video meeting's link, whose digits may look like a personnummer.
-    check_typed_text(session, draft.text.replace(meeting.digital_link, ""), field="", about=())
-    require_review(session, draft.text, about=meeting)
+    check_typed_text(session, meeting, summons=draft.text.replace(meeting.digital_link, ""))
     dismiss_former(session, meeting)
     already_summoned = recipients.map_summoned(session, meeting)
     meeting.calendar_sequence += 1
@@ -212,8 +211,7 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
     texts = [text for point in summons_queries.list_points(session, meeting.id) for text in (point.heading, point.note)]
     texts += [meeting.place, meeting.present, meeting.other_points]
     text = "\n".join(map(spell_out_links, texts))
-    check_typed_text(session, text, field="", about=())
-    require_review(session, text, about=meeting)
+    check_typed_text(session, meeting, notes=text)
     sending = draft.earlier if draft.earlier and draft.is_sent else _register_notes(session, actor, meeting, draft)
     approve_reviewed_file(session, actor, sending.file_version)
     for address, name in names.items():

@@ -14,7 +14,6 @@ from typing import NamedTuple
 
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-from app.kernel.text.sensitive import truncated_personal_numbers
 
 Line = tuple[str, int]  # a budget line: the name of a cost, and its year
 
@@ -115,7 +114,7 @@ class CostQuestion:
 
 
 def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Line, Refusal]) -> None:
-    """Refuse a statement that skips an earlier refusal, exceeds the report, lacks a reason or has a personnummer."""
+    """Refuse a statement that skips an earlier refusal, exceeds the report or lacks a reason."""
     if statement.keys() - {question.line for question in questions}:
         raise DomainError("report.changed")
     for question in questions:
@@ -131,8 +130,6 @@ def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Lin
             )
         if refusal.ore and not refusal.reason:
             raise DomainError("report.cost_reason", field=name_reason_field(question.line), line=question.label)
-        for number in truncated_personal_numbers(refusal.reason):
-            raise DomainError("report.personal_number", field=name_reason_field(question.line), number=number)
 
 
 def validate_nothing_after(

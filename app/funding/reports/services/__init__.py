@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
@@ -77,11 +78,9 @@ def _require_no_personal_numbers(text: str, field: str) -> None:
         raise DomainError("report.personal_number", field=field, number=number)
 
 
-def _validate_reason(reason: str) -> None:
-    """Refuse a reason that is empty or has a personnummer."""
+def _require_reason(reason: str) -> None:
     if not reason:
         raise DomainError("report.no_reason", field="reason")
-    _require_no_personal_numbers(reason, "reason")
 
 
 def save_report(
@@ -240,7 +239,8 @@ def return_report(
 ) -> None:
     """Return a report to the owner, and e-mail what has to change."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
-    _validate_reason(reason)
+    _require_reason(reason)
+    check_typed_text(session, initiative, reason=reason)
     _transition(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
     row.remark, row.returned_on = reason, clock.today()
     notifications.queue_returned(session, initiative, row)
@@ -269,7 +269,8 @@ def waive_report(session: Session, *, actor: Actor, initiative: Initiative, numb
         raise DomainError("report.in_order")
     if is_needed_for_settlement(session, schedule, number):
         raise DomainError("report.final_needed")
-    _validate_reason(reason)
+    _require_reason(reason)
+    _require_no_personal_numbers(reason, "reason")
     row = _get_or_create_row(session, schedule, number)
     _transition(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
     row.remark = reason
@@ -311,7 +312,8 @@ def extend_deadline(
         raise NotFound
     schedule = queries.get_schedule(session, initiative)
     day = domain.validate_extension(schedule.period(number), day, clock.today())
-    _validate_reason(reason)
+    _require_reason(reason)
+    check_typed_text(session, initiative, reason=reason)
     row = _get_or_create_row(session, schedule, number)
     row.extended_to = day
     session.flush()

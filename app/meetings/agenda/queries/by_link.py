@@ -85,11 +85,11 @@ def list_summons_findings(session: Session, context: Mapping[str, Any]) -> list[
         if not item.get("sekretess"):
             titles = [annex["titel"] for annex in item["bilagor"] if not annex.get("sekretess")]
             place, where = f"agenda_item:{item['id']}", f"Ärende {item['nr']}"
-            findings += secret_text.list_text_findings(check, item | {"bilagor": titles}, place=place, where=where)
+            findings += secret_text.list_copy_findings(check, item | {"bilagor": titles}, place=place, where=where)
     for annex in context.get("ovriga_bilagor", ()):
         if not annex.get("sekretess"):
             place, where = f"file:{annex.get('sha256', '')}", f"Bilaga {annex['nr']}, namnet"
-            findings += secret_text.list_text_findings(check, annex["titel"], place=place, where=where)
+            findings += secret_text.list_copy_findings(check, annex["titel"], place=place, where=where)
     return findings
 
 

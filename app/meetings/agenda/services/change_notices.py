@@ -12,6 +12,7 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.kernel.core import clock
@@ -112,6 +113,7 @@ def _email_summoned(session: Session, meeting: Meeting, last_notified: Occasion)
 
     A person who is not summoned on the new day gets a cancellation instead, which removes the calendar entry.
     """
+    check_typed_text(session, meeting, place=meeting.place, details=meeting.announced_details)
     summons = db.require(queries.find_last_summons_with_document(session, meeting.id))
     # Release any summons e-mails that still wait for their PDF, so that they do not arrive after this notice.
     by_link.send_without_packet(session, meeting, "ett nytt meddelande följde innan det var klart")

@@ -180,6 +180,7 @@ def send_summons(
     if leaves_out_removed:
         audience = audience._replace(removed=())
     is_emailed = any(person.email for person in audience.to_email)
+    outgoing.check_typed_text(session, meeting, place=meeting.place, details=meeting.announced_details)
     lines = outgoing.accept_own_lines(session, actor, own_lines, about=[meeting], is_emailed=is_emailed)
     version = (newest.version if newest else 0) + 1
     _transition_to_summoned(session, actor, meeting, context, audience, late=late)
@@ -507,6 +508,7 @@ def cancel_meeting(
         meeting.calendar_sequence += 1
         summons_sent(session, actor, meeting)
         return
+    outgoing.check_typed_text(session, meeting, reason=reason)
     kind = SummonsKind.CANCELLATION
     people = recipients_to_convenees(newest.recipients)
     cancellation = _create_summons(session, actor, meeting, kind, newest.version + 1, len(people))

@@ -9,6 +9,7 @@ from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import seats as seat_queries
+from app.association.outgoing.services import check_typed_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -38,6 +39,7 @@ def notify_earlier_signers(session: Session, actor: Actor | None, version: Minut
     signed_ids = {attestation.person_id for attestation in version.attestations} - {actor.person_id if actor else 0}
     if not signed_ids:
         return
+    check_typed_text(session, version, reason=version.void_reason)
     addresses = queries.map_signer_emails(session, version.id)
     for signer in version.signers:
         if signer.person_id in signed_ids and (email := addresses[signer.person_id]):
@@ -163,6 +165,7 @@ def send_back(session: Session, *, actor: Actor, version_id: int, reason: str) -
     version = _lock_open_version(session, version_id, actor)
     if not reason.strip():
         raise DomainError("review.no_reason", field="reason")
+    check_typed_text(session, version, reason=reason)
     refusal = models.ReviewRefusal(
         minutes_version_id=version.id,
         person_id=actor.person_id,

@@ -11,6 +11,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.inbox import services as inbox
+from app.association.organisation.queries import get_association
+from app.association.outgoing.services import check_typed_text
 from app.association.register.services.followers import records_ended
 from app.association.register.services.records import retitle_files
 from app.kernel.core import clock
@@ -124,6 +126,8 @@ def confirm_and_erase(
     session: Session, *, actor: Actor, plan: Plan, ground: Ground, credentials: Mapping[str, str]
 ) -> Erasure:
     """Confirm the actor with two factors, erase, and notify the chair."""
+    domain.require_valid_ground(ground)
+    check_typed_text(session, get_association(session), reference=ground.reference)
     statement = f"Jag gallrar {plan.subject}"
     confirm_strongly(session, actor=actor, bound_to=plan.sha256, statement=statement, **credentials)
     if plan.record is not None:

@@ -13,6 +13,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
+from app.association.organisation.queries import get_association
+from app.association.outgoing.services import check_typed_text
 from app.documents.files import services as files
 from app.documents.files.queries import get_file_version
 from app.kernel.core.actor import Actor
@@ -62,6 +64,7 @@ def confirm_and_blank(
     if shown != findings.sha256:
         raise DomainError("erasure.hits_changed")
     _require_usable_ground(session, findings, ground)
+    check_typed_text(session, get_association(session), reference=ground.reference)
     statement = f"Jag gallrar {findings.subject}"
     confirm_strongly(session, actor=actor, bound_to=findings.sha256, statement=statement, **credentials)
     act = blank_passage(session, actor=actor, findings=findings, ground=ground)

@@ -50,19 +50,23 @@ def list_files(record: Record) -> list[FileVersion]:
 
 
 def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
-    """List why a record or its files are secret, and the sensitive content in the files. This is the release's door."""
+    """List why a record or its files are secret, and the sensitive content in the files and their names."""
     place = f"record:{record.id}"
     where = f"Handling {record.number}"
     own_provision = secrecy.find_provision(session, record)
     findings = list(sensitive.secrecy_findings(own_provision, place=place, where=where))
     held = list_files(record)
     withdrawn_ids = set(session.scalars(select_withdrawn_file_ids(record.case_id)))
+    check = secret_text.load_check(session)
     names = {}
     for number, file in enumerate(held, start=1):
         name = names[file.sha256] = f"{where}, fil {number}" if len(held) > 1 else where
         # One file at a time, so that two with the same provision are both named.
         marks = secret_files.list_findings(session, [file.sha256], place=place, where=name)
         findings += [mark for mark in marks if (mark.place, mark.text) != (place, own_provision)]
+        findings += secret_text.list_text_findings(
+            check, file.filename, place=f"name:{file.id}", where=f"{name}, namnet", about=record
+        )
         if file.id in withdrawn_ids:
             findings.append(_WithdrawnAnnex(SensitiveKind.HIDDEN, f"withdrawn:{file.id}", name))
     findings += screening_queries.list_file_findings(session, names, scan_all=True)
@@ -172,10 +176,9 @@ def _scan_email(
 ) -> Iterator[SensitiveFinding]:
     """Scan the answer for sensitive content; an approval holds for this request and address."""
     findings = [finding for record in released_records for finding in list_findings(session, record)]
-    findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
     check = secret_text.load_check(session)
     findings += secret_text.list_text_findings(
-        check, answer.message, place="message", where="Meddelandet", about=request.case
+        check, [answer.message, answer.provision], place="message", where="Meddelandet", about=request.case
     )
     for number, upload in enumerate(uploads, start=1):
         media_type = files.detect_incoming_type(*upload)
@@ -183,9 +186,12 @@ def _scan_email(
         sha256 = hashlib.sha256(upload.content).hexdigest()
         findings += screening_queries.list_upload_findings(upload.content, media_type, where)
         findings += secret_files.list_findings(session, [sha256], place=f"file:{sha256}", where=where)
+        findings += secret_text.list_text_findings(
+            check, upload.filename, place=f"name:{sha256}", where=f"{where}, namnet"
+        )
         if check.index.passages:
-            words = [upload.filename, read_text(upload.content, media_type)]
-            findings += secret_text.list_text_findings(check, words, place=f"file:{sha256}", where=where, is_file=True)
+            words = read_text(upload.content, media_type)
+            findings += secret_text.list_copy_findings(check, words, place=f"file:{sha256}", where=where, is_file=True)
         own_provision = secrecy.find_provision(session, request.case)  # the file is registered there
         findings += sensitive.secrecy_findings(own_provision, place=f"file:{sha256}", where=where)
     for finding in findings:

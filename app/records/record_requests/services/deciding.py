@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
@@ -78,6 +79,8 @@ def send_decision(
     """Create the written decision in Word, register it, and e-mail it if so chosen."""
     request, _ = _get_refused_request(session, request_id)
     domain.require_email_for_delivery(delivery, email)
+    if delivery is Delivery.EMAIL:
+        check_typed_text(session, request.case, provision=provision, reasons=reasons, court=court)
     decision = _get_decision(session, request, decision_key)
     request.decision_asked_on, request.decided_on = None, decision.decided_on
     request.provision, request.court, request.email = provision, court, email

@@ -10,10 +10,12 @@ from app.association.reminders.services.arrivals import record_arrival
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.screening.domain import FileFinding
+from app.documents.secret_text import queries as secret_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
+from app.kernel.text.sensitive import SensitiveFinding
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import AuditReport, YearDocument
@@ -117,9 +119,16 @@ def list_findings(session: Session, report: AuditReport) -> list[FileFinding]:
     return screening_queries.list_unapproved_findings(session, _screen_report(session, report))
 
 
-def list_mail_findings(session: Session, document: YearDocument) -> list[FileFinding]:
+def list_mail_findings(session: Session, document: YearDocument) -> list[SensitiveFinding]:
     """List what needs approval before the reports are e-mailed. That approval does not publish them."""
-    findings = [finding for report in document.audits for finding in _screen_report(session, report)]
+    check = secret_text.load_check(session)
+    findings: list[SensitiveFinding] = []
+    for report in document.audits:
+        findings += _screen_report(session, report)
+        names = [report.file.filename, report.auditor]
+        findings += secret_text.list_text_findings(
+            check, names, place=f"name:{report.file_id}", where="Revisionsberättelsens namn"
+        )
     return screening_queries.list_unapproved_findings(
         session, (replace(finding, place=f"mail:{finding.place}") for finding in findings)
     )

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.services.association import get_association_name
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.screening import services as screening
@@ -86,6 +87,7 @@ def send_document(
     document, all_recipients, today = (_lock_final_document(session, document_id), list(recipients), clock.today())
     if not all_recipients:
         raise DomainError("year_document.no_recipient")
+    check_typed_text(session, document, message=message)
     _approve_secret_names(session, actor, document, secrecy.Outlet.MAIL, release_reason)
     findings = audits.list_mail_findings(session, document)
     screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)

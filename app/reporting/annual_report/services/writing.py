@@ -7,6 +7,7 @@ from sqlalchemy import update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
+from app.association.outgoing.services import check_typed_text
 from app.association.reminders.services import queue_reminder_email
 from app.finance.statements.queries import list_part_year_end_dates
 from app.kernel.core import clock
@@ -329,6 +330,8 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
         raise DomainError("year_document.answered")
     if not reason.strip():
         raise DomainError("year_document.no_cause", field="reason")
+    if original.sendings:
+        check_typed_text(session, original, reason=reason)
     original.replaced_on, original.published_on = clock.today(), None
     record_audit(session, actor, original, "replaced", f"började rätta dokumentet: {reason.strip()}")
     session.flush()

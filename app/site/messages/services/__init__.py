@@ -76,13 +76,10 @@ def send_message(
     message.case_id = case.id
     session.add(message)
     session.flush()
-    outgoing.check_typed_text(session, text, field="text", about=[message])
-    outgoing.check_typed_text(session, subject, field="subject", about=())
+    outgoing.require_no_secret_case(session, [message], field="text")
     enclosed += enclosing.store_uploads(session, actor, enclosures)
-    for file in enclosed:
-        outgoing.check_typed_text(session, file.filename, field="file", about=())
     attachments = [to_attachment(file) for file in enclosed]
-    findings = enclosing.screen_message(session, actor, [subject, text], enclosed, enclosures, addresses)
+    findings = enclosing.screen_message(session, actor, message, enclosed, enclosures, addresses)
     message.approval_ids = list_approval_ids(session, findings)
     approval = find_approval(session, findings)
     greeting, rest = domain.split_greeting(text)

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.queries import find_case_number
+from app.association.outgoing.services import screen_typed_text
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.secrecy import queries as secret_files
-from app.documents.secret_text import queries as secret_text
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import memo, secrecy
@@ -24,6 +24,7 @@ from app.site.messages.domain import MAX_FILES, Enclosures, UnapprovedFindingsEr
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
+    from app.site.messages.models import OfficeMessage
 
 
 def choose_case_files(session: Session, case_id: int | None, enclosures: Enclosures) -> list[FileVersion]:
@@ -63,7 +64,7 @@ def store_uploads(session: Session, actor: Actor, enclosures: Enclosures) -> lis
 def screen_message(
     session: Session,
     actor: Actor,
-    texts: Sequence[str],
+    message: OfficeMessage,
     enclosed: Sequence[FileVersion],
     enclosures: Enclosures,
     addresses: Collection[str],
@@ -84,10 +85,11 @@ def screen_message(
             where = f" i ärende {number}" if number else ""
             raise DomainError("message.secret_file", field="file", name=file.filename, where=where)
     names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
-    words = [*texts, *(file.filename for file in enclosed)]
-    place = "\n".join(words)  # an approval applies to one place, so it does not carry over to another text
+    filenames = [file.filename for file in enclosed]
+    texts = {"text": message.text, "subject": message.subject, "file": "\n".join(filenames)}
+    place = "\n".join([message.subject, message.text, *filenames])  # so an approval does not carry over to another text
     with memo.memoizing(session):
-        findings = secret_text.list_text_findings(secret_text.load_check(session), words, place=place, where="Texten")
+        findings = screen_typed_text(session, message, texts, place=place)
         findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")
         findings += screening_queries.list_file_findings(session, names, scan_all=True)
 
@@ -98,5 +100,5 @@ def screen_message(
     screening.approve_findings(session, actor=actor, findings=shown, reason=enclosures.reason)
     if screening_queries.list_unapproved_findings(session, findings):
         by_key = {screening_queries.finding_key(finding): finding for finding in unapproved}
-        raise UnapprovedFindingsError(by_key, [file.filename for file in enclosed])
+        raise UnapprovedFindingsError(by_key, filenames)
     return findings

@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 
-from app.association.outgoing.services import require_review
+from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.files import services as files
@@ -46,7 +46,7 @@ def test_klubbas_own_files_and_typed_text_may_not_mention_a_marked_application(d
     document = store("1", data={"avsnitt": [{"text": words}]})
     message = store(words, kind="meddelande")
     checksums = [file.sha256 for file in (document, message, store("2", data={"text": "Om hyran"}))]
-    check = partial(require_review, db_session, words, about=document)
+    check = partial(check_typed_text, db_session, document, text=words)
     assert (queries.list_secret_files(db_session, checksums), check()) == (set(), None)
 
     mark = Confidentiality(PROVISION, "Förbundet", clock.today())

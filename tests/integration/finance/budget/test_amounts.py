@@ -142,7 +142,7 @@ def test_requests_and_payments_keep_their_limits_and_are_logged(db_session, trea
     for code, act in (
         ("contribution.nothing", lambda: treasurer.request(0)),
         ("contribution.due", lambda: treasurer.request(1, date(2017, 2, 14))),
-        ("payment.personal_number", lambda: treasurer.request(1, message=PERSONAL_NUMBER)),
+        ("outgoing.personal_number", lambda: treasurer.request(1, message=PERSONAL_NUMBER)),
         ("contribution.over_request", lambda: treasurer.request(200_001)),
         ("contribution.over_receipt", lambda: treasurer.receive(200_001)),
         ("budget.future", lambda: treasurer.receive(1, date(2017, 2, 16))),

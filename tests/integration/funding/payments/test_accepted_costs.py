@@ -29,9 +29,9 @@ def cashier(db_session, clock):
     return Cashier(db_session, clock)
 
 
-def state(cashier, service, report, kronor):
+def state(cashier, service, report, kronor, reason=TRIP):
     cashier.session.flush()
-    statement = {} if kronor is None else {STAFF: Refusal(kronor * KR, TRIP)}
+    statement = {} if kronor is None else {STAFF: Refusal(kronor * KR, reason)}
     where = {"initiative": cashier.initiative, "number": report.number, "version": report.version_id}
     service(cashier.session, actor=cashier.director, statement=statement, **where)
 
@@ -344,3 +344,13 @@ def test_a_statement_does_not_take_over_an_old_claim_for_another_year(db_session
 
     part = db_session.scalars(select(ClaimYear)).one()
     assert (part.year, part.taken_over_on, cashier.account.disallowed) == (2018, None, 5_000 * KR)
+
+
+def test_a_personal_number_is_refused_on_the_field_of_its_reason(cashier):
+    cashier.clock.stop("2018-02-01T12:00")
+    report = send_report(cashier.session, cashier.director, cashier.initiative, by_line(60_000))
+
+    with pytest.raises(DomainError) as refusal:
+        state(cashier, reports.accept_report, report, 5_000, "För 850709-9805.")
+
+    assert (refusal.value.code, refusal.value.field) == ("outgoing.personal_number", name_reason_field(STAFF))

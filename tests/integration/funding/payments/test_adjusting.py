@@ -33,7 +33,7 @@ def test_an_entry_is_refused_when_stale_too_large_or_with_a_personal_number(cash
         adjusting.record_no_earlier_payments(
             cashier.session, adjusting.Adjustment(cashier.clerk, cashier.initiative, 1, "")
         )
-    with cashier.refused("payment.personal_number"):
+    with cashier.refused("outgoing.personal_number"):
         cashier.adjust(adjusting.record_no_earlier_payments, note=PERSONAL_NUMBER)
     with cashier.refused("payment.over_line"):
         cashier.release(rent=20_001)

@@ -148,7 +148,7 @@ def test_rule_pay_check_and_approval_record_who_and_when(cashier):
 
 def test_a_returned_request_loses_its_check_and_its_confirmed_account(cashier):
     request = cashier.step(requesting.mark_request_checked, cashier.send(giro=NEW_GIRO), confirmed=True)
-    with cashier.refused("payment.personal_number"):
+    with cashier.refused("outgoing.personal_number"):
         cashier.step(requesting.return_request, request, note=PERSONAL_NUMBER)
 
     with cashier.effects() as effects:
@@ -193,7 +193,7 @@ def test_a_payment_is_listed_once_paid_and_unpaid(cashier):
         assert (request.state, cashier.account.paid) == (RequestState.PAID, 40_000 * KR)
         with cashier.refused("payment.changed"):
             requesting.mark_list_paid(session, actor=cashier.clerk, listed=listed, day=TODAY)
-        with cashier.refused("payment.personal_number"):
+        with cashier.refused("outgoing.personal_number"):
             cashier.step(requesting.mark_unpaid, request, note=PERSONAL_NUMBER)
         cashier.step(requesting.mark_unpaid, request, note="Retur")
 

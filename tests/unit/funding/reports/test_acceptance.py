@@ -50,12 +50,8 @@ def test_a_cost_in_a_year_after_the_last_day_cannot_be_accepted():
     validate_nothing_after(date(2026, 1, 1), questions, {})
 
 
-@pytest.mark.parametrize(
-    ("statement", "code"),
-    [({("Lokal", 2026): TRIP}, "report.changed"), ({LINE: Refusal(6, "För 850709-9805.")}, "report.personal_number")],
-)
-def test_a_statement_names_no_unreported_line_and_no_personal_number(statement, code):
+def test_a_statement_names_no_unreported_line():
     with pytest.raises(DomainError) as refusal:
-        validate_statement([CostQuestion(LINE, 9)], statement)
+        validate_statement([CostQuestion(LINE, 9)], {("Lokal", 2026): TRIP})
 
-    assert refusal.value.code == code
+    assert refusal.value.code == "report.changed"
