@@ -58,6 +58,12 @@ class Answer:
     def errors(self) -> str:
         return "" if self.tree is None else " ".join(" ".join(self.tree.xpath(_ERRORS)).split())
 
+    def list_ticks(self, sent: dict[str, Any]) -> list[str]:
+        """List the answers to the page's questions about typed text, if one of them has not been sent."""
+        keys = [] if self.tree is None else self.tree.xpath("//form//input[@name='reviewed_text']/@value")
+        earlier = sent.get("reviewed_text", [])
+        return [*earlier, *keys] if set(keys) - set(earlier) else []
+
     def list_post_forms(self) -> list[Any]:
         return (
             []

@@ -156,6 +156,7 @@ FIRST = [
     Visit(OFFICE, "SELECT '/ansokningar/grupper/' || id FROM group_meeting ORDER BY held_on DESC LIMIT 2", each=True),
     states.plan_group_meeting,
     Visit(OFFICE, NEW_GROUP_MEETING.format("/kallelse"), press="Skicka kallelsen"),
+    Visit(OFFICE, NEW_GROUP_MEETING.format("/kallelse"), press="Skicka kallelsen"),  # now with its question answered
     Visit(OFFICE, NEW_GROUP_MEETING.format(""), press="Spara mötet"),
     Visit(OFFICE, NEW_GROUP_MEETING.format("/anteckningar"), press="Skicka anteckningarna"),
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "reject"}),

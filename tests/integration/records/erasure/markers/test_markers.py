@@ -30,7 +30,7 @@ from tests.conftest import build_settings
 from tests.integration.kernel.http.rights import objects
 from tests.integration.kernel.http.rights.test_rights import TODAY
 from tests.integration.kernel.ops.test_s3 import use_bucket
-from tests.integration.records.erasure.markers import eraser, itinerary, search, set_up
+from tests.integration.records.erasure.markers import emailed, eraser, itinerary, search, set_up
 from tests.integration.records.erasure.markers.browser import OFFICE, Browser
 from tests.integration.records.erasure.markers.fields import list_declared_fields
 from tests.integration.records.erasure.markers.typist import Typist
@@ -38,7 +38,7 @@ from tests.support import demonstration, postgres, s3
 from tests.support.installations import empty_app, run
 
 pytestmark = [pytest.mark.slow, pytest.mark.libreoffice]
-REASONS = tomllib.loads((Path(__file__).parent / "unreached.toml").read_text())["unreached"]
+EXCEPTIONS = tomllib.loads((Path(__file__).parent / "unreached.toml").read_text())
 
 
 def refuse(*_args, **_kwargs):
@@ -52,9 +52,11 @@ def type_markers(app) -> dict:
         itinerary.add_objects(session)
     typist = Typist(Browser(app))
     typist.browser.sign_in()
+    observer = emailed.Observer()
     with pytest.MonkeyPatch.context() as patch, typist.browser.watching():
         patch.setattr(socket, "getaddrinfo", refuse)  # some buttons contact other servers
         patch.setattr(socket.socket, "connect", refuse)
+        observer.watch(patch)
         typist.type_everywhere()
     with app.app_context():
         with db.new_transaction() as session:
@@ -64,7 +66,13 @@ def type_markers(app) -> dict:
             pass
         with db.new_transaction() as session:
             audit_chain.seal_new_rows(session)
-    return {"fields": typist.stored, "unreached": {name: typist.obstacles.get(name) for name in typist.unreached}}
+    return {
+        "fields": typist.stored,
+        "unreached": {name: typist.obstacles.get(name) for name in typist.unreached},
+        "checked": observer.checked,
+        "unchecked": observer.unchecked,
+        "unanswerable": observer.unanswerable,
+    }
 
 
 @pytest.fixture(scope="module")
@@ -91,7 +99,7 @@ def marked(tmp_path_factory) -> Path:
 
 def test_every_free_text_field_gets_a_marker_or_has_a_reason(marked):
     typed = json.loads((marked / "typed.json").read_text())
-    patterns = [pattern for reason in REASONS for pattern in reason["fields"].split() if reason["why"]]
+    patterns = [pattern for reason in EXCEPTIONS["unreached"] for pattern in reason["fields"].split() if reason["why"]]
     patterns += set_up.FIELDS  # the test of a new installation answers for these
 
     def is_excused(name):
@@ -176,3 +184,24 @@ def test_what_is_typed_in_a_new_installation_can_be_erased(app):
     with app.app_context(), db.new_transaction() as session:
         audit_chain.seal_new_rows(session)
     erase_and_search(app, typed)
+
+
+def test_typed_text_passes_the_check_before_it_is_emailed(marked):
+    typed = json.loads((marked / "typed.json").read_text())
+    checked = {typed["fields"].get(marker) for marker in typed["checked"]}
+    unchecked = {typed["fields"].get(marker, marker): subject for marker, subject in typed["unchecked"].items()}
+    patterns = [pattern for reason in EXCEPTIONS["unchecked"] for pattern in reason["fields"].split() if reason["why"]]
+
+    faults = {
+        "call outgoing.services.check_typed_text, or give a reason in unreached.toml": {
+            name: subject
+            for name, subject in unchecked.items()
+            if not any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
+        },
+        "has a reason, but is checked or not e-mailed": [
+            pattern for pattern in patterns if not fnmatch.filter(unchecked, pattern)
+        ],
+        "asks about the text, but its page has no box to tick": typed["unanswerable"],
+    }
+    assert not any(faults.values()), json.dumps(faults, indent=1, ensure_ascii=False)
+    assert {"site.messages.MessageForm.text", "finance.budget.RequestForm.message"} <= checked  # a body and a file

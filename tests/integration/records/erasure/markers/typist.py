@@ -224,6 +224,9 @@ class Typist:
             self._note(who, answer, markers, names)
             if answer.stored & set(markers.values()) or answer.location:
                 return bool(answer.stored) or not markers
+            if ticks := answer.list_ticks(values):
+                values |= {"reviewed_text": ticks}
+                continue
             built = [f for form in answer.forms for _, f in walk_fields(form) if f.name in values or own_errors(f)]
             refused = [f for f in built if own_errors(f)]
             self._given_up |= {
@@ -292,6 +295,8 @@ def press(page: Answer, form: Any, button: Any) -> tuple[str, dict[str, Any]]:
     attributes = {} if button is None else button.attrib
     address = urljoin(page.address, attributes.get("formaction") or form.get("action", "")).partition("#")[0]
     pressed = {attributes["name"]: attributes.get("value", "")} if "name" in attributes else {}
+    if ticks := page.list_ticks({}):
+        pressed["reviewed_text"] = ticks
     return address, form_values(form) | pressed
 
 
