@@ -8,13 +8,13 @@ from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from app.association.saved_mail.domain.pictures import is_signature
 from app.documents.file_text.domain.uploads import FileText
 from app.documents.files import domain as files
 from app.documents.pdf import libreoffice, page_images
 from app.documents.pdf.pictures import picture_to_pdf
 from app.kernel.core.errors import format_error
 from app.kernel.text.emails import Attachment
+from app.kernel.text.emails.pictures import is_signature
 
 MAX_PAGES = 20
 PICTURES = (files.JPEG, files.PNG)

@@ -19,7 +19,6 @@ from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.association.saved_mail import domain, queries
 from app.association.saved_mail.domain import proposals
-from app.association.saved_mail.domain.pictures import is_signature
 from app.association.saved_mail.queries.kinship import Kinship, find_kinship
 from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, check_size, clean_filename, get_extension
@@ -29,6 +28,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.text import emails
+from app.kernel.text.emails.pictures import is_signature
 from app.kernel.text.table_reader import OLE_MAGIC
 
 if TYPE_CHECKING:

@@ -14,7 +14,6 @@ from app.association.inbox import queries as inbox_queries
 from app.association.inbox import services as inbox
 from app.association.register.domain import RecordDirection, RecordFacts
 from app.association.saved_mail import services as saved_mail
-from app.association.saved_mail.domain.pictures import is_signature
 from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, get_extension
 from app.funding.applications.models import Application
@@ -23,6 +22,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.text import emails
+from app.kernel.text.emails.pictures import is_signature
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

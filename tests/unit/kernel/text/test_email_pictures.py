@@ -4,8 +4,8 @@ from io import BytesIO
 
 from PIL import Image
 
-from app.association.saved_mail.domain.pictures import is_signature
 from app.kernel.text.emails import Attachment
+from app.kernel.text.emails.pictures import is_signature
 
 
 def test_a_picture_that_cannot_be_measured_is_not_taken_for_a_signature():

@@ -2,7 +2,7 @@
 
 from io import BytesIO
 
-from app.kernel.text.emails import Attachment
+from app.kernel.text.emails.message import Attachment
 
 _MAX_SIZES = ((800, 250), (400, 400))  # width and height in pixels, of a banner and of a logotype
 
