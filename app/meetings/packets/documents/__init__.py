@@ -66,7 +66,7 @@ def _load_image(content: bytes) -> Image.Image:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("error", Image.DecompressionBombWarning)
-            picture = Image.open(BytesIO(content))
+            picture = Image.open(BytesIO(content), formats=("PNG", "JPEG"))
             if picture.width * picture.height > _MAX_PIXELS:
                 raise ValueError("no picture of a size that can be opened")
             picture.load()

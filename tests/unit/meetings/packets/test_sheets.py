@@ -136,3 +136,9 @@ def test_items_are_found_after_the_short_list_of_their_headings():
     chapters = [PacketChapter("1", "Val", ()), PacketChapter("2", "Budget", ()), PacketChapter("3", "Avslut", ())]
 
     assert find_item_pages(summons, chapters) == [0, 1, 3]
+
+
+@pytest.mark.parametrize("image_format", ["BMP", "GIF", "TIFF"])
+def test_only_the_decoders_of_png_and_jpeg_are_used(image_format):
+    with pytest.raises(ValueError, match="no picture"):
+        render_image_page(build_image("RGB", (40, 20), image_format))
