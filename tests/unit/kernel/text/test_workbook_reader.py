@@ -8,6 +8,7 @@ import pytest
 from app.kernel.text import workbook_reader
 from app.kernel.text.number_formats import display_value
 from app.kernel.text.office_archive import LimitError
+from app.kernel.text.parsing import ParseError
 from app.kernel.text.table_reader import parse_pasted, read_sheets
 from tests.factories.office_xml import excel_file, replace_in_sheet
 
@@ -128,3 +129,16 @@ def test_what_is_seen_but_not_read_is_named():
     assert sheet.rows[3:] == [[], ["", "#DIV/0!"], ["", "10"]]
     places = ("värde i B4.", "felvärden i B5.", "”Därtill 50 000 kr”", "”B2: Preliminärt”")
     assert all(place in remark for place, remark in zip(places, sheet.remarks, strict=True))
+
+
+def test_a_sheet_with_a_broken_entity_is_refused_as_damaged(capfd):
+    """Before 6.2.1, lxml freed the entity's elements while the reader still had them."""
+    row = "<row xmlns='http://schemas.openxmlformats.org/spreadsheetml/2006/main'/>"
+    doctype = f'<!DOCTYPE worksheet [<!ENTITY rows "{row}<row>">]>'
+    content = replace_in_sheet(excel_file(ROWS), "<worksheet ", f"{doctype}<worksheet ")
+
+    with pytest.raises(ParseError) as refusal:
+        read_sheets(replace_in_sheet(content, "<sheetData>", "<sheetData>&rows;"))
+
+    assert str(refusal.value) == "Filen är skadad och går inte att öppna. Spara den igen."
+    assert capfd.readouterr().err == ""
