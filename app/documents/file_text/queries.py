@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from lxml import etree
 
 from app.documents.files import domain as files
-from app.documents.pdf.covered import read_uncovered_text
+from app.documents.pdf.characters import read_page
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture, is_scan
@@ -33,11 +33,15 @@ _UNREADABLE = "Filen är skadad eller låst med lösenord."
 
 
 class Page(NamedTuple):
-    """A page, slide or sheet. The label is empty when the file does not tell its pages."""
+    """A page, slide or sheet. The label is empty when the file does not tell its pages.
+
+    ``text`` lacks a PDF's struck words. A page that has any is also given whole, in ``with_struck``.
+    """
 
     label: str
     text: str
     is_scan: bool = False
+    with_struck: str = ""
 
 
 class FileText(NamedTuple):
@@ -96,9 +100,13 @@ def _read_pdf(content: bytes) -> Iterator[Page]:
 
 
 def _read_pdf_page(pdf: Any, index: int) -> Page:
-    with closing(pdf[index]) as page:
-        text = _HYPHEN_AT_LINE_END.sub("-\n", read_uncovered_text(page, page.get_textpage()))
-        return Page(f"sidan {index + 1}", text, is_scan(page, text.strip()) or is_picture(page))
+    with closing(pdf[index]) as page, closing(page.get_textpage()) as text_page:
+        characters = read_page(page, text_page)
+        is_scanned = is_scan(page, characters.stored.strip()) or is_picture(page)
+    indexes = range(len(characters.stored))
+    text = _HYPHEN_AT_LINE_END.sub("-\n", characters.join(indexes))
+    whole = _HYPHEN_AT_LINE_END.sub("-\n", characters.join(indexes, with_struck=True)) if characters.struck else ""
+    return Page(f"sidan {index + 1}", text, is_scanned, whole)
 
 
 def render_scan(content: bytes, number: int) -> bytes:

@@ -20,32 +20,48 @@ from pypdfium2 import raw
 
 from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture
-from app.kernel.text.contrast import COVERED_MARK, MAX_DARK, MAX_SAME, WHITE, has_words, join_marks
+from app.kernel.text.contrast import MAX_DARK, MAX_SAME, WHITE, has_words
 
 Box = tuple[int, int, int, int]  # left, top, right and bottom, in pixels
+
+HYPHENS = "\x02\ufffe\u00ad"  # PDFium's stand-ins for a hyphen that ends a line
+WORD = re.compile(rf"[^\s\x00{HYPHENS}]+[{HYPHENS}]?")
 
 _SCALE, _MAX_PIXELS = 1.5, 2000  # pixels to a point, and on the longer side
 _MAX_RULE_WIDTH = 3  # points; a word that is struck through can still be read
 _MIN_SHARE_OF_WORD = 0.35  # of its pixels; low, since a label on the box adds visible ones
 _MAX_COMPARED = 200  # graphics; with more, rendering is quicker than comparing their bounds with the text's
+_MAX_CELL_HEIGHT = 100  # points
 _NEARLY_ALL = 0.9
+_INVISIBLE_MODES = {raw.FPDF_TEXTRENDERMODE_INVISIBLE, raw.FPDF_TEXTRENDERMODE_CLIP}
 _MIN_LETTERS = 3  # in the covered part of a word; a scanner also reads specks and edges as a letter or two
 
 
 class _Word(NamedTuple):
     indexes: range  # among the page's characters
     letters: list[Box]
+    text_object: Any  # that draws its first character
 
 
 def list_covered_pages(content: bytes, max_pages: int) -> list[int]:
-    """Return the numbers of the pages that have covered words."""
-    numbers = []
+    """Return the numbers of the pages that have covered words, or absent ones that no page shows.
+
+    A spread, a wide sheet or a web page is often divided into pages by cropping, which hides nothing.
+    """
+    numbers = set()
+    absent_words: dict[int, set[str]] = {}
+    shown_words: set[str] = set()
     with open_pdf(content, with_forms=False) as pdf:
-        for index in range(min(len(pdf), max_pages)):
-            with closing(pdf[index]) as page, closing(page.get_textpage()) as text_page:
-                if find_covered_characters(page, text_page):
-                    numbers.append(index + 1)
-    return numbers
+        for number in range(1, min(len(pdf), max_pages) + 1):
+            with closing(pdf[number - 1]) as page, closing(page.get_textpage()) as text_page:
+                text = read_characters(text_page)
+                covered, absent = find_unseen_characters(page, text_page, text)
+            if covered:
+                numbers.add(number)
+            words = [word for word in WORD.finditer(text) if has_words(word[0])]
+            absent_words[number] = {word[0] for word in words if word.start() in absent}
+            shown_words.update(word[0] for word in words if word.start() not in absent)
+    return sorted(numbers.union(number for number, words in absent_words.items() if words - shown_words))
 
 
 def read_characters(text_page: Any) -> str:
@@ -53,22 +69,16 @@ def read_characters(text_page: Any) -> str:
     return "".join(chr(raw.FPDFText_GetUnicode(text_page.raw, index)) for index in range(text_page.count_chars()))
 
 
-def read_uncovered_text(page: Any, text_page: Any) -> str:
-    """Return a PDFium page's text, with a mark in place of covered words."""
-    covered = find_covered_characters(page, text_page)
-    if not covered:
-        return str(text_page.get_text_range())
-    text = "".join(
-        COVERED_MARK if index in covered else character for index, character in enumerate(read_characters(text_page))
-    )
-    # PDFium returns UTF-16 code units, so the round trip joins surrogate pairs.
-    return join_marks(text).replace("\x00", "").encode("utf-16", "surrogatepass").decode("utf-16", "replace")
-
-
-def find_covered_characters(page: Any, text_page: Any) -> set[int]:
-    """Return the indexes of the characters in a PDFium page's covered words."""
-    if not text_page.count_chars() or _is_plain(page):
-        return set()
+def find_unseen_characters(page: Any, text_page: Any, text: str) -> tuple[set[int], set[int]]:
+    """Return the indexes of a page's covered characters, and of the absent ones: cropped, clipped or invisible."""
+    visible_area = page.get_bbox()
+    absent: set[int] = set()
+    for match in WORD.finditer(text):
+        indexes = range(*match.span())
+        if not any(_overlap(text_page.get_charbox(index, loose=True), visible_area) for index in indexes):
+            absent.update(indexes)
+    if not text or _is_plain(page):
+        return set(), absent
     # A form is a group of objects, and its members are listed too. An object's ``level`` is above 0 within one.
     objects = [part for part in page.get_objects() if part.type != raw.FPDF_PAGEOBJ_FORM]
     texts = [part for part in objects if part.type == raw.FPDF_PAGEOBJ_TEXT]
@@ -87,17 +97,45 @@ def find_covered_characters(page: Any, text_page: Any) -> set[int]:
     # A scanner makes its text invisible, or puts it beneath the picture.
     is_text_under_scan = is_picture(page) and 2 * _count_pixels(unseen) >= _count_pixels(ink)
     modes = {raw.FPDFTextObj_GetTextRenderMode(text.raw) for text in texts}
+    words = list(_iter_words(page, text_page, shown))
     covered: list[_Word] = []
     if is_text_under_scan or raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes:
         scan = _render(page, without=[part for part in objects if not _is_large_image(part, page)], draw_annots=False)
-        covered += [word for word in _iter_words(page, text_page, shown) if _is_covered_in_scan(word, shown, scan)]
+        covered += [word for word in words if _is_covered_in_scan(word, shown, scan)]
     if not is_text_under_scan and unseen.getbbox():
-        covered += [word for word in _iter_words(page, text_page, shown) if _is_unseen(word, ink, unseen)]
-    return {index for word in covered for index in word.indexes}
+        covered += [word for word in words if _is_unseen(word, ink, unseen)]
+    # Invisible text on a smaller picture is a text layer too.
+    if not is_picture(page) and (undrawn := [word for word in words if _is_undrawn(word, letters)]):
+        others = [part for part in objects if part.type != raw.FPDF_PAGEOBJ_IMAGE]
+        pictures = _render(page, without=others, draw_annots=False, fill_color=(0, 0, 0, 0)).getchannel("A")
+        absent.update(index for word in undrawn if not _has_pixels(pictures, word) for index in word.indexes)
+    return {index for word in covered for index in word.indexes}, absent
+
+
+def _is_undrawn(word: _Word, letters: Image.Image) -> bool:
+    if raw.FPDFTextObj_GetTextRenderMode(word.text_object) in _INVISIBLE_MODES:
+        return bool(word.letters)
+    # One thin letter may fall between the pixels.
+    return len(word.letters) > 1 and not _has_pixels(letters, word) and not _is_in_cell(word.text_object)
+
+
+def _is_in_cell(text_object: Any) -> bool:
+    """Whether the text is clipped to a low area, as in every cell of a spreadsheet that is too small for its text."""
+    clip = raw.FPDFPageObj_GetClipPath(text_object)
+    innermost = raw.FPDFClipPath_CountPaths(clip) - 1
+    x, y, levels = ctypes.c_float(), ctypes.c_float(), []
+    for index in range(raw.FPDFClipPath_CountPathSegments(clip, innermost)):
+        raw.FPDFPathSegment_GetPoint(raw.FPDFClipPath_GetPathSegment(clip, innermost, index), x, y)
+        levels.append(y.value)
+    return bool(levels) and max(levels) - min(levels) < _MAX_CELL_HEIGHT
+
+
+def _has_pixels(mask: Image.Image, word: _Word) -> bool:
+    return any(max(mask.crop(box).tobytes()) > MAX_SAME for box in word.letters)
 
 
 def _is_plain(page: Any) -> bool:
-    """Whether no text is pale or touches any graphics. Most pages are plain, and rendering is expensive."""
+    """Whether no text is pale, invisible, clipped or on graphics. Most pages are plain, and rendering is expensive."""
     if raw.FPDFPage_GetAnnotCount(page.raw):
         return False
     texts, graphics = [], []
@@ -105,7 +143,9 @@ def _is_plain(page: Any) -> bool:
     for part in page.get_objects():
         if part.type == raw.FPDF_PAGEOBJ_TEXT:
             raw.FPDFPageObj_GetFillColor(part.raw, red, green, blue, alpha)
-            if part.level or min(red.value, green.value, blue.value) > WHITE * _NEARLY_ALL:
+            is_pale = min(red.value, green.value, blue.value) > WHITE * _NEARLY_ALL or alpha.value <= MAX_SAME
+            is_clipped = raw.FPDFClipPath_CountPaths(raw.FPDFPageObj_GetClipPath(part.raw)) > 0
+            if part.level or is_pale or is_clipped or raw.FPDFTextObj_GetTextRenderMode(part.raw) in _INVISIBLE_MODES:
                 return False
             texts.append(part.get_bounds())
         elif not (part.level or _is_rule(part)):
@@ -163,7 +203,7 @@ def _iter_words(page: Any, text_page: Any, image: Image.Image) -> Iterator[_Word
             (left, right), (top, bottom) = map(sorted, zip(*corners, strict=True))
             if has_words(character) and 0 <= left < right <= image.width and 0 <= top < bottom <= image.height:
                 letters.append((left, top, right, bottom))
-        yield _Word(range(*match.span()), letters)
+        yield _Word(range(*match.span()), letters, raw.FPDFText_GetTextObject(text_page, match.start()))
 
 
 def _is_unseen(word: _Word, ink: Image.Image, unseen: Image.Image) -> bool:

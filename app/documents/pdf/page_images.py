@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from io import BytesIO
 from threading import Lock
@@ -66,6 +66,14 @@ def render_page(content: bytes, number: int) -> bytes | None:
     stream = BytesIO()
     image.save(stream, "WEBP", quality=_QUALITY)
     return stream.getvalue()
+
+
+def to_displayed_box(box: Sequence[float], rotation: int) -> tuple[float, float, float, float]:
+    """Convert a PDFium box to left, top, right and bottom, growing downwards on the page as it is displayed."""
+    left, top, right, bottom = box[0], -box[3], box[2], -box[1]
+    for _ in range(rotation // 90):
+        left, top, right, bottom = -bottom, left, -top, right
+    return left, top, right, bottom
 
 
 def _image_size(width: float, height: float) -> tuple[int, int]:

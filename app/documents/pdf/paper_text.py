@@ -75,8 +75,8 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
     """Read each page without OCR. The text layer of a page that is mostly a picture is kept in case OCR fails."""
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
+    from app.documents.pdf.characters import read_page  # noqa: PLC0415
     from app.documents.pdf.scans import is_picture, is_scan  # noqa: PLC0415
-    from app.documents.pdf.strikes import list_struck_passages  # noqa: PLC0415
 
     pages = []
     try:
@@ -86,7 +86,7 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
                     text = _SOFT_HYPHEN.sub("-", text_page.get_text_range()).strip()
                     is_image_only = is_scan(page, text)
                     is_exact = not is_image_only and not is_picture(page)
-                    struck = list_struck_passages(page, text_page) if is_exact else []
+                    struck = read_page(page, text_page).list_struck_passages() if is_exact else []
                 confidence = 100 if is_exact else _LAYER_CONFIDENCE
                 lines = [[Word(word, confidence) for word in line.split()] for line in text.splitlines()]
                 pages.append(PaperPage(None if is_image_only else lines, is_exact, struck))

@@ -5,10 +5,11 @@ struck if a rule passes near their vertical middle and they fill more than half 
 """
 
 from bisect import bisect_left
-from itertools import groupby
 from typing import Any, NamedTuple
 
 import pypdfium2
+
+from app.documents.pdf.page_images import to_displayed_box
 
 _MAX_RULE_HEIGHT = 3  # points
 _MAX_SHIFT = 1 / 6  # of a character's height, from its middle; an underline is further off
@@ -30,36 +31,29 @@ class _Character(NamedTuple):
     position: int  # in the page's text
 
 
-def list_struck_passages(page: Any, text_page: Any) -> list[str]:
-    """Return each run of struck characters on a PDFium page, in the file's order."""
-    rules = _list_rules(page)
+def find_struck_characters(page: Any, text_page: Any, text: str) -> set[int]:
+    """Return the indexes of the struck characters in a PDFium page's text."""
+    rotation = page.get_rotation()
+    rules = _list_rules(page, rotation)
     if not rules:
-        return []
-    text = [chr(pypdfium2.raw.FPDFText_GetUnicode(text_page.raw, index)) for index in range(text_page.count_chars())]
+        return set()
     characters = []
     for position, character in enumerate(text):
         if character.strip():
-            left, bottom, right, top = text_page.get_charbox(position, loose=True)
-            characters.append(_Character((bottom + top) / 2, top - bottom, left, right, position))
+            left, top, right, bottom = to_displayed_box(text_page.get_charbox(position, loose=True), rotation)
+            characters.append(_Character((bottom + top) / 2, bottom - top, left, right, position))
     characters.sort()
     struck: set[int] = set()
     for rule in rules:
         struck |= _find_struck_positions(rule, characters)
-
-    passages = []
-    # White space does not end a passage.
-    for is_struck, positions in groupby(range(len(text)), lambda index: index in struck or not text[index].strip()):
-        words = "".join(text[position] for position in positions).split()
-        if is_struck and words:
-            passages.append("".join(filter(str.isprintable, " ".join(words))))
-    return passages
+    return struck
 
 
-def _list_rules(page: Any) -> list[_Rule]:
+def _list_rules(page: Any, rotation: int) -> list[_Rule]:
     rules = []
     for path in page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_PATH], max_depth=1):
-        left, bottom, right, top = path.get_bounds()
-        if top - bottom < _MAX_RULE_HEIGHT:
+        left, top, right, bottom = to_displayed_box(path.get_bounds(), rotation)
+        if bottom - top < _MAX_RULE_HEIGHT:
             rules.append(_Rule(left, right, (bottom + top) / 2))
     return rules
 

@@ -44,22 +44,6 @@ class Piece(NamedTuple):
         """Return whether the two overlap horizontally."""
         return self.left < other.right and other.left < self.right
 
-    def measure_shift(self, character: "Piece") -> int:
-        """Return -1 for a letter or digit that is raised above this word's line, 1 for a lowered one, or else 0."""
-        shift = character.middle - self.middle
-        if abs(shift) < self.height / 10 or not character.text.isalnum():
-            return 0
-        return 1 if shift > 0 else -1
-
-    def is_superscript_of(self, word: "Piece") -> bool:
-        is_beside = abs(self.left - word.right) < word.height / 2 and word.top < self.middle < word.bottom
-        return is_beside and self.height < 0.8 * word.height
-
-    def is_struck_by(self, rule: "Piece") -> bool:
-        """Return whether ``rule``, a thin drawn line, runs through the middle of more than half of this word."""
-        covered = min(self.right, rule.right) - max(self.left, rule.left)
-        return abs(rule.middle - self.middle) < self.height / 6 and covered > (self.right - self.left) / 2
-
 
 Line = list[Piece]
 

@@ -10,7 +10,8 @@ from typing import Any
 import pypdfium2
 import pypdfium2.raw as pdfium
 
-from app.documents.pdf.covered import find_covered_characters
+from app.documents.pdf.characters import PageCharacters, get_origin, read_page
+from app.documents.pdf.covered import HYPHENS
 from app.documents.pdf.page_images import open_pdf
 from app.imports.existing_data.documents import pdf_tables
 from app.imports.existing_data.documents.pdf_lines import Glyph, Glyphs, build_paragraphs, group_into_lines
@@ -22,7 +23,6 @@ from app.kernel.text.swedish import join_words
 _MAX_PAGES = 300
 _MAX_RULES = 5000  # on a page; more is a drawing
 _MAX_LABEL_LENGTH = 6  # letters of a number, a bullet or an "att" with its tab
-_HYPHENS = {"\x02", "\ufffe"}  # PDFium's signs for a hyphen at the end of a line
 _MARGIN = 0.13  # of a page's height, where headers and footers are
 _NARROWEST = 0.65  # of a page's width: no text is broken further to the left
 
@@ -32,6 +32,7 @@ class _Page:
     number: int
     letters: Glyphs
     grids: list[Grid]
+    struck_passages: list[str]
     width: float
     height: float
 
@@ -45,20 +46,19 @@ def read_pdf(name: str, content: bytes) -> source.Source:
         with open_pdf(content) as document:
             if len(document) > _MAX_PAGES:
                 raise DomainError("moving_in.too_long", name=name, most=_MAX_PAGES, unit="sidor")
-            pages = [
-                _Page(
-                    page_number,
-                    list(_extract_characters(page.get_textpage())),
-                    _find_page_grids(page),
-                    *page.get_size(),
-                )
-                for page_number, page in enumerate(document, start=1)
-            ]
+            pages = [_read_page(page, number) for number, page in enumerate(document, start=1)]
     except pypdfium2.PdfiumError as error:
         if "password" in str(error).lower():
             raise DomainError("documents.locked", name=name) from error
         raise
     return _build_source(name, pages)
+
+
+def _read_page(page: Any, number: int) -> _Page:
+    text_page = page.get_textpage()
+    characters = read_page(page, text_page)
+    letters = list(_extract_characters(text_page, characters))
+    return _Page(number, letters, _find_page_grids(page), characters.list_struck_passages(), *page.get_size())
 
 
 def _build_source(name: str, pages: list[_Page]) -> source.Source:
@@ -73,12 +73,13 @@ def _build_source(name: str, pages: list[_Page]) -> source.Source:
         elif (table := source.build_table(part.rows)).lines:
             blocks.append(table)
     rows = pdf_tables.build_aligned_rows(lines for _, lines in texts)
+    struck = source.describe_struck_text(passage for page in pages for passage in page.struck_passages)
     return source.Source(
         name,
         source.SourceFormat.PDF,
         tuple(blocks),
         separated=source.build_table(rows) if rows else None,
-        remarks=_describe_pages_without_text(pages),
+        remarks=_describe_pages_without_text(pages) + struck,
     )
 
 
@@ -153,28 +154,25 @@ def _split_tables_and_text(pages: list[_Page]) -> Iterator[tuple[_Page, _RuledTa
                     yield page, (last_table := _RuledTable(grid.xs, page.number, rows))
 
 
-def _extract_characters(page: Any) -> Iterator[Glyph]:
+def _extract_characters(text_page: Any, characters: PageCharacters) -> Iterator[Glyph]:
     font, space = ctypes.create_string_buffer(128), ""
-    covered = find_covered_characters(page.page, page)
-    for index in range(page.count_chars()):
-        char = "█" if index in covered else chr(pdfium.FPDFText_GetUnicode(page, index))
-        if char.isspace() or not (char.isprintable() or char in _HYPHENS or char >= "\ue000"):
+    for index, sign in enumerate(characters.signs):
+        char = "█" if index in characters.covered else sign
+        if not char.strip() or not (char.isprintable() or char in HYPHENS or char >= "\ue000"):
             space = " "
             continue
-        pdfium.FPDFText_GetFontInfo(page, index, font, len(font), None)
-        char = "-" if char in _HYPHENS else char
-        yield Glyph(space + char, *_get_char_box(page, index), b"bold" in font.value.lower())
+        pdfium.FPDFText_GetFontInfo(text_page, index, font, len(font), None)
+        char = "-" if char in HYPHENS else char
+        is_bold = b"bold" in font.value.lower()
+        yield Glyph(space + char, *_get_char_box(text_page, index), is_bold, index in characters.struck)
         space = ""
 
 
-def _get_char_box(page: Any, index: int) -> tuple[float, float, float, float]:
+def _get_char_box(text_page: Any, index: int) -> tuple[float, float, float, float]:
     """Return a character's box from baseline and font size; a full stop's own can be tiny."""
-    x, y, matrix = ctypes.c_double(), ctypes.c_double(), pdfium.FS_MATRIX()
-    pdfium.FPDFText_GetCharOrigin(page, index, x, y)
-    pdfium.FPDFText_GetMatrix(page, index, matrix)
-    size = pdfium.FPDFText_GetFontSize(page, index) * math.hypot(matrix.c, matrix.d)
-    left, _, right, _ = page.get_charbox(index, loose=True)
-    return left, y.value, right, y.value + size
+    origin = get_origin(text_page, index)
+    left, _, right, _ = text_page.get_charbox(index, loose=True)
+    return left, origin.y, right, origin.y + origin.size
 
 
 def _find_page_grids(page: Any) -> list[Grid]:

@@ -26,24 +26,33 @@ class Glyph(NamedTuple):
     right: float
     top: float
     bold: bool
+    struck: bool = False
+
+    def is_level_with(self, other: "Glyph") -> bool:
+        return other.bottom <= (self.bottom + self.top) / 2 <= other.top
 
 
 Glyphs = list[Glyph]
 
 
 def group_into_lines(glyphs: Iterable[Glyph]) -> list[Glyphs]:
-    """Group characters into lines in writing order, which keeps a cell's lines together."""
+    """Group characters into lines in writing order, which keeps a cell's lines together. Struck ones are left out."""
     lines: list[Glyphs] = []
+    previous = None
     for glyph in glyphs:
-        previous, char = lines[-1][-1] if lines else None, glyph.sign
-        if previous is None or not previous.bottom <= (glyph.bottom + glyph.top) / 2 <= previous.top:
+        char = glyph.sign
+        if previous is None or not (previous.is_level_with(glyph) or glyph.is_level_with(previous)):
             lines.append([])
         else:
             widest = _DIGITS_APART if (previous.sign[-1] + char).isdecimal() else _GAP
             if glyph.left - previous.right > widest * (glyph.top - glyph.bottom):
                 char = f"\t{char.strip()}"
-        lines[-1].append(glyph._replace(sign=char))
-    return lines
+            elif previous.struck and previous.sign[0].isspace():  # the space or tab before struck text stays
+                char = previous.sign[0] + char.strip()
+        previous = glyph._replace(sign=char)
+        if not glyph.struck:
+            lines[-1].append(previous)
+    return [line for line in lines if line]
 
 
 def get_line_text(line: Glyphs) -> str:

@@ -5,6 +5,7 @@ import re
 from bisect import bisect
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -52,7 +53,9 @@ class Grid:
     def __init__(self, vertical: Sequence[Rule], horizontal: Sequence[Rule]) -> None:
         self.bottom, self.top = (min(rule.start for rule in vertical), max(rule.end for rule in vertical))
         self._upright = vertical
-        self._level = [rule for rule in horizontal if self.bottom - NEAR <= rule.at <= self.top + NEAR]
+        within = [rule for rule in horizontal if self.bottom - NEAR <= rule.at <= self.top + NEAR]
+        # A line that reaches no border strikes or underlines a cell's text.
+        self._level = [rule for rule in within if any(rule.start - NEAR <= x.at <= rule.end + NEAR for x in vertical)]
         ends = [Rule(x, 0, 0) for rule in self._level for x in (rule.start, rule.end)]
         self.xs = _list_distinct_positions([*vertical, *sorted(ends)[:1], *sorted(ends)[-1:]])
         self.ys = _list_distinct_positions([*self._level, Rule(self.bottom, 0, 0), Rule(self.top, 0, 0)])
@@ -70,9 +73,7 @@ class Grid:
             x = max(bisect(self.xs, (glyph.left + glyph.right) / 2) - 1, 0)
             glyphs_by_cell[origin_by_cell[min(x, columns[-1]), bisect(self.ys, glyph.bottom) - 1]].append(glyph)
         edges = {place: self.xs[x + 1] - _PADDING for (x, _), place in origin_by_cell.items()}
-        cells = {
-            place: build_cell(group_into_lines(glyphs_by_cell[place]), edge, page) for place, edge in edges.items()
-        }
+        cells = {place: _build_ruled_cell(glyphs_by_cell[place], edge, page) for place, edge in edges.items()}
         return [
             [cells[origin_by_cell[x, y]] if origin_by_cell[x, y][0] == x else SourceCell() for x in columns]
             for y in reversed(rows)
@@ -86,6 +87,14 @@ class Grid:
         while ys[y + 2 :] and not _has_rule_at(self._level, ys[y + 1], (xs[x] + xs[x + 1]) / 2):
             y += 1
         return x, y
+
+
+def _build_ruled_cell(glyphs: Glyphs, right_edge: float, page: int) -> SourceCell:
+    """A wholly struck cell keeps its text for review, as in a Word file."""
+    if glyphs and all(glyph.struck for glyph in glyphs):
+        lines = group_into_lines(glyph._replace(struck=False) for glyph in glyphs)
+        return replace(build_cell(lines, right_edge, page), struck=True)
+    return build_cell(group_into_lines(glyphs), right_edge, page)
 
 
 def find_grids(vertical: Sequence[Rule], horizontal: Sequence[Rule], height: float) -> list[Grid]:

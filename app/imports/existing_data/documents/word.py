@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from app.imports.existing_data.domain import source
-from app.kernel.text import unread, word_reader
+from app.kernel.text import word_reader
 
 
 def read_word_file(name: str, archive: zipfile.ZipFile) -> source.Source | None:
@@ -13,21 +13,15 @@ def read_word_file(name: str, archive: zipfile.ZipFile) -> source.Source | None:
     document = word_reader.read_document(archive)
     if document is None:
         return None
+    struck = (text for paragraph in word_reader.iter_paragraphs(document.body) for text in paragraph.struck)
     return source.Source(
         name,
         source.SourceFormat.WORD,
         tuple(_convert_blocks(document.body)),
         margins=tuple(_flatten(document.margins)),
-        remarks=_describe_struck_text(document),
+        remarks=source.describe_struck_text(struck),
         unread=tuple(map(source.sanitize_text, document.unread)),
     )
-
-
-def _describe_struck_text(document: word_reader.Document) -> tuple[str, ...]:
-    texts = (text for p in word_reader.iter_paragraphs(document.body) for text in p.struck)
-    quotes = unread.quote_all(map(source.sanitize_text, texts))
-    remark = f"Filen har överstruken text: {quotes}. Kontrollera om den ska vara med."
-    return (remark,) if quotes else ()
 
 
 def _convert_blocks(blocks: Iterable[word_reader.Block]) -> Iterator[source.SourceParagraph | source.SourceTable]:

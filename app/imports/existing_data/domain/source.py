@@ -10,6 +10,7 @@ from enum import StrEnum
 
 from app.kernel.text.cleaning import clean_text, fold_for_search
 from app.kernel.text.sensitive import MASKED, personal_number_spans
+from app.kernel.text.unread import quote_all
 
 Stored = str | int | float | bool | date | datetime | time | None
 SECRECY = re.compile(
@@ -188,6 +189,13 @@ def sanitize_text(text: str) -> str:
         if label_match or not _TELEPHONE_PATTERN.fullmatch(text, start, end):
             text = f"{text[:start]}{MASKED}{text[end:]}"
     return text
+
+
+def describe_struck_text(passages: Iterable[str]) -> tuple[str, ...]:
+    """Return the remark on a file's struck text, if it has any."""
+    quotes = quote_all(map(sanitize_text, passages))
+    remark = f"Filen har överstruken text: {quotes}. Kontrollera om den ska vara med."
+    return (remark,) if quotes else ()
 
 
 def build_table(rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False) -> SourceTable:

@@ -67,6 +67,9 @@ def read_next_file() -> bool:
             text = page_text.FileText([], [], format_error(error))
     pages = ((page.label, page.text) for page in text.pages)
     indexed = prepare_text(pages, "" if claim.is_skipped else claim.filename)
+    # Struck text can still be read, so erasure and the checks of secrecy need it. With no words, no search finds it.
+    struck = prepare_text((page.label, page.with_struck) for page in text.pages)
+    indexed.passages += [passage | {"words": ""} for passage in struck.passages]
     batches = indexed.split() if engines.sqlite_path(db.engine()) else [indexed]
     with suppress(_SupersededError):
         for batch in batches:

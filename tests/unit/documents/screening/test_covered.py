@@ -75,6 +75,27 @@ def picture(canvas):
     canvas.drawImage(ImageReader(Image.linear_gradient("L").point(lambda value: 128 + value // 2)), *BOX)
 
 
+def transparent(alpha):
+    def draw(canvas):
+        canvas.drawString(140, 700, "Deltagare ")
+        canvas.setFillAlpha(alpha)
+        canvas.drawString(200, 700, NAME)
+
+    return draw
+
+
+def name_only(mode=None, *, x=200, clip=None):
+    def draw(canvas):
+        canvas.drawString(140, 700, "Deltagare ")
+        if clip:
+            path = canvas.beginPath()
+            path.rect(*clip)
+            canvas.clipPath(path, stroke=0)
+        canvas.drawString(x, 700, NAME, mode=mode)
+
+    return draw
+
+
 def label(canvas):
     canvas.setFillColor("white")
     canvas.setFontSize(9)
@@ -105,6 +126,18 @@ PAGES = {
     "yellow highlight": ([text(), box("yellow", 0.5)], LEGIBLE),
     "watermark": ([text("#f0f0f0")], LEGIBLE),
     "crossed by a signature": ([text(), stroke(1.2, rise=6)], LEGIBLE),
+    "transparent": ([transparent(0)], COVERED),
+    "faint": ([transparent(0.2)], LEGIBLE),
+    "invisible": ([name_only(3)], COVERED),
+    "invisible on a band": ([box("yellow"), name_only(3)], COVERED),
+    "only a clipping path": ([name_only(7)], COVERED),
+    "outlined": ([name_only(1)], LEGIBLE),
+    "beyond the edge": ([name_only(x=620)], COVERED),
+    "clipped away": ([name_only(clip=(0, 0, 500, 600))], COVERED),
+    "cut off by its cell": ([name_only(clip=(198, 690, 20, 30))], LEGIBLE),
+    "below a cell that is too low": ([name_only(clip=(198, 715, 90, 14))], LEGIBLE),
+    "text layer of a small picture": ([picture, name_only(3)], LEGIBLE),
+    "text layer of visible text": ([text(), name_only(3)], LEGIBLE),
     # A scan's text comes from the worker's own reading of the picture.
     "scan": ([scan(text()), text(mode=3)], (False, True, [])),
     "scan over its text": ([text(), scan(text())], (False, True, [])),
@@ -130,6 +163,26 @@ def test_a_box_that_is_an_annotation_on_a_cropped_page(rotation):
         page.Annots, page.Rotate, page.CropBox = [pdf.make_indirect(square)], rotation, [50, 90, 500, 800]
         pdf.save(stream)
     assert examine(stream.getvalue(), PDF) == COVERED
+
+
+def crop(content, *boxes, key="/CropBox"):
+    """Return the first page once for each box."""
+    stream = BytesIO()
+    with pikepdf.open(BytesIO(content)) as source, pikepdf.new() as pdf:
+        for bounds in boxes:
+            pdf.pages.append(source.pages[0])
+            pdf.pages[-1][key] = bounds
+        pdf.save(stream)
+    return stream.getvalue()
+
+
+@pytest.mark.parametrize("key", ["/CropBox", "/MediaBox"])
+def test_cropped_words_are_hidden_unless_another_page_shows_them(key):
+    left, right = [0, 0, 198, 842], [198, 0, 595, 842]
+
+    assert examine(crop(make_pdf(text()), left, key=key), PDF) == COVERED
+    assert read_pdf("protokoll.pdf", crop(make_pdf(text()), left, key=key)).text == "Deltagare"
+    assert examine(crop(make_pdf(text()), left, right, key=key), PDF) == LEGIBLE
 
 
 def test_a_mark_stands_for_the_covered_words():
