@@ -245,7 +245,7 @@ def get_suffix(media_type: str) -> str:
 
 def has_macros(content: bytes) -> bool:
     try:
-        return _sniff(content) == "macros"
+        return sniff(content) == "macros"
     except _ZIP_ERRORS:
         return False
 
@@ -261,7 +261,7 @@ def validate_upload(filename: str, content: bytes) -> str:
     check_size(name, content)
     kind = _get_file_kind(name)
     try:
-        detected = _sniff(content)
+        detected = sniff(content)
     except _ZIP_ERRORS:
         raise _upload_error("unreadable", name, said=kind.words) from None
     if detected == "macros":
@@ -327,7 +327,7 @@ def _get_file_kind(name: str) -> FileKind:
 
 
 @reusable
-def _sniff(content: bytes) -> str:
+def sniff(content: bytes) -> str:
     """Detect the media type from the content. May also return "macros", "locked", "ole" or "" (unknown)."""
     for magic, media_type in _MAGIC:
         if content.startswith(magic):

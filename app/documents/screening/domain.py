@@ -10,9 +10,10 @@ from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
 PICTURE_ROW = (SensitiveKind.UNREAD, "", "bild")  # the result for every picture
 COVERED_TEXT = "övertäckt text"  # stored in scans, and part of the keys of approvals
+UNAPPLIED_REDACTION = "maskning som inte är verkställd"  # likewise
 _HOW_TO_REDACT = (
-    "Texten finns kvar i filen och kan kopieras. Radera orden i en kopia av originalet, "
-    "eller skriv ut de maskade sidorna och skanna dem."
+    "Texten finns kvar i filen och kan kopieras, också om den är osynlig eller bortskuren. "
+    "Radera orden i en kopia av originalet, eller skriv ut de maskade sidorna och skanna dem."
 )
 
 ScanRows = Sequence[Sequence[str]]  # [what, place in the file, text]
@@ -74,7 +75,7 @@ class FileFinding(SensitiveFinding):
 
     @property
     def is_covered_text(self) -> bool:
-        return self.what is SensitiveKind.HIDDEN and self.text == COVERED_TEXT
+        return self.what is SensitiveKind.HIDDEN and self.text in {COVERED_TEXT, UNAPPLIED_REDACTION}
 
     @property
     def advice(self) -> str:

@@ -129,15 +129,15 @@ def _drop_outdated_result(file: StoredFile) -> StoredFile:
 
 
 @cache_per_app(maxsize=256)
-def _needs_conversion(sha256: str) -> bool:
-    from app.documents.pdf.overlays import may_cover_text  # noqa: PLC0415 -- as in scan_content
+def _needs_conversion(sha256: str, media_type: str) -> bool:
+    from app.documents.screening.queries.scanners import needs_conversion  # noqa: PLC0415 -- as in scan_content
 
-    return may_cover_text(get_storage().get(sha256))
+    return not domain.is_picture(media_type) and needs_conversion(get_storage().get(sha256), media_type)
 
 
 def _try_scan(file: StoredFile, *, may_convert: bool) -> ScanRows | None:
     try:
-        if not may_convert and not domain.is_picture(file.media_type) and _needs_conversion(file.sha256):
+        if not may_convert and _needs_conversion(file.sha256, file.media_type):
             return None
         return _read_and_scan_once(file.sha256, file.media_type).rows
     except StorageUnavailableError:
@@ -189,9 +189,7 @@ def find_file_with_unsearchable_numbers(session: Session) -> FileVersion | None:
     """Return the newest file whose scan is outdated, or else the newest unscanned attachment of an e-mail."""
     is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
     is_unscanned_attachment = FileVersion.document.has(Document.kind == EMAIL_ATTACHMENT_KIND) & ~is_scanned
-    has_outdated_scan = FileVersion.sha256.in_(
-        select(FileScan.sha256).where(is_outdated() | FileScan.is_stale.is_(True))
-    )
+    has_outdated_scan = FileVersion.sha256.in_(select(FileScan.sha256).where(is_outdated()))
     statement = select(FileVersion).where(has_outdated_scan | is_unscanned_attachment)
     return session.scalar(statement.order_by(has_outdated_scan.desc(), FileVersion.id.desc()).limit(1))
 

@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.documents.files.domain import CURRENT_FORMATS, KINDS_BY_EXTENSION, clean_filename, get_extension
 from app.documents.screening import domain
 from app.documents.screening.domain import MessageScreening, ScanRows
 from app.documents.screening.models import FileScan
@@ -17,9 +16,6 @@ from app.documents.screening.queries import scan_content
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.kernel.text import emails
-
-# The keys of ``CURRENT_FORMATS`` are the old formats (.doc, .xls, .ppt), which must be converted to be read.
-_OLD_EXTENSIONS = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_type in CURRENT_FORMATS}
 
 
 def screen_messages(session: Session, sizes: Mapping[str, int]) -> dict[str, MessageScreening]:
@@ -43,18 +39,7 @@ def _try_scan(sha256: str) -> ScanRows | None:
 
 @cache_per_app(maxsize=256)  # a GET cannot store the result in the database
 def _scan_unless_slow(sha256: str) -> ScanRows | None:
+    from app.documents.screening.queries.scanners import needs_conversion  # noqa: PLC0415 -- the parsers are large
+
     content = get_storage().get(sha256)
-    return None if _needs_conversion(content) else scan_content(content, emails.EML).rows
-
-
-def _needs_conversion(content: bytes) -> bool:
-    from app.documents.pdf.overlays import may_cover_text  # noqa: PLC0415 -- the parsers are large
-
-    try:
-        attachments = emails.read_message(content).files
-    except emails.UnreadableMessage:
-        return False
-    return any(
-        get_extension(clean_filename(file.filename)) in _OLD_EXTENSIONS or may_cover_text(file.content)
-        for file in attachments
-    )
+    return None if needs_conversion(content, emails.EML) else scan_content(content, emails.EML).rows

@@ -29,9 +29,9 @@ def compute_key_id() -> str:
 
 
 def is_outdated() -> ColumnElement[bool]:
-    """Build the condition that a scan found personnummer, but has no hashes made with the current key."""
+    """Build the condition that a scan is stale, or found personnummer but has no hashes made with the current key."""
     has_numbers = cast(FileScan.finds, Text).contains(SensitiveKind.PERSONAL_NUMBER.value)
-    return FileScan.key_id.is_distinct_from(compute_key_id()) & has_numbers
+    return FileScan.is_stale.is_(True) | (FileScan.key_id.is_distinct_from(compute_key_id()) & has_numbers)
 
 
 def awaits_scan(sha256: SQLColumnExpression[str]) -> ColumnElement[bool]:

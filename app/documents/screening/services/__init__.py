@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from sqlalchemy.orm import Session
 
 from app.documents.screening import queries
-from app.documents.screening.domain import FileFinding, ScanRows, Unscreened
+from app.documents.screening.domain import FileFinding, ScanRows, Unscreened, to_file_finding
 from app.documents.screening.models import FileScan, FindingApproval
 from app.documents.screening.queries.numbers import compute_key_id
 from app.kernel.core import clock
@@ -65,10 +65,11 @@ def _save_missing_scans(session: Session, sha256s: set[str]) -> None:
 
 
 def save_scan(session: Session, sha256: str, rows: ScanRows, numbers: Sequence[Sequence[str]] = ()) -> None:
-    """Save a scan. What an earlier one found stays, since an erasure finds the approvals through it."""
+    """Save a scan. An earlier finding stays if it was approved, since an erasure finds the approvals through it."""
     scan = session.get(FileScan, sha256) or FileScan(sha256=sha256, finds=[])
+    approved = [row for row in scan.finds if queries.list_approval_ids(session, [to_file_finding(sha256, "", *row)])]
     scan.looked_at = clock.now()
-    scan.finds = [list(row) for row in dict.fromkeys(map(tuple, [*scan.finds, *rows]))]
+    scan.finds = [list(row) for row in dict.fromkeys(map(tuple, [*approved, *rows]))]
     scan.numbers = [list(number) for number in numbers]
     scan.key_id = compute_key_id()
     scan.is_stale = False

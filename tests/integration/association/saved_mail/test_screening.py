@@ -24,6 +24,7 @@ from tests.factories.inbox import create_inbox_message
 from tests.support import tampering
 from tests.support.emails import build_eml
 from tests.support.races import overtaken
+from tests.unit.documents.screening.test_whole_file import build_logotype_message
 
 NUMBER, PROVISION = "640823-3234", "21 kap. 1 § OSL"
 NESTED = build_eml(forwarded=build_eml(files={"lista.txt": NUMBER.encode(), "arkiv.zip": b"PK\x03\x04"}))
@@ -209,3 +210,14 @@ def test_no_scan_is_kept_of_a_message_that_is_erased_as_the_worker_picks_it(db_s
         assert inbox_screening.screen_next_message()
 
     assert db_session.scalars(select(FileScan)).all() == []
+
+
+def test_a_waiting_message_with_a_stale_scan_is_screened_again(db_session):
+    message = create_inbox_message(db_session, build_logotype_message())
+    scan = FileScan(sha256=message.sha256, looked_at=clock.now(), finds=[["unread", "bilaga 1", "bild"]], is_stale=True)
+    db_session.add(scan)
+
+    run_worker(db_session)
+
+    db_session.refresh(scan)
+    assert (scan.finds, scan.is_stale) == ([], False)

@@ -8,10 +8,13 @@ from docx.oxml.ns import nsdecls
 
 from app.documents.screening.models import FileScan
 from app.documents.screening.queries import list_file_findings
+from app.documents.screening.services import approve_findings
 from app.documents.screening.services.scanning import scan_next_file
 from app.meetings.agenda.services import agenda, annexes
+from app.site.search.queries.files import map_indexed_texts
 from tests.factories import meetings
 from tests.integration.site.search.test_files import run_worker, search
+from tests.unit.documents.pdf.test_characters import build, paragraph
 from tests.unit.documents.screening.test_covered import NAME, box, make_pdf, text
 from tests.unit.documents.screening.test_files import make_docx
 
@@ -84,3 +87,29 @@ def test_a_badly_masked_copy_is_released_only_after_its_own_warning(office, outb
     warning = answer(form)
     assert (warning.status_code, len(outbox())) == (422, 0)
     assert answer(warning.form()).status_code == 303
+
+
+def test_an_earlier_finding_that_no_longer_holds_stays_only_if_it_was_approved(db_session, director, attach):
+    file = attach("rapport.pdf", make_pdf(text()))
+    approved, unapproved = ["unread", "bilaga 1", "bild"], ["unread", "bilaga 2", "bild"]
+    scan = FileScan(sha256=file.sha256, looked_at=file.created_at, finds=[approved, unapproved])
+    db_session.add(scan)
+    findings = list_file_findings(db_session, {file.sha256: "Bilagan"})
+    approve_findings(db_session, actor=director, findings=findings[:1], reason="En logotyp")
+    scan.is_stale = True
+    db_session.commit()
+
+    assert scan_next_file()
+
+    db_session.refresh(scan)
+    assert scan.finds == [approved]
+
+
+def test_struck_words_are_not_searched_but_are_kept_for_erasure_and_the_checks_of_secrecy(db_session, office, attach):
+    file = attach("rapport.pdf", build(paragraph(f"Växthuset har 28<super>2</super> platser <strike>{NAME}</strike>")))
+
+    run_worker(db_session)
+
+    assert [passage for _, _, passage in search(office, "växthuset 28")] == ["Växthuset har 28² platser"]
+    assert search(office, "282") == search(office, "sagolund") == []
+    assert map_indexed_texts(db_session, [file.sha256])[file.sha256].endswith(f"platser {NAME}")
