@@ -262,7 +262,7 @@ def _scan_parts(content: bytes) -> Iterator[Found]:
                 continue
             root = parse_untrusted_xml(archive.read(part))
             if _PROPERTY_PARTS.fullmatch(part.filename):
-                yield from _scan_properties(root.itertext())
+                yield from _scan_properties(element.text or "" for element in root.iter("*"))
             elif _PIVOT_PARTS.fullmatch(part.filename):
                 for element in root.iterfind(".//*[@v]"):
                     yield from _scan_text(element.get("v", ""), "data bakom en pivottabell")
