@@ -54,7 +54,7 @@ def map_stored_words(session: Session, checksums: Collection[str]) -> dict[str, 
 def read_text(content: bytes, media_type: str) -> str:
     from app.documents.file_text.queries import extract_text  # noqa: PLC0415 -- the parsers are large
 
-    return "\n".join(page.text for page in extract_text(content, media_type).pages)
+    return "\n".join(page.with_struck or page.text for page in extract_text(content, media_type).pages)
 
 
 def read_stored_text(sha256: str, media_type: str) -> str | None:

@@ -10,6 +10,7 @@ from app.documents.screening.models import FileScan
 from app.documents.screening.queries import list_file_findings
 from app.documents.screening.services import approve_findings
 from app.documents.screening.services.scanning import scan_next_file
+from app.documents.secret_text.queries.files import read_text
 from app.meetings.agenda.services import agenda, annexes
 from app.site.search.queries.files import map_indexed_texts
 from tests.factories import meetings
@@ -113,3 +114,9 @@ def test_struck_words_are_not_searched_but_are_kept_for_erasure_and_the_checks_o
     assert [passage for _, _, passage in search(office, "växthuset 28")] == ["Växthuset har 28² platser"]
     assert search(office, "282") == search(office, "sagolund") == []
     assert map_indexed_texts(db_session, [file.sha256])[file.sha256].endswith(f"platser {NAME}")
+
+
+def test_struck_words_are_compared_before_the_search_has_read_the_file():
+    content = build(paragraph(f"Växthuset har platser <strike>{NAME}</strike>"))
+
+    assert read_text(content, "application/pdf").endswith(NAME)
