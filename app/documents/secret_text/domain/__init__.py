@@ -72,7 +72,7 @@ class Index:
         self.passages = tuple(dict.fromkeys(passages))
         self.fingerprint = hash(self.passages)
         self._sentences: dict[str, list[Passage]] = {}  # by their text
-        self._literals: dict[str, list[Passage]] = {}  # by their longest word
+        self._literals: dict[str, list[tuple[str, Passage]]] = {}  # each wording, by its longest word
         self._runs: dict[tuple[str, ...], list[str]] = {}  # the sentences that have each run of words
         for passage in self.passages:
             for text in dict.fromkeys([passage.text, _drop_personal_numbers(passage.text)]):
@@ -80,7 +80,7 @@ class Index:
                     self._sentences.setdefault(text, []).append(passage)
                 elif text.strip():
                     longest_word = max(text.casefold().split(), key=len)
-                    self._literals.setdefault(longest_word, []).append(passage._replace(text=text))
+                    self._literals.setdefault(longest_word, []).append((text, passage))
         for sentence in self._sentences:
             for run in _list_runs(sentence) + _list_shortened_runs(sentence):
                 self._runs.setdefault(run, []).append(sentence)
@@ -121,13 +121,14 @@ class Index:
 
     def _search_literals(self, text: str) -> Iterator[Match]:
         folded = text.casefold()
-        for word, passages in self._literals.items():
+        for word, wordings in self._literals.items():
             if word not in folded:  # a cheap test before the regular expressions
                 continue
-            for passage in passages:
-                for hit in compile_names([passage.text]).finditer(text):
-                    has_context = _has_context(passage, text, *hit.span())
-                    if has_context or not _is_ordinary_use(passage, hit[0]):
+            for wording, passage in wordings:
+                sought = passage._replace(text=wording)
+                for hit in compile_names([wording]).finditer(text):
+                    has_context = _has_context(sought, text, *hit.span())
+                    if has_context or not _is_ordinary_use(sought, hit[0]):
                         yield Match(passage, *hit.span(), hit[0], has_context)
 
 

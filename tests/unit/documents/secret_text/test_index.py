@@ -100,7 +100,9 @@ def test_a_blank_name_matches_nothing():
     ],
 )
 def test_a_copy_is_found_when_the_personal_number_has_been_removed(kind, secret, copy, number):
-    assert [match.text for match in Index([Passage(kind, secret.format(number))]).search(f"Obs! {copy}.")] == [copy]
+    passage = Passage(kind, secret.format(number))
+
+    assert [(match.text, match.passage) for match in Index([passage]).search(f"Obs! {copy}.")] == [(copy, passage)]
 
 
 def test_a_masked_number_is_not_a_confidential_word():
