@@ -13,6 +13,7 @@ from app.kernel.core.state_machine import StateMachine, Transition
 
 SEE_ALL = permission("reports.see_all", is_office, is_board, is_auditor)
 WRITE_REPORT = permission("reports.write", is_office, (has_applicant_role, is_on_owner_side))
+READ_EARLIER_VERSIONS = permission("reports.read_earlier_versions", is_office, is_auditor, is_on_owner_side)
 FOLLOW_REPORTS = permission("reports.follow", is_preparatory_member)
 HANDLE_REPORTS = permission("reports.handle", is_office)
 

@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import may_email
+from app.association.register.domain import READ_REGISTER
 from app.association.register.models import Record, RecordFile
 from app.funding.agreements.domain import ReportDay
 from app.funding.agreements.models import AgreementReport
@@ -29,6 +30,7 @@ from app.funding.reports.domain.results import ParticipantResults, compute_parti
 from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db, memo, secrecy
 from app.kernel.database.prepared import Statement, execute, prepared
@@ -346,6 +348,21 @@ def _select_to_review() -> Statement:
         .order_by(ProgressReport.id)
         .where(ProgressReport.state == ReportState.SENT)
     )
+
+
+def list_readable_versions(session: Session, actor: Actor, schedule: Schedule, number: int) -> list[ReportVersion]:
+    """List the sent versions of a report that one of its readers may see, oldest first (rule O3).
+
+    A correction may have removed text, so the board and the groups get only the latest, and none of a secret report.
+    """
+    initiative = schedule.initiative
+    versions = schedule.rows[number].versions if number in schedule.rows else []
+    is_secret = not actor.may(READ_REGISTER) and is_confidential(session, initiative, versions)
+    if is_secret and not actor.may(domain.WRITE_REPORT, load_writer_access(session, initiative)):
+        return []
+    if len(versions) > 1 and not actor.may(domain.READ_EARLIER_VERSIONS, initiatives.load_access(session, initiative)):
+        return versions[-1:]
+    return versions
 
 
 def is_confidential(session: Session, initiative: Initiative, versions: Sequence[ReportVersion]) -> bool:

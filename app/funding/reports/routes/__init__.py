@@ -8,7 +8,6 @@ from typing import Any
 from flask import Blueprint, make_response, request
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import READ_REGISTER
 from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE
@@ -22,7 +21,6 @@ from app.funding.reports.forms import (
     build_report_form,
     build_statement_form,
 )
-from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.acceptance import Review, find_overtaken_year, load_review
 from app.funding.reports.queries.sheets import build_sheet
@@ -75,15 +73,6 @@ def _run_report_service(
     return form.run_service(service, actor=require_actor(), initiative=schedule.initiative, number=number, **kwargs)
 
 
-def _list_readable_versions(schedule: Schedule, number: int) -> list[ReportVersion]:
-    """List a report's sent versions; secret ones only for owner and register (rule O3)."""
-    versions = schedule.rows[number].versions if number in schedule.rows else []
-    can_read_secret = require_actor().may(READ_REGISTER) or _can_write(schedule)
-    return (
-        versions if can_read_secret or not queries.is_confidential(db.session(), schedule.initiative, versions) else []
-    )
-
-
 @pages.get("")
 @requires(READ_INITIATIVE)
 def report(initiative_id: int, number: int) -> ViewResponse:
@@ -109,7 +98,8 @@ def _render_report_page(
     costs: StatementForm | None = None,
 ) -> ViewResponse:
     session, period, row = db.session(), schedule.period(number), schedule.rows.get(number)
-    versions, can_write = _list_readable_versions(schedule, number), _can_write(schedule)
+    versions = queries.list_readable_versions(session, require_actor(), schedule, number)
+    can_write = _can_write(schedule)
     form.version.data = _get_row_version(schedule, number)
     form.require_reason("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
     review = _find_review(schedule, number)
@@ -295,8 +285,7 @@ def extend(initiative_id: int, number: int) -> ViewResponse:
 @requires(READ_INITIATIVE)
 def word(initiative_id: int, number: int, serial: int) -> ViewResponse:
     """Download one sent version of a report, as it was registered."""
-    files = {
-        version.number: version.file_version
-        for version in _list_readable_versions(_get_schedule_or_404(initiative_id), number)
-    }
+    schedule = _get_schedule_or_404(initiative_id)
+    versions = queries.list_readable_versions(db.session(), require_actor(), schedule, number)
+    files = {version.number: version.file_version for version in versions}
     return web.download_stored(db.or_404(files.get(serial)))

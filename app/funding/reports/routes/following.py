@@ -41,12 +41,10 @@ def _load_followed() -> list[queries.Schedule]:
 
 
 def _map_approved(schedule: queries.Schedule) -> dict[int, ReportVersion]:
-    """Return each report's last accepted version. A confidential report is hidden, as from the board (rule O3)."""
+    """Return each report's last accepted version, if the user may read it: a member may not once it is corrected."""
     approved = {}
-    for number, row in sorted(schedule.rows.items()):
-        if queries.is_confidential(db.session(), schedule.initiative, row.versions):
-            continue
-        for version in row.versions:
+    for number in sorted(schedule.rows):
+        for version in queries.list_readable_versions(db.session(), require_actor(), schedule, number):
             if version.accepted_at and not version.file_version.is_erased:
                 approved[number] = version
     return approved

@@ -167,4 +167,5 @@ def _list_accepted_reports(schedule: report_queries.Schedule) -> Sequence[initia
     return [
         initiatives.AcceptedReport(schedule.period(number).starts_on, schedule.period(number).ends_on, version.answers)
         for number, version in schedule.accepted.items()
+        if version is schedule.sent[number]  # a correction may have removed text, and the board reads the draft
     ]
