@@ -144,12 +144,12 @@ def is_shown(ground: secrecy.GroundColumns) -> ColumnElement[bool]:
     )
 
 
-def is_own_mask(ground: secrecy.GroundColumns) -> ColumnElement[bool]:
+def is_own_mask(ground: secrecy.GroundColumns, *conditions: ColumnElement[bool]) -> ColumnElement[bool]:
     """Build the SQL condition that the mark is a mask in the minutes of the query's §, which is a decision itself."""
     masked = MinutesVersion.__table__.alias("masked_minutes")
     return (
         exists()
-        .where(ground.table == Masking.__tablename__, Masking.id == ground.row_id)
+        .where(ground.table == Masking.__tablename__, Masking.id == ground.row_id, *conditions)
         .where(masked.c.id == Masking.minutes_version_id, masked.c.meeting_id == Paragraph.meeting_id)
         .correlate_except(Masking, masked)
     )
@@ -164,6 +164,7 @@ _PLACE = (
     .scalar_subquery()
 )
 """The index of the query's § in the frozen minutes."""
+_PUBLISHED_PATH = "paragrafer." + PublishedParagraph.position.cast(Text)
 _IS_WHOLLY_MASKED = PublishedParagraph.heading.startswith("[maskat: ") & (
     PublishedParagraph.text == PublishedParagraph.heading + "\n" + PublishedParagraph.heading
 )
@@ -190,7 +191,8 @@ secrecy.link(
     PublishedParagraph.published_version_id == PublishedVersion.id,
     PublishedParagraph.position == _PLACE,
     ~_IS_WHOLLY_MASKED,
-    unless=lambda ground: is_shown(ground) | is_own_mask(ground),
+    # Only a mask of this whole § counts. Whether a version shows masked words takes a comparison of the texts.
+    unless=lambda ground: is_shown(ground) | is_own_mask(ground, Masking.path != _PUBLISHED_PATH),
 )
 # A mark on the meeting's own case, or on the record of the minutes there, concerns every §.
 _OF_MEETING = (

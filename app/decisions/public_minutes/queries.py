@@ -450,21 +450,22 @@ def iter_copies(session: Session, snapshot: Data, grounds: Sequence[ParagraphGro
             yield Copy(passage, whole_text, secret_text.describe_source(session, source), kind, proposed)
 
 
-def list_chosen_masks(session: Session) -> Sequence[Any]:
-    """List the masks in force whose words a person has chosen, each with its meeting and the frozen minutes."""
-    return db.fetch_rows(session, _select_chosen_masks()).all()
+def list_masks(session: Session, *, for_secrecy: bool) -> Sequence[Any]:
+    """List masks in force with their frozen minutes: those whose words a person chose, or all of words for secrecy."""
+    return db.fetch_rows(session, _select_masks(for_secrecy)).all()
 
 
 @prepared
-def _select_chosen_masks() -> Statement:
+def _select_masks(for_secrecy: bool, /) -> Statement:  # noqa: FBT001 -- its shape
     latest = select(func.max(Masking.id)).group_by(Masking.minutes_version_id, Masking.key).correlate(None)
     is_chosen = Masking.key.startswith("hand:") | Masking.key.startswith(attendees.KEY_PREFIX)
+    is_secrecy = (Masking.kind == Kind.CONFIDENTIALITY) & (Masking.starts_at < Masking.ends_at)
     return (
         select(Masking.id, Masking.path, Masking.starts_at, Masking.ends_at, Masking.provision)
         .add_columns(MinutesVersion.meeting_id, FileVersion.data)
         .join(MinutesVersion, MinutesVersion.id == Masking.minutes_version_id)
         .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
-        .where(Masking.id.in_(latest), Masking.verdict == Verdict.MASK, is_chosen)
+        .where(Masking.id.in_(latest), Masking.verdict == Verdict.MASK, is_secrecy if for_secrecy else is_chosen)
         .order_by(Masking.id)
     )
 

@@ -289,7 +289,10 @@ def mask(day: date) -> ViewResponse:
     form = ManualMaskForm(prefix="hand-")
     form.offer(services.load_masking_review(db.session(), meeting.id).data)
     if form.run_on_submit(services.mask_by_hand, meeting_id=meeting.id):
-        return flash_and_redirect("Texten är maskad.", "disclosure.show", day=day)
+        message = "Texten är maskad."
+        if form.kind.data is Kind.CONFIDENTIALITY:
+            message += " Har den redan skickats med e-post visas mottagarna strax under Diarium › Arkiv › Sekretess."
+        return flash_and_redirect(message, "disclosure.show", day=day)
     return _render_publishing(meeting, hand=form)
 
 
@@ -341,6 +344,7 @@ def _render_publishing(
         hand=hand,
         hand_open=bool(hand.summary_errors),
         published=published,
+        is_withdrawn=any(_is_withdrawn_as_secret(latest) for latest in published[:1]),
         version_tag=domain.choose_version_tag,
         masking_tag=domain.choose_masking_tag,
         exports={latest.id: queries.find_public_pdf(session, latest) for latest in published[:1]},
@@ -352,9 +356,14 @@ def _render_publishing(
     return page, 422 if invalid_form else 200
 
 
+def _is_withdrawn_as_secret(version: PublishedVersion) -> bool:
+    """Say whether secrecy keeps a version off the web. A mark does so before the worker has noted it."""
+    return version.unpublish_reason == services.SECRET or bool(secrecy.list_grounds(db.session(), version))
+
+
 def _is_already_published(published: list[Any], treatment: services.MaskingReview) -> bool:
     """Say whether what would be published now is what the public reads already."""
-    is_live = published and published[0].unpublished_at is None and not secrecy.list_grounds(db.session(), published[0])
+    is_live = published and published[0].unpublished_at is None and not _is_withdrawn_as_secret(published[0])
     return bool(is_live) and published[0].sha256 == treatment.sha256
 
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.services.readers import COPIED_TO_WEB, Exposure, Rows
+from app.association.register.services.readers import COPIED_TO_WEB, Exposure, Rows, mark_set
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries
 from app.decisions.public_minutes.documents import (
@@ -143,10 +143,10 @@ def build_masking_review(
     return MaskingReview(version, snapshot, masking.reword_record_marks(findings, record_marks), decisions)
 
 
-def list_masked_passages(session: Session) -> list[Passage]:
+def list_masked_passages(session: Session, *, for_secrecy: bool = False) -> list[Passage]:
     """Read the masked words from the frozen minutes, since a mask only says where they stand."""
     passages = []
-    for mask in queries.list_chosen_masks(session):
+    for mask in queries.list_masks(session, for_secrecy=for_secrecy):
         corrections = _map_correction_sentences(session, mask.meeting_id) if "rattelser" in mask.path else {}
         text = domain.get_text(domain.build_public_snapshot(mask.data, signed=(), corrections=corrections), mask.path)
         passages.append(
@@ -289,6 +289,8 @@ def _store_decision(session: Session, actor: Actor, review: MaskingReview, decis
     sentence = _LOGGED[decision.verdict].format(what=domain.LOG_LABELS[decision.kind], where=place)
     details = {"kind": decision.kind, "provision": decision.provision, "reason": decision.reason}
     _record_audit(session, actor, review.version, decision.verdict, sentence, **details)
+    if decision.kind is Kind.CONFIDENTIALITY and decision.verdict is Verdict.MASK:
+        mark_set(session)  # a hook: its subscribers recheck what is public (rule O3)
 
 
 decided_in: QuestionHook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = QuestionHook()

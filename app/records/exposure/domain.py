@@ -29,6 +29,7 @@ class Finding:
     on_web: Period | None = None
     in_grant_list: Period | None = None
     message_ids: frozenset[int] = frozenset()
+    quotes: tuple[str, ...] = ()  # the words that were copied into e-mail; never stored
 
 
 def span(periods: Iterable[Period]) -> Period | None:

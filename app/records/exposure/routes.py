@@ -12,7 +12,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.records.exposure import domain, queries
-from app.records.exposure.services import checking
+from app.records.exposure.services import checking, copies
 
 pages = Blueprint("exposure", __name__, url_prefix="/diarium/sekretesskontroll")
 
@@ -28,6 +28,7 @@ def index() -> ViewResponse:
         "records/exposure/index.html",
         exposures=exposures,
         sendings=queries.map_sendings(session, exposures),
+        quotes=copies.map_quotes(session, exposures),
         meetings={meeting_id: agenda_queries.get_meeting(session, meeting_id) for meeting_id in meeting_ids},
     )
 

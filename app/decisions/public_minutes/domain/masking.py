@@ -1,12 +1,14 @@
 """Finding text that may need masking, and applying masking decisions (rule GDPR). Pure."""
 
 import copy
+import glob
 import hashlib
 import json
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from fnmatch import fnmatchcase
 from typing import Any
 
 from app.decisions.public_minutes import domain
@@ -435,6 +437,12 @@ def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
         for path, text in domain.iter_texts(later)
         if path in before or domain.get_path_part(path) != "rattelser"
     )
+
+
+def shows_between(published: str, before: str, after: str) -> bool:
+    """Say whether a published text, which may have masks, shows any of what stood between ``before`` and ``after``."""
+    pattern = "*".join(map(glob.escape, domain.MASK.split(published)[::2]))  # each mask becomes a wildcard
+    return bool(published) and not fnmatchcase(f"{before}\0{after}", pattern)  # only a wildcard matches the gap
 
 
 def snapshot_sha256(data: Mapping[str, Any]) -> str:

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.queries import MAY_ARRIVE
 from app.decisions.public_minutes import domain as minutes
+from app.decisions.public_minutes.domain.masking import shows_between
 from app.decisions.public_minutes.models import Masking, PublishedVersion, ShownParagraph
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import Passage, PassageKind
@@ -36,7 +37,22 @@ class PublishedCopy(NamedTuple):
 class SentCopy(NamedTuple):
     message_id: int
     sha256: str  # of the attachment; empty for the e-mail's own text
+    text: str
     source: Passage
+
+
+def _list_open_versions(session: Session, **filters: int) -> Sequence[PublishedVersion]:
+    versions = select(PublishedVersion).filter_by(**filters).where(~secrecy.is_secret(PublishedVersion.id))
+    return session.scalars(versions.order_by(PublishedVersion.id)).all()
+
+
+def iter_shown_masks(session: Session, passages: Sequence[Passage]) -> Iterator[tuple[PublishedVersion, PublishedCopy]]:
+    """Yield the versions of a mask's own minutes that show its words, or any part of them."""
+    for passage in passages:
+        mask = session.get_one(Masking, passage.row_id)
+        for version in _list_open_versions(session, minutes_version_id=mask.minutes_version_id):
+            if shows_between(minutes.get_text(version.data, mask.path), passage.before, passage.after):
+                yield version, PublishedCopy(mask.path, passage.text, passage)
 
 
 def map_published_copies(
@@ -48,9 +64,8 @@ def map_published_copies(
         return {}
     annex_ids = {passage.row_id for passage in passages if passage.table == Annex.__tablename__}
     annexes = session.scalars(select(Annex).where(Annex.id.in_(annex_ids))).all()
-    versions = select(PublishedVersion).where(~secrecy.is_secret(PublishedVersion.id)).order_by(PublishedVersion.id)
     by_version = {}
-    for version in session.scalars(versions).all():
+    for version in _list_open_versions(session):
         own_annexes = [annex for annex in annexes if annex.meeting_id == version.minutes_version.meeting_id]
         copies = list(_iter_annex_titles(version, own_annexes))
         for path, text in minutes.iter_texts(version.data):
@@ -75,7 +90,7 @@ def has_unreviewed_ground(session: Session, version: PublishedVersion, source: P
     """Return whether any of the passage's confidentiality marks lacks an approval to publish from this meeting.
 
     A ``ShownParagraph`` records that a person chose to publish a § in spite of one mark. A masked passage counts only
-    if it was masked in other minutes, since a mask in these takes effect when they are published again.
+    if it was masked in other minutes, since ``iter_shown_masks`` finds those that matter in these.
     """
     if source.kind is PassageKind.MASK:
         return session.get_one(Masking, source.row_id).minutes_version_id != version.minutes_version_id
@@ -94,16 +109,13 @@ def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[Se
     checksums = {sha256 for message in messages for sha256 in list_checksums(message.attachments)}
     files = map_stored_words(session, checksums)
 
-    @cache  # the recipients of a sending get the same paragraphs
-    def search(text: str) -> list[Passage]:
-        return [match.passage for match in check.list_matches(text)]
-
-    copies = []
+    search = cache(check.list_matches)  # the recipients of a sending get the same paragraphs
+    copies: list[SentCopy] = []
     for message in messages:
         # By the attachment's SHA-256, with "" for the message itself.
         parts: dict[str, object] = {"": [message.heading, *message.body.split("\n\n")]}
         parts |= {sha256: files[sha256].data for sha256 in list_checksums(message.attachments) if sha256 in files}
         for sha256, data in parts.items():
-            sources = dict.fromkeys(source for text in iter_strings(data) for source in search(text))
-            copies += [SentCopy(message.id, sha256, source) for source in sources]
+            matches = (match for text in iter_strings(data) for match in search(text))
+            copies += dict.fromkeys(SentCopy(message.id, sha256, match.text, match.passage) for match in matches)
     return copies

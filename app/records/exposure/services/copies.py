@@ -4,7 +4,8 @@ Text can be marked as confidential after it has been copied. Minutes with such a
 and e-mail are reported to the office, unless a person has approved the disclosure.
 
 A *passage* is a confidential sentence, a name or some masked words. Names are not sought, since they may occur by
-chance. Minutes are searched for the other two kinds, and e-mail for sentences and for what was found in minutes.
+chance. Minutes are searched for the other two kinds, and e-mail for sentences, for words masked for secrecy, and for
+what was found in minutes.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ from app.documents.secret_text.domain import PassageKind
 from app.documents.secret_text.queries.fields import iter_passages_of
 from app.kernel.database import memo, secrecy
 from app.kernel.mail.outbox import Clearance, OutboxMessage
+from app.kernel.text.sensitive import mask_personal_numbers
 from app.kernel.text.swedish import format_day, join_words
 from app.records.exposure.domain import Finding
 from app.records.exposure.queries import copies, list_exposures, reasons, web
@@ -32,8 +34,10 @@ from app.records.exposure.queries.copies import PublishedCopy, SentCopy
 
 if TYPE_CHECKING:
     from app.decisions.public_minutes.models import PublishedVersion
+    from app.records.exposure.models import Exposure
 
-_MINUTES_KEY_PREFIX = "copy:minutes_version:"
+_KEY_PREFIX = "copy:"
+_MINUTES_KEY_PREFIX = f"{_KEY_PREFIX}minutes_version:"
 
 
 def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
@@ -60,6 +64,9 @@ def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[Publi
             # The reviewer may have approved these very words when masking the minutes.
             if unapproved := [copy for copy in marked if not review.lets_stand(copy.path, copy.text)]:
                 unreviewed[version] = unapproved
+    # A mask for secrecy overrules any earlier decision to show the words.
+    for version, copy in copies.iter_shown_masks(session, publishing.list_masked_passages(session, for_secrecy=True)):
+        unreviewed.setdefault(version, []).append(copy)
     return unreviewed
 
 
@@ -74,14 +81,33 @@ def list_findings(
     session: Session, published: Mapping[PublishedVersion, Sequence[PublishedCopy]], today: date
 ) -> list[Finding]:
     """Return a finding for each of the ``published`` minutes, and for e-mailed copies that those do not cover."""
+    exposures = list_exposures(session)
+    # The office masks a § that it has been told about. That is the remedy, and not a second disclosure.
+    known_ids = {exposure.last_version_id for exposure in exposures if not exposure.key.startswith(_KEY_PREFIX)}
     findings = [
-        _build_minutes_finding(session, version, version_copies, today) for version, version_copies in published.items()
+        _build_minutes_finding(session, version, version_copies, today)
+        for version, version_copies in published.items()
+        if version.id not in known_ids or any(copy.source.kind is not PassageKind.MASK for copy in version_copies)
     ]
     reported_ids = {message_id for finding in findings for message_id in finding.message_ids}
-    for exposure in list_exposures(session):  # earlier findings cover their e-mails too
+    for exposure in exposures:  # earlier findings cover their e-mails too
         if exposure.key.startswith(_MINUTES_KEY_PREFIX):
             reported_ids.update(email.message_id for email in exposure.emails)
     return [*findings, *_iter_email_findings(session, reported_ids)]
+
+
+def map_quotes(session: Session, exposures: Sequence[Exposure]) -> dict[int, list[str]]:
+    """Map the exposures' ids to the words that matched. They are sought again, so that erasure leaves no copy."""
+    copied = [exposure for exposure in exposures if exposure.key.startswith(_KEY_PREFIX)]
+    if not copied:
+        return {}
+    published = {version.id: [copy.text for copy in found] for version, found in map_unreviewed_copies(session).items()}
+    sent = {finding.key: finding.quotes for finding in _iter_email_findings(session, reported_ids=())}
+    quotes = {}
+    for exposure in copied:
+        texts = published.get(exposure.last_version_id) or sent.get(exposure.key, ())
+        quotes[exposure.id] = [mask_personal_numbers(text) for text in dict.fromkeys(texts)]
+    return quotes
 
 
 def _build_minutes_finding(
@@ -104,33 +130,48 @@ def _build_minutes_finding(
 
 
 def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Iterator[Finding]:
-    """Yield one finding for each mark whose text was copied into e-mail without approval."""
+    """Yield one finding for each mark, or text masked for secrecy, that was e-mailed without approval."""
     passages = secret_text.load_check(session).index.passages
     sentences = [passage for passage in passages if passage.kind is PassageKind.SENTENCE and passage.is_unmistakable]
-    sent = copies.list_sent_copies(session, sentences)
+    masks = [mask for mask in publishing.list_masked_passages(session, for_secrecy=True) if mask in passages]
+    sent = copies.list_sent_copies(session, sentences + masks)
     message_ids = {copy.message_id for copy in sent}.difference(reported_ids)
     receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []
     receipt_by_id = {receipt.message_id: receipt for receipt in receipts}
-    confidential_files = secrecy.map_file_grounds(session, {copy.sha256 for copy in sent})
-    message_ids_by_ground: dict[secrecy.Ground, set[int]] = {}
+    file_grounds = secrecy.map_file_grounds(session, {copy.sha256 for copy in sent})
+    copies_by_mark: dict[tuple[str, int], list[SentCopy]] = {}
     for copy in sent:
         receipt = receipt_by_id.get(copy.message_id)
-        # A file that is confidential itself is reported by ``queries.findings``.
-        if receipt is None or copy.sha256 in confidential_files or _is_permitted(session, receipt, copy):
+        if receipt is None or _is_permitted(session, receipt, copy, file_grounds.get(copy.sha256, ())):
+            continue
+        if copy.source.kind is PassageKind.MASK:  # each occurrence has a mask of its own, and the first stands for all
+            first = next(mask for mask in masks if mask.text == copy.source.text)
+            copies_by_mark.setdefault((first.table, first.row_id), []).append(copy)
             continue
         marks = secret_text.list_marks(session, copy.source)  # a copy is reported once, under its first mark
-        # E-mail from before a meeting cannot be a copy of what that meeting's minutes later mask or keep secret.
+        # E-mail from before a meeting cannot be a copy of what that meeting later keeps behind closed doors.
         if marks and not reasons.is_before_ground(session, receipt, marks[0]):
-            message_ids_by_ground.setdefault(marks[0], set()).add(copy.message_id)
-    for ground, ids in message_ids_by_ground.items():
-        number = find_case_number(session, ground.table, ground.row_id)
-        reference = f"Text med sekretess ur ärende {number}" if number else "Text med sekretess"
-        yield Finding(f"copy:{ground.table}:{ground.row_id}", reference, message_ids=frozenset(ids))
+            copies_by_mark.setdefault((marks[0].table, marks[0].row_id), []).append(copy)
+    for (table, row_id), mark_copies in copies_by_mark.items():
+        number = find_case_number(session, table, row_id)
+        yield Finding(
+            key=f"{_KEY_PREFIX}{table}:{row_id}",
+            reference=f"Text med sekretess ur ärende {number}" if number else "Text med sekretess",
+            message_ids=frozenset(copy.message_id for copy in mark_copies),
+            quotes=tuple(copy.text for copy in mark_copies),
+        )
 
 
-def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy) -> bool:
-    """Return whether the e-mail was approved, is about the confidential matter itself, or is an automatic notice."""
-    if receipt.clearance is Clearance.APPROVED or secrecy.list_grounds_of(session, *receipt.subject):
+def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy, file_grounds: Sequence[secrecy.Ground]) -> bool:
+    """Return whether the e-mail was approved, is about the confidential matter itself, or is an automatic notice.
+
+    A confidential attachment is left to ``queries.findings`` and to the page that sets its mark. Neither tells of
+    masked words that a release after 1.0.0 has sent, so there the secrecy that follows from a mask does not count.
+    """
+    grounds = [*file_grounds, *secrecy.list_grounds_of(session, *receipt.subject)]
+    if copy.source.kind is PassageKind.MASK and receipt.sent_at and receipt.clearance:
+        grounds = [ground for ground in grounds if ground.table != copy.source.table]
+    if receipt.clearance is Clearance.APPROVED or grounds:
         return True
     if copy.sha256:  # the copy is in an attachment
         return bool(screening.list_copy_approvals(session, copy.sha256))
