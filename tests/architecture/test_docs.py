@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import tomllib
 from collections import defaultdict
+from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
 
@@ -19,6 +20,26 @@ KNOWN = re.compile(rf"\b({'|'.join(sorted(rules.known_ids(), key=len, reverse=Tr
 
 TEST = re.compile(r"def (test_\w+)")
 
+_RULE_ID = r"[A-Z]{1,5}\d*\b"
+_CITATION = re.compile(rf"\brules? (({_RULE_ID})(?:(?:[,/–-]| and |, )\s*{_RULE_ID})*)")
+_STATUTES = frozenset({"FL", "KL", "OSL", "TF"})
+
+
+def find_cited_ids(text: str) -> frozenset[str]:
+    """The ids that a text cites: "rule K7", "rules F13/K11, K14", "rules K18–K20"."""
+    rule_ids: set[str] = set()
+    for match in _CITATION.finditer(text):
+        for part in re.split(r",\s*|/| and ", match[1]):
+            rule_ids.update(_expand_range(part.strip()))
+    return frozenset(rule_ids - _STATUTES)
+
+
+def _expand_range(part: str) -> Iterable[str]:
+    id_range = re.fullmatch(r"([A-Z]+)(\d+)[–-]\1(\d+)", part)
+    if id_range is None:
+        return [part]
+    return [f"{id_range[1]}{number}" for number in range(int(id_range[2]), int(id_range[3]) + 1)]
+
 
 def texts(folder: Path) -> list[str]:
     """Return the text of the files of a folder, or of one module."""
@@ -32,7 +53,7 @@ def ids_named_in(folder: Path) -> frozenset[str]:
     """Return the known rule ids cited in the folder's comments, docstrings or test names."""
     rule_ids: frozenset[str] = frozenset()
     for text in texts(folder):
-        rule_ids |= rules.find_cited_ids(text) | set(KNOWN.findall(text))
+        rule_ids |= find_cited_ids(text) | set(KNOWN.findall(text))
         rule_ids |= {id_ for name in TEST.findall(text) for id_ in ids_in_name(name)}
     return rule_ids & rules.known_ids()
 
@@ -92,7 +113,7 @@ def proved() -> frozenset[str]:
 
 
 def test_no_file_names_a_rule_that_is_not_in_the_table():
-    named = frozenset().union(*(rules.find_cited_ids(text) for text in texts(shape.ROOT / "app")))
+    named = frozenset().union(*(find_cited_ids(text) for text in texts(shape.ROOT / "app")))
 
     assert named - rules.known_ids() == frozenset(), (
         "add these rules to app/kernel/core/rules.py, or correct the comments that cite them"
@@ -112,7 +133,7 @@ def test_no_file_names_a_rule_that_is_not_in_the_table():
     ],
 )
 def test_rule_ids_are_read_from_text(text, ids):
-    assert rules.find_cited_ids(text) == ids
+    assert find_cited_ids(text) == ids
 
 
 def test_rule_ids_are_read_from_names():

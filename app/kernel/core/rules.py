@@ -5,8 +5,6 @@ None of this is legal advice. Whatever the charter or the rules of procedure may
 setting with a default.
 """
 
-import re
-from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 from itertools import chain
@@ -703,25 +701,6 @@ _INTRODUCTION = (
     "koden följer den och i det prov som faller om den bryts. Tabellerna är ingen juridisk "
     "rådgivning. Vilken lydelse av varje lag som har lästs står i [förteckningen över lagrum](statutes.md)."
 )
-_RULE_ID = r"[A-Z]{1,5}\d*\b"
-_CITATION = re.compile(rf"\brules? (({_RULE_ID})(?:(?:[,/–-]| and |, )\s*{_RULE_ID})*)")
-_STATUTES = frozenset({"FL", "KL", "OSL", "TF"})
-
-
-def find_cited_ids(text: str) -> frozenset[str]:
-    """The ids that a text cites: "rule K7", "rules F13/K11, K14", "rules K18–K20"."""
-    rule_ids: set[str] = set()
-    for match in _CITATION.finditer(text):
-        for part in re.split(r",\s*|/| and ", match[1]):
-            rule_ids.update(_expand_range(part.strip()))
-    return frozenset(rule_ids - _STATUTES)
-
-
-def _expand_range(part: str) -> Iterable[str]:
-    id_range = re.fullmatch(r"([A-Z]+)(\d+)[–-]\1(\d+)", part)
-    if id_range is None:
-        return [part]
-    return [f"{id_range[1]}{number}" for number in range(int(id_range[2]), int(id_range[3]) + 1)]
 
 
 def known_ids() -> frozenset[str]:
