@@ -482,10 +482,10 @@ class EditForm(VersionForm):
             self.version.token = self._version_token(stored.hashes)
             return
         super().process(posted, obj, data, **kwargs)
-        for added in self.added_fields:
-            for field in self._fields_named(added.list_unknown(posted)):
-                merging.set_value(field, field.object_data)
         self._base_version, token = self.expected_version, str(posted.get(self.version.name, ""))
+        for added in self.added_fields:
+            for field in self._fields_named(added.list_unknown(posted, token)):
+                merging.set_value(field, field.object_data)
         if base := merging.deserialize(token.partition(" ")[2], stored.hashes):
             linked = [name for name, field in stored.fields.items() if self._is_linked(field)]
             submitted = merging.FormSnapshot(self)
@@ -527,6 +527,8 @@ class EditForm(VersionForm):
         return [field for _, field in walk_fields(self) if field.name in names]
 
     def _version_token(self, hashes: Hashes, version: int | None = None) -> str:
+        if self.added_fields:
+            hashes = hashes | {merging.KNOWN_FIELDS: ""}
         return f"{version or self._base_version} {merging.serialize(hashes)}"
 
     def _extend_conflict(self, conflict: EditConflict) -> None:

@@ -61,7 +61,7 @@ def _list_posted_round_ids() -> set[int]:
 def _is_old_part(round_id: int) -> bool:
     prefix = f"round{round_id}-"
     token = request.form.get(f"{prefix}version", "")
-    if f"{prefix}ore" in request.form or _had_field(token, f"{prefix}ore"):
+    if f"{prefix}ore" in request.form or merging.had_field(token, f"{prefix}ore"):
         return True
     if f"{prefix}stance" not in request.form:
         # A part with only plain texts is old, since today's form would read its missing amounts as erased.
@@ -70,19 +70,11 @@ def _is_old_part(round_id: int) -> bool:
         return not (_has_amounts_by_year(round_id) or has_formatting)
     # Today's page has a stance too, for an application that cannot be granted in part.
     stance = STANCE_BY_WORD.get(read_stance_word(request.form[f"{prefix}stance"]) or "")
-    return stance is Stance.GRANT_IN_PART or not _had_field(token, f"{prefix}stance")
+    return stance is Stance.GRANT_IN_PART or not merging.had_field(token, f"{prefix}stance")
 
 
 def _has_amounts_by_year(round_id: int) -> bool:
     return any(name.startswith((f"round{round_id}-ore_", f"round{round_id}-refers_back")) for name in request.form)
-
-
-def _had_field(token: str, name: str) -> bool:
-    """Return whether a version token comes from a page that had the field."""
-    # After its number, a token has "hash of the name:hash of the value" for each field, joined by full stops.
-    name_prefix = merging.serialize({name: ""})
-    _, _, pairs = token.partition(" ")
-    return any(pair.startswith(name_prefix) for pair in pairs.split("."))
 
 
 def _get_version_number(token: str) -> str:
@@ -116,7 +108,9 @@ class OldPositionForm(NumbersForm, EditForm):
     def from_position_page(cls, round_: Preparation) -> Self:
         """Read a post to the position's own address, whose fields had no prefix."""
         token = request.form.get(f"round{round_.id}-version") or request.form.get("version", "")
-        if _had_field(token, "place"):  # the meeting's token, which a script took from the page it was redirected to
+        if merging.had_field(
+            token, "place"
+        ):  # the meeting's token, which a script took from the page it was redirected to
             token = str(round_.version_id)
         return cls._read(round_, token, posted_prefix="")
 
@@ -140,7 +134,7 @@ class OldPositionForm(NumbersForm, EditForm):
         posted = MultiDict({new: request.form[old] for old, new in names.items() if old in request.form})
         if round_.position_ore:  # like the other fields, it stays if it is left out
             posted.setdefault(f"{prefix}ore", format_kronor(round_.position_ore, unit=False))
-        if _had_field(token, f"{posted_prefix}ore"):  # from an old page, whose hashes are of these fields
+        if merging.had_field(token, f"{posted_prefix}ore"):  # from an old page, whose hashes are of these fields
             posted[f"{prefix}version"] = _rename_fields(token, names)
         elif token:  # any hashes are of other fields, so only the number can be compared
             posted[f"{prefix}version"] = _get_version_number(token)
@@ -246,7 +240,7 @@ class OldMeetingForm(GroupMeetingForm):
         token = posted.get("version", "")
         if not token:
             raise DomainError("old_post.version_missing", name="mötet", field_name="version")
-        if not _had_field(token, "held_on"):  # today's hashes are of other fields
+        if not merging.had_field(token, "held_on"):  # today's hashes are of other fields
             posted["version"] = _get_version_number(token)
         form = cls.for_meeting(meeting, seats, formdata=posted)
         form.meeting = meeting

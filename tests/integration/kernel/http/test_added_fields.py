@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from app.kernel.http import merging
 from tests.factories import meetings as make
 
 EDIT = "/sammantraden/2017-02-24/andra"
@@ -41,3 +42,18 @@ def test_settings_are_cleared_only_by_a_release_that_had_them(office):
     second = post_without(office, SETTINGS, "known_fields papers_by_link")
 
     assert (first["papers_by_link"], first["move_percent"], second.get("papers_by_link")) == ("y", "17", None)
+
+
+@pytest.mark.parametrize(("page_had_the_box", "stays_remote"), [(True, False), (False, True)])
+def test_an_old_pages_token_shows_whether_it_had_the_box(db_session, world, office, page_had_the_box, stays_remote):
+    meeting = make.create_meeting(db_session, world, is_remote=True, digital_link="https://mote.example")
+    number, _, pairs = office.get(EDIT).form()["version"].partition(" ")
+    # 1.1.0 had the box but not ``known_fields``; 1.0.0 had neither.
+    unknown = ["known_fields"] if page_had_the_box else ["known_fields", "is_remote"]
+    prefixes = tuple(merging.serialize({name: ""}) for name in unknown)
+    old_pairs = ".".join(pair for pair in pairs.split(".") if not pair.startswith(prefixes))
+
+    post_without(office, EDIT, "known_fields is_remote", version=f"{number} {old_pairs}")
+
+    db_session.refresh(meeting)
+    assert meeting.is_remote is stays_remote
