@@ -68,3 +68,11 @@ def when_ready(server: Any) -> None:
     for app in list(application.apps.values())[:1] if _is_fleet else [application]:
         with warm_up.freeze_loaded_objects():
             first_views.render_pages(app)
+
+
+def on_exit(server: Any) -> None:
+    """Checkpoint SQLite once the workers have ended."""
+    from app.kernel.database import db  # noqa: PLC0415 -- as above
+
+    application = server.app.wsgi()
+    db.checkpoint_at_stop(*(application.apps.values() if _is_fleet else [application]))

@@ -20,7 +20,7 @@ from flask import Flask
 
 from app.fleet import loading
 from app.fleet.register import ClosedError, Tenant
-from app.kernel.database import bell, time_limits
+from app.kernel.database import bell, db, time_limits
 from app.kernel.health import conditions, heartbeat
 from app.kernel.http import warm_up
 from app.kernel.jobs import worker
@@ -249,6 +249,7 @@ class FleetWorker:
         for loop in self._loops:
             loop.mailer.stop()
         self._wait_for([loop.mail for loop in self._loops])
+        db.checkpoint_at_stop(*self.apps.values())
 
     def _listen(self) -> None:
         while not self.stop.wait(_LISTEN_INTERVAL):

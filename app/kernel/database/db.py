@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sqlite3
 import time
 import zlib
 from collections import namedtuple
@@ -23,11 +24,12 @@ from app.kernel.core import clock, read_ahead
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import time_limits
-from app.kernel.database.engines import BUSY_TIMEOUT_MS, make_engine, sqlite_path
+from app.kernel.database.engines import BUSY_TIMEOUT_MS, make_engine, missing_sqlite_path, sqlite_path
 from app.kernel.database.prepared import BoundStatement, Statement, execute, prepared
 
 R = TypeVar("R")
 _PAUSE_SECONDS = 0.15
+_WAIT_AT_STOP_MS = 2000  # for a reader such as a backup, which may go on for minutes
 _TRY_LOCK = sa.text("SELECT pg_try_advisory_xact_lock(CAST(:key AS bigint))")
 SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
@@ -132,6 +134,14 @@ def truncate_wal(*, wait_ms: int = BUSY_TIMEOUT_MS) -> bool:
         finally:
             cursor.execute(f"PRAGMA busy_timeout={BUSY_TIMEOUT_MS}")
             cursor.close()
+
+
+def checkpoint_at_stop(*apps: Flask) -> None:
+    """Move the latest saves into SQLite's own file. If that fails, they are still safe in its log."""
+    for app in apps:
+        with app.app_context(), suppress(sqlite3.Error):
+            if not missing_sqlite_path(engine()):  # its association may have left the fleet
+                truncate_wal(wait_ms=_WAIT_AT_STOP_MS)
 
 
 def compact_sqlite() -> None:

@@ -282,6 +282,7 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
     join_all((loop.thread for loop in loops), SHUTDOWN_GRACE)
     mailer.stop()
     join_all([mail.thread], SHUTDOWN_GRACE)
+    db.checkpoint_at_stop(app)
 
 
 class _Loop:
