@@ -12,7 +12,14 @@ from urllib.request import Request, urlopen
 
 REQUIREMENTS = Path(__file__).resolve().parents[1] / "requirements"
 # With OSV's name for the ecosystem. What runs in production comes first.
-LOCKS = {"base.txt": "PyPI", "editor.txt": "PyPI", "editor-bundle.txt": "npm", "s3.txt": "PyPI", "dev.txt": "PyPI"}
+LOCKS = {
+    "base.txt": "PyPI",
+    "editor.txt": "PyPI",
+    "editor-bundle.txt": "npm",
+    "s3.txt": "PyPI",
+    "build.txt": "PyPI",
+    "dev.txt": "PyPI",
+}
 OSV = "https://api.osv.dev/v1/querybatch"
 _PIN = re.compile(r"^([\w.@/-]+)(?:\[.*?\])?==([^\s;\\]+)", re.MULTILINE)
 
@@ -49,6 +56,7 @@ def main(url: str = OSV) -> int:
         advisories = fetch_advisories(list(pins), url)
     except (OSError, HTTPException, ValueError, LookupError, TypeError, AttributeError) as error:
         print(f"Nothing was checked: no usable answer from {url} ({error}).", file=sys.stderr)
+        print("A release now requires `make update`: see docs/development/dependencies.md.", file=sys.stderr)
         return 2
     for (ecosystem, name, version), ids in advisories.items():
         print(f"{name} {version} ({pins[ecosystem, name, version]})")

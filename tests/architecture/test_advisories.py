@@ -34,8 +34,10 @@ def test_exit_status_distinguishes_clean_vulnerable_and_unchecked(answer, status
     main.__globals__["urlopen"] = respond
 
     assert main("http://osv.invalid/") == status
-    assert {"flask", "psycopg-binary", "django-prose-editor", "pytest"} <= set(names)
-    assert ("GHSA-1" in capsys.readouterr().out) == (status == 1)
+    assert {"flask", "psycopg-binary", "django-prose-editor", "hatchling", "pytest"} <= set(names)
+    printed = capsys.readouterr()
+    assert ("GHSA-1" in printed.out) == (status == 1)
+    assert ("make update" in printed.err) == (status == 2)
 
 
 def test_an_advisory_on_a_package_inside_the_editor_is_reported(capsys):
