@@ -13,7 +13,9 @@ COPY . /source
 RUN python3 -m venv /opt/klubba \
     && /opt/klubba/bin/pip install --no-cache-dir --no-deps --require-hashes \
         -r /source/requirements/base.txt -r /source/requirements/s3.txt \
-    && /opt/klubba/bin/pip install --no-cache-dir --no-deps /source
+    && /opt/klubba/bin/pip install --no-cache-dir --no-deps --require-hashes --target /tools \
+        -r /source/requirements/build.txt -r /source/requirements/editor.txt \
+    && PYTHONPATH=/tools /opt/klubba/bin/pip install --no-cache-dir --no-deps --no-build-isolation /source
 
 FROM programs
 RUN useradd --system --uid 900 --home-dir /var/lib/klubba --create-home klubba

@@ -139,6 +139,7 @@ lock: dev  ## Lock requirements/*.in with hashes
 	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --override requirements/overrides.txt --constraint requirements/base.txt --constraint requirements/s3.txt requirements/dev.in -o requirements/dev.txt
 	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --no-deps requirements/editor.in -o requirements/editor.txt
 	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --constraint requirements/dev.txt requirements/installer.in -o requirements/installer.txt
+	$(BIN)/uv pip compile $(UPGRADE) --quiet --generate-hashes --universal --python-version 3.11 --no-header --no-emit-index-url --no-emit-find-links --constraint requirements/base.txt requirements/build.in -o requirements/build.txt
 
 update: UPGRADE = $(if $(p),$(addprefix --upgrade-package ,$(p)),--upgrade)
 update: lock  ## Lock the newest versions, of everything or of some: make update p="flask lxml"

@@ -45,11 +45,11 @@ download_wheels() {
     python="$(ls "$packages/debian" | sed -n 's/^python\(3\.[0-9]*\)-venv_.*/\1/p')"
     download=".venv/bin/python -m pip download --quiet --only-binary :all: --python-version $python"
     git show "$old_release:requirements/base.txt" >"$cache/old-requirements.txt"
-    for lock in requirements/base.txt "$cache/old-requirements.txt"; do
+    for lock in requirements/base.txt requirements/build.txt requirements/editor.txt "$cache/old-requirements.txt"; do
         $download --dest "$packages/wheels" --no-deps -r "$lock"
     done
     $download --dest "$packages/wheels" $(sed -n 's/^requires = //p' pyproject.toml | tr -d '[]",')
-    cp requirements/base.txt "$cache/requirements.txt"
+    cat requirements/*.txt >"$cache/requirements.txt"
 }
 
 find_pid() {
@@ -91,7 +91,7 @@ boot() {
     stop
     mkdir -p "$packages"
     [ -d "$packages/debian" ] || download_debian
-    cmp -s requirements/base.txt "$cache/requirements.txt" || download_wheels
+    cat requirements/*.txt | cmp -s - "$cache/requirements.txt" || download_wheels
     rm -rf --one-file-system "$server" "$backup_disk"
     cp -a "$clean" "$server"
     mkdir "$backup_disk" "$server/root/klubba" "$server/root/klubba-1.1.0"

@@ -19,12 +19,12 @@ NGINX_SITE = "/etc/nginx/sites-enabled/klubba"
 BACKUP_FOLDER = "/mnt/copies"  # as written in the supplied units
 
 
-def read_supplied(source: Path, name: str) -> str:
-    """Read one of the templates from ``source``, which is a checkout or a wheel."""
+def read_supplied(source: Path, name: str, folder: str = "docs/operations/install") -> str:
+    """Read a template or a lock file from ``source``, which is a checkout or a wheel."""
     if source.is_dir():
-        return (source / "docs/operations/install" / name).read_text("utf-8")
+        return (source / folder / name).read_text("utf-8")
     with zipfile.ZipFile(source) as wheel:
-        return wheel.read(f"app/program/docs/operations/install/{name}").decode()
+        return wheel.read(f"app/program/{folder}/{name}").decode()
 
 
 def render_settings(source: Path, values: Mapping[str, str]) -> str:

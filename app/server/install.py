@@ -26,10 +26,11 @@ from app.server.machine import (
     SERVICES,
     SETTINGS,
     VENV,
+    WHEELS,
     Machine,
     StepError,
 )
-from app.server.steps import Step, run_checks, start_services, take_backup
+from app.server.steps import Step, collect_wheels, run_checks, start_services, take_backup
 
 PACKAGES = (
     "python3-venv", "nginx", "postgresql", "ca-certificates", "tzdata", "fontconfig",
@@ -98,7 +99,10 @@ class Installation:
             click.echo("Programmet är redan installerat. Byt version med klubba upgrade.")
         else:
             self.machine.run("python3", "-m", "venv", VENV)
-            self.machine.run(PIP, "install", "--force-reinstall", self.machine.source)
+            collect_wheels(self.machine, "base.txt")
+            wheels = self.machine.path(WHEELS).glob("*.whl")
+            self.machine.run(PIP, "install", "--force-reinstall", "--no-index", "--no-deps", *wheels)
+            self.machine.delete(WHEELS)
             self.machine.save_state("program", str(self.machine.source))
         files.place_command(self.machine)
 

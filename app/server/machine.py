@@ -3,6 +3,7 @@
 import json
 import os
 import shlex
+import shutil
 import subprocess
 import tempfile
 import time
@@ -22,6 +23,7 @@ PIP = f"{VENV}/bin/pip"
 COMMAND = "/usr/local/bin/klubba"  # a script that runs PROGRAM as the user klubba, with the variables in SETTINGS
 SETTINGS = "/etc/klubba.env"
 STATE_FOLDER = "/var/lib/klubba-install"
+WHEELS = f"{STATE_FOLDER}/wheels"
 SERVICES = ("klubba-web", "klubba-worker")
 AS_KLUBBA = ("runuser", "-u", "klubba", "--")
 AS_POSTGRES = ("runuser", "-u", "postgres", "--")
@@ -78,6 +80,10 @@ class Machine:
                 self.run("chgrp", group, draft)
             draft.chmod(mode)
             draft.replace(path)
+
+    def delete(self, folder: str) -> None:
+        if self.path(folder).exists():
+            shutil.rmtree(self.path(folder))
 
     def read_settings(self) -> dict[str, str]:
         return read_env_file(self.path(SETTINGS)) if self.path(SETTINGS).exists() else {}

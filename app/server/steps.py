@@ -1,11 +1,17 @@
 """Show, confirm and run the installer's list of steps. The steps that installing and upgrading share are here too."""
 
+import os
+import tempfile
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import NamedTuple
 
 import click
 
-from app.server.machine import COMMAND, SERVICES, Machine, StepError
+from app.server import files
+from app.server.machine import COMMAND, PIP, SERVICES, WHEELS, Machine, StepError
+
+_CHECKED = ("--require-hashes", "--no-deps", "--only-binary=:all:")  # building a library would fetch unchecked tools
 
 
 class Step(NamedTuple):
@@ -46,6 +52,21 @@ def run_steps(machine: Machine, steps: Sequence[Step]) -> None:
 def _print_notices(machine: Machine) -> None:
     for notice in machine.notices:  # warnings that the steps have collected
         click.echo(f"\nOBS: {notice}", err=True)
+
+
+def collect_wheels(machine: Machine, *locks: str) -> None:
+    """Fill ``WHEELS`` with Klubba and the libraries of these lock files. pip refuses a download with another hash."""
+    machine.delete(WHEELS)
+    with tempfile.TemporaryDirectory(prefix="klubba-") as scratch:
+        for name in locks:
+            lock = Path(scratch, name)  # pip cannot read it inside a wheel
+            lock.write_text(files.read_supplied(machine.source, name, "requirements"), "utf-8")
+            machine.run(PIP, "download", *_CHECKED, "--dest", machine.path(WHEELS), "-r", lock)
+        if machine.source.is_dir():  # an isolated build would fetch its tools unchecked
+            tool_locks = [f"--requirement={machine.source}/requirements/{name}" for name in ("build.txt", "editor.txt")]
+            machine.run(PIP, "install", *_CHECKED, "--target", scratch, *tool_locks)
+        options = ("--no-index", "--no-deps", "--no-build-isolation", "--wheel-dir", machine.path(WHEELS))
+        machine.run(PIP, "wheel", *options, machine.source, env={**os.environ, "PYTHONPATH": scratch})
 
 
 def start_services(machine: Machine) -> None:

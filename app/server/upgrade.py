@@ -12,10 +12,9 @@ from functools import partial
 import click
 
 from app.server import files
-from app.server.machine import COMMAND, PIP, SERVICES, STATE_FOLDER, VENV, Machine
-from app.server.steps import Step, run_checks, start_services, take_backup
+from app.server.machine import COMMAND, PIP, SERVICES, VENV, WHEELS, Machine
+from app.server.steps import Step, collect_wheels, run_checks, start_services, take_backup
 
-_WHEELS = f"{STATE_FOLDER}/wheels"
 _PREVIOUS = f"{VENV}.before-upgrade"  # exists only as a complete copy
 _INCOMPLETE = f"{VENV}.incomplete"  # its name while it is made or deleted
 
@@ -26,7 +25,7 @@ class Upgrade:
 
     def list_steps(self) -> list[Step]:
         return [
-            Step("Hämtning", f"bygg {self.machine.source} och hämta dess bibliotek", self.download),
+            Step("Hämtning", f"bygg {self.machine.source} och hämta och kontrollera dess bibliotek", self.download),
             Step("Säkerhetskopia", "stoppa Klubba och ta en kopia med den nuvarande versionen", self.back_up),
             Step("Program", f"byt programmet i {VENV} och uppgradera databasen", self.replace_program),
             Step("Tjänster", "uppdatera de enhetsfiler som inte har redigerats, och starta Klubba", self.start),
@@ -36,9 +35,8 @@ class Upgrade:
 
     def download(self) -> None:
         self._put_back_program()  # in case an earlier upgrade was cut off, as by a power cut
-        self._delete(_WHEELS)
-        extra = "[s3]" if self.machine.succeeds(PIP, "show", "boto3") else ""
-        self.machine.run(PIP, "wheel", "--wheel-dir", self.machine.path(_WHEELS), f"{self.machine.source}{extra}")
+        extras = ["s3.txt"] if self.machine.succeeds(PIP, "show", "boto3") else []
+        collect_wheels(self.machine, "base.txt", *extras)
 
     def back_up(self) -> None:
         try:
@@ -53,20 +51,20 @@ class Upgrade:
         path = self.machine.path
         install = (PIP, "install", "--no-index", "--no-deps")
         try:
-            self._delete(_INCOMPLETE)
+            self.machine.delete(_INCOMPLETE)
             shutil.copytree(path(VENV), path(_INCOMPLETE), symlinks=True)
             path(_INCOMPLETE).rename(path(_PREVIOUS))
-            self.machine.run(*install, *sorted(path(_WHEELS).glob("*.whl")))
+            self.machine.run(*install, *sorted(path(WHEELS).glob("*.whl")))
             # pip skips a build that has the installed version's number.
-            self.machine.run(*install, "--force-reinstall", *path(_WHEELS).glob("klubba-*.whl"))
+            self.machine.run(*install, "--force-reinstall", *path(WHEELS).glob("klubba-*.whl"))
             files.place_command(self.machine)
             migration_report = self.machine.run(COMMAND, "db", "upgrade")
         except BaseException:
             self._resume_old_version()
             raise
         path(_PREVIOUS).rename(path(_INCOMPLETE))
-        self._delete(_INCOMPLETE)
-        self._delete(_WHEELS)
+        self.machine.delete(_INCOMPLETE)
+        self.machine.delete(WHEELS)
         click.echo(migration_report)
 
     def start(self) -> None:
@@ -89,7 +87,7 @@ class Upgrade:
 
     def _resume_old_version(self) -> None:
         self._put_back_program()
-        self._delete(_INCOMPLETE)
+        self.machine.delete(_INCOMPLETE)
         if self.machine.succeeds("systemctl", "start", *SERVICES):
             self.machine.notices.append("Den tidigare versionen har startats igen.")
         else:
@@ -97,9 +95,5 @@ class Upgrade:
 
     def _put_back_program(self) -> None:
         if self.machine.path(_PREVIOUS).exists():
-            self._delete(VENV)
+            self.machine.delete(VENV)
             self.machine.path(_PREVIOUS).rename(self.machine.path(VENV))
-
-    def _delete(self, folder: str) -> None:
-        if self.machine.path(folder).exists():
-            shutil.rmtree(self.machine.path(folder))

@@ -1,6 +1,7 @@
 """The installer's files and repeated runs, in a temporary folder. ``make test-debian`` runs its programs for real."""
 
 import os
+import re
 import subprocess
 import sys
 import zipfile
@@ -41,7 +42,7 @@ class FolderMachine(Machine):
         self.commands.append(line)
         if self.failing and self.failing in line:
             raise StepError(line)
-        if "pip install" in line:
+        if "pip install" in line and "--target" not in line:
             self.write(PROGRAM, line.encode(), 0o755)
         if line == "systemctl start klubba-backup.service":
             self.path("/srv/kopior/klubba-2027-01-01-020000").mkdir(exist_ok=True)
@@ -245,3 +246,15 @@ def test_the_installer_starts_from_a_wheel_with_only_click(tmp_path):
     for parameter in commands.commands["install"].params:
         assert parameter.opts[0] in usage
         assert f"`{parameter.opts[0]}" in guide
+
+
+@pytest.mark.systemd
+@pytest.mark.parametrize("folder", ["install", "fleet"])
+def test_a_backup_is_taken_on_the_night_when_summer_time_begins(folder):
+    timer = (ROOT / "docs/operations" / folder / "klubba-backup.timer").read_text()
+    (time,) = re.findall(r"^OnCalendar=(.+)$", timer, re.MULTILINE)
+
+    arguments = ["systemd-analyze", "calendar", "--base-time=2027-03-27 12:00", time]
+    schedule = subprocess.check_output(arguments, env=os.environ | {"TZ": "Europe/Stockholm"}, text=True)
+
+    assert re.findall(r"Next elapse: \w+ (\S+)", schedule) == ["2027-03-28"]
