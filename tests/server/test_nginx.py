@@ -188,3 +188,14 @@ def test_only_what_our_own_pages_ask_for_is_compressed(front):
     for path in ("/logga-in", "/static/css/klubba.css", "/static/js/autosave/autosave.js"):
         sites = ("same-origin", "none", "same-site", "cross-site", "")
         assert [read_encoding(path, site) for site in sites] == ["gzip", "gzip", None, None, None]
+
+
+def test_the_manuals_setting_lets_nginx_take_a_long_host_name(tmp_path):
+    manual = (ROOT / "docs/operations/install.md").read_text("utf-8")
+    (setting,) = re.findall(r"`(server_names_hash_bucket_size \d+;)`", manual)
+    listen = f"listen unix:{tmp_path}/s"
+    default_site = f"server {{ {listen} default_server; server_name _; }}"  # as Debian has it
+    site = f"server {{ {listen}; server_name klubba.samordningsforbundet-{'a' * 40}.example; }}"
+    (tmp_path / "conf").write_text(FRAME.format(folder=tmp_path, server=f"{setting} {default_site} {site}"))
+
+    assert subprocess.run(["nginx", "-t", "-c", tmp_path / "conf"], check=False).returncode == 0
