@@ -25,7 +25,7 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import exchange
 from app.kernel.database.exchange import FilePart, Json, ListedRows, Omitted, Reference, ValidationContext
 from app.kernel.database.exchange.transfer import Exporter, Importer
-from app.kernel.database.storage import get_storage
+from app.kernel.ops.file_lock import lock_storage
 from app.kernel.text.json_files import JsonProblem
 from app.kernel.text.json_notation import unique_slugs
 
@@ -436,7 +436,7 @@ def _store_version(file: Importer, document: Document, exported: Json) -> FileVe
     columns = {"number": 1, "edited_by_hand": False} | deserialize_row(VERSION, exported)
     columns |= {"sha256": hashlib.sha256(content).hexdigest(), "size": len(content)}
     version: FileVersion = file.add(FileVersion(document_id=document.id, **columns))
-    get_storage().put(content)  # after the row, as in ``files.store``
+    lock_storage(file.session).put(content)
     return version
 
 

@@ -88,6 +88,11 @@ class S3Storage(Storage):
         if not self._delete(_key_for(sha256)):
             log.warning("Filen %s är borttagen. %s", sha256, _VERSIONS_REMAIN)
 
+    def get_written_at(self, sha256: str) -> float:
+        with self._request() as client:
+            head = client.head_object(Bucket=self._config.bucket, Key=_key_for(sha256))
+        return float(head["LastModified"].timestamp())
+
     def read_note(self, name: str) -> bytes:
         with self._download(name) as file:
             return file.read()

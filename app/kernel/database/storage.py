@@ -31,13 +31,14 @@ from flask import Flask, current_app
 _UNSUPPORTED_ERRNOS = {errno.EINVAL, errno.ENOTSUP, errno.EPERM, errno.EACCES, errno.ENOSYS}
 _GROUP_WRITABLE = 0o020
 _FOLDER_NAME_LENGTH = 2  # a file lies in the folder that is named by the start of its hash
+_UNFINISHED = "tmp"  # starts the name of a file that is being written
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 _MIN_FREE_SPACE = 1 << 20  # bytes: with less, SQLite cannot even create its journal
 
 
 def write_file(path: Path, content: BinaryIO | bytes) -> None:
     """Write a file atomically. Call ``fsync_directory`` afterwards to make its name durable."""
-    descriptor, name = tempfile.mkstemp(dir=path.parent)
+    descriptor, name = tempfile.mkstemp(prefix=_UNFINISHED, dir=path.parent)
     temporary = Path(name)
     try:
         with os.fdopen(descriptor, "wb") as output:
@@ -184,7 +185,8 @@ def _error_chain(error: BaseException | None) -> Iterator[BaseException]:
 
 FILE_REFERENCE = "names_files"
 """Marks a column that refers to stored files: ``mapped_column(info={FILE_REFERENCE: True})``.
-It holds a SHA-256 or a JSON list of {"sha256", "filename"}. A complete backup has all of them."""
+It holds a SHA-256 or a JSON list of {"sha256", "filename"}. A complete backup has all of them, and
+the worker removes every other file."""
 
 
 class StorageUnavailableError(Exception):
@@ -210,7 +212,7 @@ class Storage(ABC):
     setting: str  # the variable that names the location
 
     def put(self, content: bytes) -> str:
-        """Store the bytes durably and return their SHA-256 in hex. Idempotent."""
+        """Store the bytes durably and return their SHA-256 in hex. Idempotent. Call it on ``lock_storage``."""
         return self.put_file(BytesIO(content))
 
     def put_file(self, file: BinaryIO, sha256: str = "") -> str:
@@ -270,6 +272,13 @@ class Storage(ABC):
         """Remove a file durably, if it exists. Only for bytes that no row refers to."""
 
     @abstractmethod
+    def get_written_at(self, sha256: str) -> float:
+        """Return when a file was written, in seconds since 1970."""
+
+    def remove_unfinished(self, *, before: float) -> None:  # noqa: B027 -- only a disk shows half a write
+        """Remove what interrupted writes left before that time."""
+
+    @abstractmethod
     def read_note(self, name: str) -> bytes: ...
 
     @abstractmethod
@@ -324,6 +333,15 @@ class DiskStorage(Storage):
         with suppress(FileNotFoundError):
             path.unlink()
             fsync_directory(path.parent)
+
+    def get_written_at(self, sha256: str) -> float:
+        return path_for(self._root, sha256).stat().st_mtime
+
+    def remove_unfinished(self, *, before: float) -> None:
+        for path in self._root.glob(f"[0-9a-f][0-9a-f]/{_UNFINISHED}*"):
+            with suppress(FileNotFoundError):  # its write has just finished
+                if path.is_file() and path.stat().st_mtime < before:
+                    path.unlink()
 
     def read_note(self, name: str) -> bytes:
         return (self._root / name).read_bytes()

@@ -5,7 +5,6 @@ are stored before any row refers to them, so every row in the snapshot finds its
 backup is built under a temporary name and renamed when it is complete.
 """
 
-import fcntl
 import json
 import os
 import shutil
@@ -133,6 +132,7 @@ KEYS_DIR, TEMPLATES_DIR = "seal", "docs_templates"
 EXTRA_FILE_PATTERNS = {KEYS_DIR: "*.pem", TEMPLATES_DIR: "*.docx"}
 FORMAT_VERSION = 1
 LAST_BACKUP_NOTE = "last-backup.json"  # the time and target
+SEAL_NOTE = "newest-seal"  # shows which database the files belong to: see ``cleanup``
 _STAGING_MARKER = "-ofardig-"
 _GRACE_PERIOD = 60  # seconds
 _MAX_MISSING_LISTED = 20
@@ -185,31 +185,17 @@ def _staging_directory(target: Path) -> Iterator[Path]:
     the next backup can recognize and remove what a killed one left behind.
     """
     for leftover in target.parent.glob(f".*{_STAGING_MARKER}*"):
-        with _try_lock(leftover) as is_abandoned:
+        with file_lock.lock_directory(leftover) as is_abandoned:
             if is_abandoned and time.time() - leftover.stat().st_mtime > _GRACE_PERIOD:
                 shutil.rmtree(leftover, ignore_errors=True)
     folder = Path(tempfile.mkdtemp(prefix=f".{target.name}{_STAGING_MARKER}", dir=target.parent))
     try:
-        with _try_lock(folder):
+        with file_lock.lock_directory(folder):
             yield folder
         folder.rename(target)  # after unlocking: some shares cannot rename an open directory
     except BaseException:
         shutil.rmtree(folder, ignore_errors=True)
         raise
-
-
-@contextmanager
-def _try_lock(folder: Path) -> Iterator[bool]:
-    """Try to lock a directory. Yields False if it is held, or if the disk has no locks."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError:
-        yield False
-    else:
-        yield True
-    finally:
-        os.close(descriptor)
 
 
 def _write_backup(engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: bool) -> Manifest:
@@ -358,16 +344,18 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
         )
     if problems := find_damage(source, manifest):
         raise BackupError("\n".join(problems))
-    damaged = copy_stored_files(DiskStorage(source / FILES_DIR), files, manifest.files)
-    if changed := sorted(set(damaged).difference(manifest.damaged)):
-        raise BackupError(f"Filen {changed[0]} blev skadad när den sparades i {files.location}.")
-    for kind, directory in _extra_directories(storage_dir):
-        copy_matching_files(source / kind, directory, EXTRA_FILE_PATTERNS[kind])
-    try:
-        _restore_database(engine, source / manifest.database, manifest)
-    except BaseException:
-        backup_database.clear(engine)
-        raise
+    with file_lock.hold_files(engine, storage_dir):
+        damaged = copy_stored_files(DiskStorage(source / FILES_DIR), files, manifest.files)
+        if changed := sorted(set(damaged).difference(manifest.damaged)):
+            raise BackupError(f"Filen {changed[0]} blev skadad när den sparades i {files.location}.")
+        for kind, directory in _extra_directories(storage_dir):
+            copy_matching_files(source / kind, directory, EXTRA_FILE_PATTERNS[kind])
+        try:
+            _restore_database(engine, source / manifest.database, manifest)
+        except BaseException:
+            backup_database.clear(engine)
+            raise
+        files.remove_note(SEAL_NOTE)
     return manifest
 
 

@@ -18,3 +18,4 @@ def init_app(app: Flask) -> None:
     # For uploads that went with a whole item or draft, and those that earlier releases kept.
     worker.periodic_tasks.subscribe(worker.throttle(services.erase_unsent_files, _SWEEP_INTERVAL))
     worker.long_jobs.subscribe(cleanup.run_pending_cleanups)
+    worker.long_jobs.subscribe(cleanup.sweep_if_due)

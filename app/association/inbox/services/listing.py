@@ -20,7 +20,7 @@ from app.association.inbox.models import InboxMessage, TakenMessage
 from app.documents.screening.services import delete_scan_unless_filed
 from app.kernel.core import clock
 from app.kernel.database import audit_log, erasure
-from app.kernel.database.storage import get_storage
+from app.kernel.ops.file_lock import lock_storage
 from app.kernel.text import emails
 
 _RETRY_DELAYS = (timedelta(minutes=5), timedelta(minutes=15), timedelta(hours=1), timedelta(hours=6))
@@ -97,7 +97,7 @@ def _store(session: Session, row: InboxMessage, content: bytes) -> None:
     if row.kind is emails.Kind.BOUNCE:
         note_bounce(session, None, emails.read_message(content))
     # File storage is outside the transaction. If the commit fails, the next attempt reuses the stored bytes.
-    get_storage().put(content)
+    lock_storage(session).put(content)
 
 
 def _point_earlier_versions_at(session: Session, row: InboxMessage) -> None:

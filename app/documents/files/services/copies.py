@@ -18,6 +18,7 @@ from app.documents.pdf.completeness import find_missing_text
 from app.documents.pdf.pictures import picture_to_pdf
 from app.kernel.database import db, erasure
 from app.kernel.database.storage import get_storage
+from app.kernel.ops.file_lock import lock_storage
 
 SERVER_FAULTS = (libreoffice.ConverterUnavailableError, libreoffice.ConversionKilledError)
 """The errors that say nothing of the file."""
@@ -51,7 +52,7 @@ def ensure_pdf_copy(content: bytes, media_type: str) -> bytes:
         if not isinstance(error, SERVER_FAULTS):
             _store_copy(sha256, None, error.code)
         raise
-    _store_copy(sha256, get_storage().put(converted))
+    _store_copy(sha256, converted)
     return converted
 
 
@@ -94,8 +95,9 @@ def _discard_copy(source_sha256: str, pdf_sha256: str) -> None:
         erasure.release_file(session, pdf_sha256)
 
 
-def _store_copy(source_sha256: str, pdf_sha256: str | None, failure: str | None = None) -> None:
+def _store_copy(source_sha256: str, pdf: bytes | None, failure: str | None = None) -> None:
     with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
+        pdf_sha256 = lock_storage(session).put(pdf) if pdf else None
         if pdf_sha256:
             erasure.release_file_on_rollback(session, pdf_sha256)  # or no erasure would ever find this copy
         session.execute(delete(PdfCopy).filter_by(source_sha256=source_sha256, pdf_sha256=None))

@@ -13,7 +13,7 @@ from app.documents.kinds import KINDS
 from app.documents.word import marks
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import Erasure
-from app.kernel.database.storage import get_storage
+from app.kernel.ops.file_lock import lock_storage
 
 
 def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
@@ -49,7 +49,7 @@ def redact_message(session: Session, act: Erasure, version: FileVersion, text: s
 def _replace_content(session: Session, act: Erasure, version: FileVersion, content: bytes, **values: Any) -> None:
     """Overwrite a version's file, queue the old one for removal, and blank its log."""
     erasure.release_file(session, version.sha256)
-    sha256 = get_storage().put(content)
+    sha256 = lock_storage(session).put(content)
     erasure.overwrite(session, act, version, sha256=sha256, size=len(content), **values)
     for entry in audit_log.list_entries(session, version):
         erasure.blank_log_entry(session, act, entry)

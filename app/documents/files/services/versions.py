@@ -17,6 +17,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, erasure
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage, hash_file
+from app.kernel.ops.file_lock import lock_storage
 
 _record_audit = audit_log.Recorder("documents")
 
@@ -85,8 +86,8 @@ def store(
     )
     version.document = document
     session.add(version)
-    session.flush()  # first, or the cleanup after an erasure could remove the same bytes again
-    get_storage().put_file(file, version.sha256)
+    session.flush()
+    lock_storage(session).put_file(file, version.sha256)
     erasure.release_file_on_rollback(session, version.sha256)  # or no erasure would ever find it
     log_stored(session, actor, version, kind)
     return version

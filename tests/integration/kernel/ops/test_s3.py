@@ -215,3 +215,18 @@ def test_a_node_without_the_associations_seal_makes_none_of_its_own(link, tmp_pa
     shutil.copytree(tmp_path / "seal", folder)
     assert keys.get_seal_key("Älvbygden").certificate == first.certificate
     assert [result.state for result in sealing.check_health()] == [HealthState.OK]
+
+
+def test_the_sweep_removes_every_version_of_a_day_old_leftover(link, file, monkeypatch):
+    leftover = get_storage().put(b"Intyg")
+    key = f"{leftover[:2]}/{leftover}"
+    cleanup.sweep()
+    assert key in s3.list_versions(link.config)
+
+    monkeypatch.setattr(cleanup, "_LEFTOVER_AGE", -60)  # a bucket's times cannot be set
+    with link.cut(), pytest.raises(StorageUnavailableError):
+        cleanup.sweep()
+    cleanup.sweep()
+
+    assert key not in s3.list_versions(link.config)
+    assert get_storage().get(file.sha256) == CONTENT

@@ -188,7 +188,7 @@ def test_an_office_file_is_made_once_and_kept_for_the_next_packet(db_session, di
 def test_duplicate_pdf_copies_are_stored_once(db_session, app):
     first = get_storage().put(b"first")
     for content in (b"first", b"first", b"second"):
-        copies._store_copy("a" * 64, get_storage().put(content))
+        copies._store_copy("a" * 64, content)
     cleanup.run_pending_cleanups()
 
     assert get_storage().list_names() == [first]

@@ -1,8 +1,11 @@
-"""A backup finds the files of every package: no column with a checksum is left undecided."""
+"""The backup and the nightly sweep know every stored file that is in use. The sweep would remove one that is missed."""
 
 from __future__ import annotations
 
+import re
+
 from app import PACKAGES
+from app.config import ROOT
 from app.kernel.database.storage import FILE_REFERENCE
 from app.kernel.ops import schema
 
@@ -31,6 +34,33 @@ OTHERS = {
     "year_signature.sha256",
 }
 
+# Each module that stores a file, and the column that keeps its hash.
+WRITERS = {
+    "association/inbox/services/listing.py": "inbox_message.sha256",
+    "association/register/exchange.py": "file_version.sha256",
+    "documents/files/services/copies.py": "pdf_copy.pdf_sha256",
+    "documents/files/services/erasing.py": "file_version.sha256",
+    "documents/files/services/versions.py": "file_version.sha256",
+}
+# The storage itself, the restore, which has a lock of its own, and a ``put`` of something else.
+NOT_WRITERS = {"kernel/database/storage.py", "kernel/ops/backup.py", "association/organisation/services/leaving.py"}
+
+
+def test_a_file_is_stored_only_under_the_lock_and_for_a_marked_column():
+    calls = []
+    for path in (ROOT / "app").rglob("*.py"):
+        module = str(path.relative_to(ROOT / "app"))
+        if module not in NOT_WRITERS:
+            receivers = re.findall(r"(\S*)\.(?:put|put_file|write_unverified)\b", path.read_text("utf-8"))
+            calls += [(module, receiver.partition("(")[0]) for receiver in receivers]
+    tables = schema.load_metadata(PACKAGES).tables.values()
+    marked = {str(column) for table in tables for column in table.columns if column.info.get(FILE_REFERENCE)}
+
+    assert sorted(calls) == [(module, "lock_storage") for module in sorted(WRITERS)], (
+        "store with lock_storage(session).put, in the transaction of the row, and name its column in WRITERS"
+    )
+    assert marked == {*WRITERS.values(), "outbox_message.attachments"}
+
 
 def test_every_column_with_a_checksum_says_whether_it_names_a_stored_file():
     columns = [
@@ -41,5 +71,5 @@ def test_every_column_with_a_checksum_says_whether_it_names_a_stored_file():
     ]
 
     assert {f"{column.table.name}.{column.name}" for column in columns} == OTHERS, (
-        "mark the column with NAMES_FILES (app/kernel/database/storage.py), or name it here"
+        "mark the column with FILE_REFERENCE (app/kernel/database/storage.py), or name it here"
     )
