@@ -142,7 +142,7 @@ def throttle(work: Callable[[Session], None], seconds: float = 60) -> Callable[[
     return _Throttled(work, seconds)
 
 
-def run_if_changed(work: Callable[[], None], mark: object) -> None:
+def run_if_changed(work: Callable[[], object], mark: object) -> None:
     """Run ``work`` unless this process last ran it with the same ``mark``, even if that failed."""
     marks = current_app.extensions.setdefault("worked_for", {})
     if work not in marks or marks[work] != mark:
