@@ -14,7 +14,6 @@ minutes were sent to the auditor and published on 21 November 2016. Never make i
 from pathlib import Path
 
 from app import create_app
-from app.records.exposure.services.checking import run_check_if_due
 from tests.conftest import build_settings, prepare_app
 from tests.support import releases
 from tests.support.installations import run
@@ -28,8 +27,6 @@ def test_the_upgrade_withdraws_the_masked_words_and_the_audit_names_the_recipien
     clock.stop("2017-01-10T10:00")
 
     assert run(app, "db", "upgrade").exit_code == 0
-    with app.app_context():  # an upgrade without a migration leaves the check to the worker's start
-        run_check_if_due()
 
     pages = [app.test_client().get(f"/protokoll/2016/2016-10-{day}") for day in ("07", "14", "21", "28")]
     assert [page.status_code for page in pages] == [410, 200, 200, 200]
