@@ -25,6 +25,7 @@ from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4  # see ``is_recurring``
 _FIRST_CHARACTERS = 6000  # of a file; about two pages
+_IS_EMAIL = FileVersion.media_type.in_(emails.MEDIA_TYPES)
 _MAX_OTHER_EMAILS = 100  # the newest that have the longest word; see ``is_written_by_others``
 _SHORT_ANSWER = 4  # words; an application's answers up to this length are skipped: addresses, job titles, costs
 
@@ -100,27 +101,28 @@ def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> I
 
 
 def _iter_record_file_passages(session: Session, record_ids: Collection[int]) -> Iterator[Passage]:
-    """Yield the sentences of some records' e-mails and uploaded files, as far as the search index has their text."""
+    """Yield the sentences of some records' e-mails and uploaded files."""
     if not record_ids:
         return
+    is_received = _IS_EMAIL | FileVersion.document.has(Document.kind.in_((EMAIL_ATTACHMENT_KIND, "handling")))
+    is_chosen = _get_column("record_file", "record_id").in_(record_ids)
+    for record_id, is_email, text in _iter_record_files(session, is_chosen & is_received):
+        kind = PassageKind.SENTENCE if is_email else PassageKind.ENCLOSED
+        senders = list_senders(text) if is_email else ()
+        for sentence in list_own_sentences(text) if is_email else list_long_sentences(text):
+            yield Passage(kind, sentence, "record", record_id, senders=senders)
+
+
+def _iter_record_files(session: Session, condition: ColumnElement[bool]) -> Iterator[tuple[int, bool, str]]:
+    """Yield each file's record, whether it is an e-mail, and its first pages, as far as the search index has them."""
     link, part = (db.Base.metadata.tables[name].c for name in ("record_file", "search_passage"))
-    is_email = FileVersion.media_type.in_(emails.MEDIA_TYPES)
     rows = session.execute(
-        select(link.record_id, part.file_id, part.text, is_email.label("is_email"))
-        .where(link.record_id.in_(record_ids), FileVersion.id == link.file_version_id, part.file_id == FileVersion.id)
-        .where(is_email | FileVersion.document.has(Document.kind.in_((EMAIL_ATTACHMENT_KIND, "handling"))))
+        select(link.record_id, part.file_id, part.text, _IS_EMAIL.label("is_email"))
+        .where(condition, FileVersion.id == link.file_version_id, part.file_id == FileVersion.id)
         .order_by(link.id, part.id)
     )
-    for (record_id, _), group in groupby(rows.all(), attrgetter("record_id", "file_id")):
-        parts = list(group)
-        text = "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
-        if parts[0].is_email:
-            senders = list_senders(text)
-            for sentence in list_own_sentences(text):
-                yield Passage(PassageKind.SENTENCE, sentence, "record", record_id, senders=senders)
-        else:
-            for sentence in list_long_sentences(text):
-                yield Passage(PassageKind.ENCLOSED, sentence, "record", record_id)
+    for (record_id, _, is_email), parts in groupby(rows.all(), attrgetter("record_id", "file_id", "is_email")):
+        yield record_id, is_email, "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
 
 
 def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
@@ -165,15 +167,13 @@ def is_written_by_others(session: Session, passage: Passage, words: str) -> bool
     record, link, part = (db.Base.metadata.tables[name].c for name in ("record", "record_file", "search_passage"))
     file_ids = (
         select(FileVersion.id)
-        .where(FileVersion.media_type.in_(emails.MEDIA_TYPES), ~secrecy.is_secret(FileVersion.id))
+        .where(_IS_EMAIL, ~secrecy.is_secret(FileVersion.id))
         .where(link.file_version_id == FileVersion.id, record.id == link.record_id, record.direction == "in")
         .where(part.file_id == FileVersion.id, part.text.contains(max(spellings, key=len), autoescape=True))
         .order_by(FileVersion.id.desc())
         .limit(_MAX_OTHER_EMAILS)
     )
-    statement = select(part.file_id, part.text).where(part.file_id.in_(session.scalars(file_ids).all()))
-    for _, parts in groupby(session.execute(statement.order_by(part.file_id, part.id)).all(), attrgetter("file_id")):
-        text = "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
+    for _, _, text in _iter_record_files(session, FileVersion.id.in_(session.scalars(file_ids).all())):
         senders = list_senders(text)
         own_keys = list_keys(" ".join(list_own_sentences(text, with_forwarded=False)))
         if senders and senders[0] not in passage.senders and " ".join(keys) in " ".join(own_keys):
