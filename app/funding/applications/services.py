@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -146,28 +146,25 @@ def require_no_personal_number_in_reason(reason: str) -> None:
 
 # The personnummer error code depends on where the text goes.
 IN_ANSWERS, IN_DECISION = "application.personal_number", "grant.personal_number"
-IN_QUESTION, IN_OPINION = "completion.personal_number", "opinion.personal_number"
+IN_OPINION = "opinion.personal_number"
 
 
 def require_no_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
     """Refuse texts, keyed by field, with an unapproved personnummer (rule F4, rule F6).
 
     ``place`` is their subject (``notifications.get_screening_place``); numbers approved there by
-    :func:`approve_false_positives` pass. An applicant's question gets the same scan as everything
-    outgoing, since the answer quotes it.
+    :func:`approve_false_positives` pass.
 
     Raises:
         DomainError: ``code`` on the field, with the ``number``.
     """
     for field, text in texts.items():
-        for number in _iter_unapproved_numbers(session, spell_out_links(text), place, mailed=code == IN_QUESTION):
+        for number in _iter_unapproved(session, sensitive.find_personal_numbers(spell_out_links(text)), place):
             raise DomainError(code, field=field, number=number)
 
 
-def _iter_unapproved_numbers(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
-    """Yield the personnummer-like numbers in a text that nobody has approved."""
-    candidates = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
-    for number in candidates if mailed else sensitive.find_personal_numbers(text):
+def _iter_unapproved(session: Session, numbers: Iterable[str], place: str) -> Iterator[str]:
+    for number in numbers:
         if screening_queries.list_unapproved_findings(session, sensitive.scan_text(number, place=place, where="")):
             yield number
 
@@ -190,7 +187,8 @@ def approve_false_positives(
 
 def mask_personal_numbers(session: Session, text: str, *, place: str) -> str:
     """Mask unapproved personnummer in a text that is e-mailed without review."""
-    for number in _iter_unapproved_numbers(session, text, place, mailed=True):
+    numbers = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
+    for number in _iter_unapproved(session, numbers, place):
         text = text.replace(number, sensitive.MASKED)
     return text
 

@@ -25,10 +25,6 @@ SENTENCES = {
         "Skriv vid minst en del vad som saknas och varför det behövs. Det är det som den sökande får läsa."
     ),
     "completion.unknown_section": "Ansökan har ingen sådan del. Ladda om sidan och försök igen.",
-    "completion.personal_number": (
-        "Texten innehåller {number}, som ser ut som ett personnummer, och skickas med vanlig "
-        "e-post. Ta bort numret, eller skriv vad det är i stället."
-    ),
     "completion.twice": "Skriv det som gäller samma del i en och samma punkt.",
     "completion.too_long": "En punkt får ha högst {most} tecken. Dela upp den eller korta den.",
     "completion.due_past": ("Dagen {day} ger den sökande ingen tid. Välj en dag efter i dag, gärna två veckor fram."),

@@ -5,18 +5,12 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
-from app.association.outgoing.services import check_typed_text
+from app.association.outgoing.services import check_typed_text, screen_typed_text
 from app.association.register.domain import RecordDirection
-from app.funding.applications import domain, notifications, queries, services
+from app.funding.applications import domain, notifications, queries
 from app.funding.applications.models import Application
-from app.funding.applications.notifications import build_application_url, get_screening_place
-from app.funding.applications.services import (
-    notify_office,
-    record_audit,
-    register_in_case,
-    require_no_personal_numbers,
-    store_text_file,
-)
+from app.funding.applications.notifications import build_application_url
+from app.funding.applications.services import notify_office, record_audit, register_in_case, store_text_file
 from app.funding.applying import queries as rows
 from app.funding.applying.domain import limits
 from app.funding.applying.domain.completions import validate_granted_extension, validate_requested_extension
@@ -50,7 +44,8 @@ def ask_question(
     """
     application = queries.get_application(session, application_id)
     _require_text(text)
-    require_no_personal_numbers(session, get_screening_place(application), services.IN_QUESTION, text=text)
+    # The answer quotes the text. Its words are not asked about, or the applicant would learn what is confidential.
+    screen_typed_text(session, application, {"text": text}, place="")
     if wanted_until is not None:
         validate_requested_extension(wanted_until, find_current_deadline(session, application), clock.today())
     quotas.spend_unless_office(session, limits.QUESTIONS, actor)

@@ -108,9 +108,8 @@ class OldPositionForm(NumbersForm, EditForm):
     def from_position_page(cls, round_: Preparation) -> Self:
         """Read a post to the position's own address, whose fields had no prefix."""
         token = request.form.get(f"round{round_.id}-version") or request.form.get("version", "")
-        if merging.had_field(
-            token, "place"
-        ):  # the meeting's token, which a script took from the page it was redirected to
+        # The meeting's token, which a script took from the page that it was redirected to.
+        if merging.had_field(token, "place"):
             token = str(round_.version_id)
         return cls._read(round_, token, posted_prefix="")
 

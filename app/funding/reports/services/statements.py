@@ -12,13 +12,8 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
 from app.funding.payments.services import accepting
-from app.funding.reports.domain.acceptance import (
-    Line,
-    Refusal,
-    name_reason_field,
-    validate_nothing_after,
-    validate_statement,
-)
+from app.funding.reports.domain import acceptance
+from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.models import DisallowedCost, ReportVersion
 from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.acceptance import Review, describe_claim, find_governing
@@ -34,12 +29,12 @@ def save_statement(
     A line that the statement leaves out stays as it is.
     """
     version = review.version
-    validate_statement(review.questions, statement)
-    reasons = {name_reason_field(line): refusal.reason for line, refusal in statement.items()}
+    acceptance.validate_statement(review.questions, statement)
+    reasons = {acceptance.name_reason_field(line): refusal.reason for line, refusal in statement.items()}
     check_typed_text(session, schedule.initiative, **reasons)
     is_final_report = schedule.sent.get(len(schedule.periods)) is version
     if is_final_report and schedule.initiative.agreed_ends_on:  # set only when the initiative was ended early
-        validate_nothing_after(schedule.initiative.ends_on, review.questions, statement)
+        acceptance.validate_nothing_after(schedule.initiative.ends_on, review.questions, statement)
     _keep_claimed_costs(actor, schedule, review)
     claimed_lines = [cost.line for cost in review.claimed]
     changed_years = {year for _, year in claimed_lines}
