@@ -15,6 +15,11 @@ _LETTERS = r"[^\W_][\w\u0300-\u036f]*"  # a Mac may write å as a letter and a r
 # A hyphen or an invisible character within a word. A line break may follow it, as in text from a PDF.
 _JOINER = re.compile(r"[\u00ad\u200b-\u200d\u2060\u2010\u2011-](?:\r?\n)?")
 _WORD = re.compile(rf"{_LETTERS}(?:{_JOINER.pattern}{_LETTERS})*")
+# The key of a word that stands beside a personnummer or in its place, such as "pnr", "maskat" or "ÅÅMMDD-XXXX".
+_NUMBER_WORD = re.compile(
+    r"\d*x{2,}\d*|(åå|yy)+mmdd\w*|född|p(ers|erson)?nr|(person|samordnings)num(mer|ret)"
+    r"|borttaget|dolt|maskat|maskerat|raderat|struket"
+)
 _SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÅÄÖ”\"])|\n| \| ")
 _ENDINGS = ("", "a", "ar", "arna", "d", "de", "e", "en", "er", "erna", "et", "n", "na", "r", "t", "te")
 
@@ -26,11 +31,13 @@ class Word(NamedTuple):
 
 
 def split_words(text: str) -> list[Word]:
-    return [Word(_to_key(match[0]), *match.span()) for match in _WORD.finditer(text)]
+    """Leave out the words around a personnummer, which differ between a text and a copy without the number."""
+    words = (Word(_to_key(match[0]), *match.span()) for match in _WORD.finditer(text))
+    return [word for word in words if not _NUMBER_WORD.fullmatch(word.key)]
 
 
 def list_keys(text: str) -> list[str]:
-    return [_to_key(word) for word in _WORD.findall(text)]
+    return [key for key in map(_to_key, _WORD.findall(text)) if not _NUMBER_WORD.fullmatch(key)]
 
 
 def _to_key(word: str) -> str:

@@ -116,3 +116,11 @@ def test_the_senders_are_known_by_address_or_else_by_name():
     text = "Från: Åsa Öberg <Asa@Kommun.example>\nÄmne: VB: Brev\nSe nedan.\nFrom: Maj Lind\nHej!"
 
     assert list_senders(text) == ("asa@kommun.example", "maj lind")
+
+
+@pytest.mark.parametrize("secret", ["Tyra Holmkvist ({}) har utmattning och ångest", "Holmkvist, {}, har ångest"])
+@pytest.mark.parametrize(
+    "cover", ["xxxxxx-xxxx", "ÅÅÅÅMMDD-XXXX", "811228-xxxx", "personnummer borttaget", "***", "[maskat]", "pnr struket"]
+)
+def test_a_copy_is_found_when_the_personal_number_has_been_written_over(secret, cover):
+    assert search(secret.format(cover), secret.format("[maskat: personnummer]")) == [secret.format(cover)]
