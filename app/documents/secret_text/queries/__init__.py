@@ -25,6 +25,7 @@ other_passages: Hook[[Session], Collection[Passage]] = Hook()
 """Subscribers return passages that are not from a marked field: masked words, and the names of secret initiatives."""
 
 _MAX_QUOTE_LENGTH = 80  # characters
+_MAX_QUOTES = 8
 
 
 class Check:
@@ -120,11 +121,12 @@ def list_copy_findings(
     if not matches or (about and secrecy.list_grounds(check.session, about)):
         return []
     longest = max(matches, key=lambda match: len(match.text))
-    quote = shorten(mask_personal_numbers(longest.text), _MAX_QUOTE_LENGTH, placeholder=" …")
-    description = f"”{quote}” {describe_source(check.session, longest.passage)}"
-    others = dict.fromkeys(match.text for match in matches if match.text not in longest.text)
-    if others:
-        quotes = shorten(mask_personal_numbers("; ".join(others)), 3 * _MAX_QUOTE_LENGTH, placeholder=" …")
-        description += f". Pröva också: {quotes}"
+    description = f"{_quote(longest.text)} {describe_source(check.session, longest.passage)}"
+    if others := list(dict.fromkeys(_quote(match.text) for match in matches if match.text not in longest.text)):
+        description += f". Pröva också: {', '.join(others[:_MAX_QUOTES])}{' …' if others[_MAX_QUOTES:] else ''}"
     wordings = sorted({" ".join(list_keys(match.text)) for match in matches})
     return [SensitiveFinding(SensitiveKind.SECRECY, place, where, description, "\n".join(wordings))]
+
+
+def _quote(words: str) -> str:
+    return f"”{shorten(mask_personal_numbers(words), _MAX_QUOTE_LENGTH, placeholder=' …')}”"

@@ -4,6 +4,7 @@ import pytest
 
 from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
+from app.documents.secret_text.queries import list_text_findings, load_check
 from app.records.record_requests.services import answering
 from tests.factories import cycle, saved_mail
 from tests.integration.after_the_meeting import world
@@ -82,3 +83,14 @@ def test_the_offices_own_email_does_not_count(desk):
 
     assert sent.direction is RecordDirection.OUT
     assert desk.list_matches(SECRET) == [SECRET]
+
+
+def test_a_long_banner_does_not_push_the_confidential_words_out_of_the_question(desk):
+    banner = ". ".join(
+        f"{BANNER} eller öppnar {what} från okända avsändare" for what in ("arkiv", "kalkyler", "foton", "skript")
+    )
+    desk.mark(receive(desk, build(f"{banner}.\n\nHej!\n{SECRET}.", WRITER)))
+
+    (finding,) = list_text_findings(load_check(desk.session), f"{banner}. {SECRET}.", place="", where="")
+
+    assert f"”{SECRET}”" in finding.text
