@@ -3,8 +3,8 @@
 SENTENCES = {
     "outgoing.needs_review": "Texten behöver prövas innan den skickas. Ändra den, eller kryssa i att den får skickas.",
     "outgoing.personal_number": (
-        "Texten innehåller något som ser ut som ett personnummer ({number}) och kan inte skickas med e-post. "
-        "Ta bort numret."
+        "{number} ser ut som ett personnummer och kan inte skickas med e-post. "
+        "Ta bort numret, eller skriv det på ett annat sätt om det är något annat."
     ),
     "outgoing.secret_case": (
         "Ärende {number} omfattas av sekretess, och i ett sådant ärende skickas ingen egen text med e-post. "

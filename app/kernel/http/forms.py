@@ -214,7 +214,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """(field anchor or None, message) pairs for the error summary at the top of the page."""
-        rows: list[tuple[str | None, str]] = [(None, message) for message in self.general_errors]
+        question = next((f"#reviewed-{key}" for key in self.text_to_review), None)
+        rows = [(question, message) for message in self.general_errors]
         for field in self:
             rows += [(f"#{field.id}", text) for text in _flatten_errors(field.errors)]
         return rows
