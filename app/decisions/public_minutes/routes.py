@@ -287,11 +287,14 @@ def mask(day: date) -> ViewResponse:
     """Mask a passage that a person has chosen."""
     meeting = _get_attested_meeting(day)
     form = ManualMaskForm(prefix="hand-")
-    form.offer(services.load_masking_review(db.session(), meeting.id).data)
+    review = services.load_masking_review(db.session(), meeting.id)
+    form.offer(review.data)
     if form.run_on_submit(services.mask_by_hand, meeting_id=meeting.id):
         message = "Texten är maskad."
         if form.kind.data is Kind.CONFIDENTIALITY:
             message += " Har den redan skickats med e-post visas mottagarna strax under Diarium › Arkiv › Sekretess."
+        elif any(version.unpublished_at is None for version in queries.list_versions(db.session(), review.version.id)):
+            flash("Texten syns på webben tills du publicerar protokollet igen.", "warning")
         return flash_and_redirect(message, "disclosure.show", day=day)
     return _render_publishing(meeting, hand=form)
 

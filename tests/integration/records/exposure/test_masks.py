@@ -200,14 +200,16 @@ def test_a_mask_before_the_words_have_been_sent_or_published_gives_no_task(offic
     assert (client.get(PUBLIC).status_code, office.list_incidents()) == (200, [])
 
 
-def test_a_late_mask_on_another_ground_gives_no_task(office, client):
+def test_a_late_mask_on_another_ground_gives_a_warning_but_no_task(office, client):
     office.sign()
     office.send_minutes()
+    early = office.mask(NAME, kind="personal_data")
     office.publish()
 
-    office.mask(kind="personal_data")
+    late = office.mask("depression", kind="personal_data")
 
     assert (client.get(PUBLIC).status_code, office.list_incidents()) == (200, [])
+    assert ["syns på webben tills" in page.words for page in (early, late)] == [False, True]
 
 
 def test_masking_a_paragraph_that_has_been_reported_gives_no_second_task(office, db_session):
