@@ -9,6 +9,7 @@ from __future__ import annotations
 import multiprocessing
 import os
 import runpy
+import signal
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
@@ -91,6 +92,7 @@ def _run_in_fork(
     program: Program, args: tuple[Any, ...], env: dict[str, str], cwd: Path, outputs: tuple[Path | None, ...]
 ) -> None:
     os.setsid()
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # ignored if a script runs the tests in the background
     os.chdir(cwd)
     os.environ.clear()
     os.environ.update(env)
