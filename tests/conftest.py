@@ -241,6 +241,7 @@ def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     shared_app.extensions.pop("left_uncommitted", None)
     shared_app.extensions.pop("recent_uses", None)
     shared_app.extensions.pop("worked_at", None)
+    shared_app.extensions.pop("worked_for", None)
     # Its key is a log entry's id and the time, which the next test may repeat.
     shared_app.extensions.get("state", {}).pop(answering._load_secret_names.__wrapped__, None)
 

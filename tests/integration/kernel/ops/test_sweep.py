@@ -196,7 +196,8 @@ def test_a_restore_keeps_the_sweep_out_and_makes_the_files_its_own(app, database
             assert copied.wait(PATIENCE)
             age_all_files()
             with file_lock.exclude_backups(db.engine(), settings().storage_dir) as may_remove:
-                resume.set()
+                pass  # its connection must be back in the pool before the restore replaces that
+            resume.set()
 
         assert (may_remove, len(get_storage().list_names())) == (False, 11)
         cleanup.sweep()
