@@ -71,7 +71,7 @@ def screen_typed_text(
 
 
 def _is_explained(session: Session, about: HasIdentity, number: SensitiveFinding) -> bool:
-    """Return whether somebody has said what the number is. An application's forms ask that, once for all its texts."""
+    """Return whether the number is approved for this row, as in an application's field ``what_number``."""
     in_row = replace(number, place=f"{about.__tablename__}:{about.id}")
     return not screening.list_unapproved_findings(session, [in_row])
 

@@ -33,8 +33,8 @@ class PageCharacters:
 
     def join(self, indexes: Iterable[int], *, with_struck: bool = False) -> str:
         """Return the text of some characters, with a mark in place of covered words."""
-        kept = (index for index in indexes if with_struck or index not in self.struck)
-        text = "".join(COVERED_MARK if index in self.covered else self.signs[index] for index in kept)
+        included_indexes = (index for index in indexes if with_struck or index not in self.struck)
+        text = "".join(COVERED_MARK if index in self.covered else self.signs[index] for index in included_indexes)
         # PDFium returns UTF-16 code units, so the round trip joins surrogate pairs.
         return join_marks(text).replace("\x00", "").encode("utf-16", "surrogatepass").decode("utf-16", "replace")
 

@@ -276,7 +276,7 @@ class Storage(ABC):
         """Return when a file was written, in seconds since 1970."""
 
     def remove_unfinished(self, *, before: float) -> None:  # noqa: B027 -- only a disk shows half a write
-        """Remove what interrupted writes left before that time."""
+        """Remove the temporary files of interrupted writes that are older than ``before``."""
 
     @abstractmethod
     def read_note(self, name: str) -> bytes: ...

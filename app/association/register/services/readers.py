@@ -70,7 +70,7 @@ copies: QuestionHook[[Session, Rows], Rows] = QuestionHook()
 COPIED_TO_WEB = "published copy"  # the key of those minutes in ``Rows``, in place of a table name
 
 mark_set: Hook[[Session], None] = Hook()
-"""Called when a case or a record has got a mark, or minutes a mask for secrecy, to recheck what is public."""
+"""Called after a case or record is marked confidential, or minutes are masked, to recheck public pages."""
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:

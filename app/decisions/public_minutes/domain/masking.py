@@ -440,7 +440,7 @@ def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
 
 
 def shows_between(published: str, before: str, after: str) -> bool:
-    """Say whether a published text, which may have masks, shows any of what stood between ``before`` and ``after``."""
+    """Return whether a published text shows any original words between ``before`` and ``after`` unmasked."""
     pattern = "*".join(map(glob.escape, domain.MASK.split(published)[::2]))  # each mask becomes a wildcard
     return bool(published) and not fnmatchcase(f"{before}\0{after}", pattern)  # only a wildcard matches the gap
 

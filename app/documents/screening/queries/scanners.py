@@ -98,8 +98,8 @@ def _scan_with_inner_files(content: bytes, media_type: str, budget: Budget, dept
             media_type = domain.CURRENT_FORMATS[media_type]
         yield from _SCANNERS[media_type](content)
         for file in _iter_inner_files(content, media_type, budget, depth):
-            for found in _scan_with_inner_files(file.content, file.media_type, budget, depth + 1):
-                yield found._replace(place=", ".join(filter(None, (file.place, found.place))))
+            for finding in _scan_with_inner_files(file.content, file.media_type, budget, depth + 1):
+                yield finding._replace(place=", ".join(filter(None, (file.place, finding.place))))
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
         yield Found(SensitiveKind.UNREAD, "", "")
 
