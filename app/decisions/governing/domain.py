@@ -65,7 +65,6 @@ SENTENCES = {
     "governing.proposed_annex": "Bilagan är den version som ska fastställas. Välj Byt ut förslaget under Styrdokument.",
     "governing.in_minutes": "Styrelsen behandlade dokumentet den dagen. Det är den justerade paragrafen som gäller.",
     "governing.adopted": "Versionen är fastställd i en justerad paragraf och kan inte tas bort.",
-    "governing.not_adopted": "Versionen är registrerad av kansliet. Ta bort den och registrera den rätta.",
 }
 
 READ_GOVERNING = permission("governing.read", is_office, has_meeting_seat, is_auditor, is_preparatory_member)

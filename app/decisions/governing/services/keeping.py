@@ -172,12 +172,17 @@ def register_version(session: Session, *, actor: Actor, document: GoverningDocum
 def correct_file(
     session: Session, *, actor: Actor, document: GoverningDocument, version: GoverningVersion, file: Upload
 ) -> None:
-    """Add a file with the board's amendments, as a new version from the same §. The proposed file is kept."""
+    """Replace the file of a version that the office registered. The earlier file stays in the register.
+
+    A version that a § adopted is kept, and the file with the board's amendments becomes a new one from the same §.
+    """
     if version.record_id is None:
-        raise DomainError("governing.not_adopted")
-    stored = _register_file(session, actor, document, file, f"med ändringarna i {version.paragraph_label}")
-    decision = {name: getattr(version, name) for name in ("applies_from", "decided_on", "record_id", "paragraph_label")}
-    document.versions.append(GoverningVersion(file=stored, is_correction=True, **decision))
+        version.file = _register_file(session, actor, document, file, f"rättad, gäller från {version.applies_from}")
+    else:
+        stored = _register_file(session, actor, document, file, f"med ändringarna i {version.paragraph_label}")
+        names = ("applies_from", "decided_on", "record_id", "paragraph_label")
+        decision = {name: getattr(version, name) for name in names}
+        document.versions.append(GoverningVersion(file=stored, is_correction=True, **decision))
     sentence = f"laddade upp en rättad fil för versionen från {version.applies_from}"
     record_audit(session, actor, document, "corrected", sentence)
     wording.follow_correction(session, actor, document, version)

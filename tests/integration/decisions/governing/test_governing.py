@@ -160,7 +160,7 @@ def test_after_an_adoption_come_a_corrected_file_a_rejection_and_an_annulment(
     finish(db_session, world, first)
     office = as_user(world.director)
 
-    (correct,) = find_links(office, path, "Ladda upp rättad fil")
+    correct, _ = find_links(office, path, "Rätta filen")  # the adopted version, and the registered one
     send(office, correct, THIRD)
     assert read_on(office, "2017-03-31", "2017-04-01") == [OLD, THIRD]
     assert [office.get(href).data for href in find_links(office, path, "Regler.pdf")] == [THIRD, NEW, OLD]
@@ -213,7 +213,7 @@ def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
     office = as_user(world.director)
     assert (read(as_user(world.auditor), LIST), read_as_others()) == ([NEW], [])
 
-    send(office, find_links(office, path, "Ladda upp rättad fil")[0], THIRD)
+    send(office, find_links(office, path, "Rätta filen")[0], THIRD)
     assert read_as_others() == [THIRD, THIRD]
     assert len(find_links(as_user(world.chair), path, "Regler.pdf")) == 2
     send(office, find_links(office, path, "Ta bort versionen")[0])
@@ -221,6 +221,16 @@ def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
     (check,) = find_links(office, path, "lydelsen kontrolleras")
     send(office, f"{check}/gjord/1", note="Filen stämmer.")
     assert read_as_others() == [NEW, NEW]
+
+
+def test_a_wrong_file_that_the_office_registered_is_replaced_in_one_step(db_session, office, new_client):
+    path = add(office).location
+
+    send(office, find_links(office, path, "Rätta filen")[0], NEW)
+
+    (version,) = get_document(db_session).versions
+    assert (version.reference, version.decided_on) == (DECIDED["reference"], date(2015, 2, 26))
+    assert read(new_client(), "/styrdokument") == read(office, LIST) == [NEW]
 
 
 def test_the_signers_are_told_that_an_added_clause_changes_the_wording(db_session, world, office, as_user, clock):
@@ -322,7 +332,6 @@ def test_the_forbundsordning_is_registered_preserved_and_repealed(db_session, of
     )
 
     assert read_on(office, "2016-12-31", "2017-01-01") == [OLD, NEW]
-    assert send(office, find_links(office, path, "Regler.pdf")[0] + "/ratta", THIRD).status_code == 422
     assert {find_file_protection(db_session, row.file) for row in get_document(db_session).versions} == {
         Protection.DECISION
     }
