@@ -34,7 +34,9 @@ def build_list_context(
 
 def _withhold(row: CommissionRow) -> CommissionRow:
     """The list is annexed and passed on, so it names a secret § and does not quote it (rule O3)."""
-    return replace(row, what="sekretess, läses efter inloggning", to_words="–", person="", report="")
+    return replace(
+        row, what="sekretess, läses efter inloggning", to_words="–", person="", report="", pending_correction=""
+    )
 
 
 def _describe_open_count(open_rows: list[CommissionRow], today: date) -> str:
@@ -60,4 +62,5 @@ def _build_reported_entry(row: CommissionRow) -> Context:
 
 
 def _build_common_fields(row: CommissionRow) -> Context:
-    return {"uppdrag": capfirst(row.what), "till": row.whom, "beslut": row.listed_at}
+    what = f"{row.what}. {row.pending_correction}" if row.pending_correction else row.what
+    return {"uppdrag": capfirst(what), "till": row.whom, "beslut": row.listed_at}

@@ -14,6 +14,12 @@ SENTENCES = {
     "commission.due_passed": "Ange en dag efter sammanträdet den {day}.",
     "commission.given_here": "Paragrafen ger ett uppdrag. Ta bort uppdraget först.",
     "commission.stands": ("Uppdraget står i ett justerat protokoll och kan inte tas bort. Redovisa det i stället."),
+    "commission.needs_correction": (
+        "Uppdraget står så i ett justerat protokoll. Är protokollet fel gör du först en rättelse av att-satsen. "
+        "Annars behövs ett nytt beslut."
+    ),
+    "commission.correction_pending": "Kansliet behöver först föra in rättelsen med Rätta uppdraget.",
+    "commission.locked": "Protokollet är låst. Lås upp det för att ändra uppdragets lydelse.",
     "commission.waits": "Uppdraget gäller när protokollet är justerat och kan redovisas då.",
     "commission.reported": "Uppdraget är redan redovisat.",
     "commission.no_report": "Skriv vad som har gjorts.",
@@ -72,6 +78,10 @@ class CommissionRow:
     case_number: str
     clause_key: int | None = None
     is_given_up: bool = False  # the person has left, and nobody has taken over
+    named_person_id: int | None = None
+    correction_id: int | None = None  # the latest rättelse that has been entered
+    pending_correction_id: int | None = None  # a later one, which the office has yet to enter
+    pending_correction: str = ""  # what the rättelser that are not yet entered say
 
     def state(self, today: date) -> CommissionState:
         """Return the commission's state on a day."""
@@ -90,6 +100,8 @@ class CommissionRow:
     @property
     def whom(self) -> str:
         """The assignee as worded in the decision, plus the person's name if it differs."""
+        if self.person and self.person_id == self.named_person_id:
+            return self.person
         if not self.person or self.person == self.to_words:
             return capfirst(self.to_words)
         return f"{capfirst(self.to_words)} ({self.person})"
@@ -115,6 +127,14 @@ def format_commission_clause(to_words: str, task: str, due_on: date | None) -> s
     """Return "uppdra till förbundschefen att … och återrapportera senast den 31 maj 2017"."""
     clause = f"uppdra till {to_words} att {task}"
     return f"{clause} och återrapportera senast den {format_day(due_on)}" if due_on else clause
+
+
+def is_affected_by(row: CommissionRow, was: str) -> bool:
+    """Return whether a rättelse of the words ``was`` in its § may concern a commission.
+
+    A rättelse quotes the signed att-sats, which a commission that has been corrected no longer repeats.
+    """
+    return row.correction_id is not None or was in f"att {row.clause}."
 
 
 def is_attested(_actor: Actor | None, obj: object | None) -> bool:

@@ -7,6 +7,7 @@ from wtforms import BooleanField, SelectField
 from wtforms.validators import Optional
 
 from app.association.accounts.queries import PersonRow
+from app.decisions.assignments.domain import CommissionRow
 from app.kernel.http.forms import DateField, Form, LongTextField, PrintedTextField, TextField, coerce_id
 
 NOBODY = 0
@@ -24,9 +25,13 @@ class CommissionForm(Form):
     due_on = DateField("Redovisas senast")
 
     @classmethod
-    def of(cls, people: Iterable[PersonRow]) -> Self:
-        """Return the form with everybody in the register to choose among."""
+    def of(cls, people: Iterable[PersonRow], row: CommissionRow | None = None) -> Self:
+        """Return the form with everybody in the register to choose among, filled in with any commission."""
         form = cls()
+        if row:
+            is_named = row.named_person_id is not None and row.named_person_id == row.person_id
+            to_words = "" if is_named else row.to_words  # left empty, it follows a change of person
+            form = cls(to_words=to_words, person=row.person_id, what=row.what, due_on=row.due_on)
         form.person.choices = {str(NOBODY): "Ingen vald"} | {str(person.id): person.label for person in people}
         return form
 

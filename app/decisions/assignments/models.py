@@ -11,6 +11,7 @@ from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base
 from app.kernel.database.holds import Stays
+from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import WORDS_OF_PARAGRAPH, Paragraph
 
 
@@ -35,7 +36,11 @@ class Commission(Base):
     # as the decision says
     to_words: Mapped[str] = mapped_column(info=holds.kept("Mottagare av ett uppdrag", Stays.DECISION, personal=True))
     person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), index=True, info=points.OFFICE)
+    # the person whose name ``to_words`` is; the att-sats follows that name until the minutes are locked
+    named_person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), info=points.HISTORY)
     due_on: Mapped[date | None]
+    # the latest rättelse of its att-sats that the office has entered
+    correction_id: Mapped[int | None] = mapped_column(ForeignKey(Correction.id))
     given_at: Mapped[datetime]
     given_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     reported_on: Mapped[date | None]

@@ -1,11 +1,12 @@
 """Queries about commissions, with a deterministic order."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
 from sqlalchemy import ColumnElement, Date, Select, bindparam, case, exists, func, or_, select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
 from app.association.organisation.domain import Charter
@@ -13,13 +14,15 @@ from app.association.organisation.models import Body, Seat
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.queries.departures import has_given_up
 from app.association.register.models import Case
-from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow
+from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow, is_affected_by
 from app.decisions.assignments.models import Commission
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_log, db, memo
 from app.kernel.database.prepared import BoundStatement, Statement, prepared
 from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.corrections import queries as corrections
+from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, format_label
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import is_attested_immediately
@@ -72,7 +75,7 @@ def _fetch_commissions(session: Session, statement: Statement | BoundStatement) 
     if not rows:
         return []
     charter = settings_queries.get_charter(session)
-    return [_build_row(charter, **row) for row in rows]
+    return [_build_row(session, charter, **row) for row in rows]
 
 
 def _select_commissions() -> Select[*tuple[Any, ...]]:
@@ -91,6 +94,9 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
             Commission.reported_by,
             _IS_ATTESTED.label("stands"),
             has_given_up(Person.id, "commissions").label("is_given_up"),
+            Commission.named_person_id,
+            Commission.correction_id,
+            exists().where(Correction.paragraph_id == Commission.paragraph_id).label("has_corrections"),
             Paragraph.number,
             Paragraph.heading,
             Meeting.body_id,
@@ -114,10 +120,23 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _build_row(charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any) -> CommissionRow:
-    pattern = charter.get_paragraph_pattern(body_id, day.year)
+def _build_row(
+    session: Session, charter: Charter, *, number: int | None, day: date, has_corrections: bool, **columns: Any
+) -> CommissionRow:
+    pattern = charter.get_paragraph_pattern(columns["body_id"], day.year)
     paragraph = "" if number is None else format_label(pattern, number, day.year)
-    return CommissionRow(body_id=body_id, meeting_on=day, paragraph=paragraph, **columns)
+    row = CommissionRow(meeting_on=day, paragraph=paragraph, **columns)
+    return _add_pending_corrections(session, row) if has_corrections and row.reported_on is None else row
+
+
+def _add_pending_corrections(session: Session, row: CommissionRow) -> CommissionRow:
+    """Add the rättelser of the commission's att-sats that the office has not yet entered."""
+    in_paragraph = corrections.map_corrections_by_paragraph(session, [row.paragraph_id]).get(row.paragraph_id, [])
+    pending = [each for each in in_paragraph if each.id > (row.correction_id or 0) and is_affected_by(row, each.was)]
+    if not pending:
+        return row
+    text = " ".join(f"Rättelse {each.number}: ”{each.was}” ska vara ”{each.should_be}”." for each in pending)
+    return replace(row, pending_correction_id=pending[-1].id, pending_correction=text)
 
 
 def get_commission(session: Session, commission_id: int) -> CommissionRow:
@@ -141,8 +160,19 @@ def _select_unreported() -> Statement:
 
 
 def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
-    """List the attested, unreported commissions due within 21 days and not yet queued."""
-    return _fetch_commissions(session, _select_unqueued(due_by=today + QUEUE_LEAD_TIME))
+    """List the attested, unreported commissions due within 21 days and not yet queued.
+
+    One whose rättelse is not yet entered waits, since its wording and its day may be wrong.
+    """
+    rows = _fetch_commissions(session, _select_unqueued(due_by=today + QUEUE_LEAD_TIME))
+    return [row for row in rows if not row.pending_correction]
+
+
+def list_misnamed(session: Session) -> list[CommissionRow]:
+    """List the commissions that are not attested, and name a person who has since been renamed."""
+    named = aliased(Person)
+    is_renamed = exists().where(named.id == Commission.named_person_id, named.name != Commission.to_words)
+    return list_commissions(session, is_renamed, ~_IS_ATTESTED)
 
 
 @prepared

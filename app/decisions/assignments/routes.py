@@ -132,12 +132,26 @@ def _render_commission(row: CommissionRow, form: ReportForm) -> ViewResponse:
         heading=capfirst(row.what),
         word=domain.STATE_WORDS[state],
         mark=domain.STATE_MARKS[state],
-        reports=row.stands and row.reported_on is None and actor.may(domain.REPORT_COMMISSION, row),
+        reports=row.stands
+        and not (row.reported_on or row.pending_correction)
+        and actor.may(domain.REPORT_COMMISSION, row),
         removes=not row.stands and actor.may(WRITE_MINUTES, meeting),
+        corrects=row.reported_on is None and actor.may(FREEZE_MINUTES),
         sees_list=actor.may(domain.SEE_COMMISSIONS),
         minutes_href=url_for("minutes.read", day=row.meeting_on) if actor.may(READ_MINUTES, meeting) else "",
         entries=queries.list_history(session, row.id),
     )
+
+
+@pages.route("/uppdrag/<int:commission_id>/ratta", methods=GET_POST)
+@requires(FREEZE_MINUTES)
+def correct(commission_id: int) -> ViewResponse:
+    """Correct a commission, or enter a rättelse of its att-sats."""
+    row = _get_commission_or_404(commission_id, domain.READ_COMMISSION)
+    form = CommissionForm.of(accounts.list_people(db.session()), row)
+    if form.run_on_submit(services.correct_commission, commission_id=row.id):
+        return flash_and_redirect("Uppdraget är rättat.", "commissions.commission", commission_id=row.id)
+    return form.render("decisions/assignments/correct.html", row=row)
 
 
 @pages.post("/uppdrag/<int:commission_id>/ta-bort")
@@ -196,18 +210,19 @@ def build_paragraph_panel(
 
 
 def list_commission_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the actor's unreported commissions; for the office also late or unassigned ones."""
-    rows = queries.list_unreported(session)
+    """List the actor's unreported commissions; for the office also late or unassigned ones.
+
+    While a rättelse is not entered, nobody is asked to report by the old wording.
+    """
     is_office_user = actor.may(FREEZE_MINUTES)
-    return [
-        Task(
-            f"Redovisa uppdraget: {row.what}",
-            url_for("commissions.commission", commission_id=row.id),
-            row.due_on,
-            row.given_at,
-            mine=is_assignee(actor, row),
-        )
-        for row in rows
-        if is_assignee(actor, row)
-        or (is_office_user and (row.person_id is None or row.state(today) is CommissionState.LATE))
-    ]
+    tasks = []
+    for row in queries.list_unreported(session):
+        is_own = is_assignee(actor, row)
+        needs_office = row.person_id is None or row.state(today) is CommissionState.LATE
+        if row.pending_correction and is_office_user:
+            href = url_for("commissions.correct", commission_id=row.id)
+            tasks.append(Task(f"För in rättelsen i uppdraget från {row.given_at}", href, today))
+        elif not row.pending_correction and (is_own or (is_office_user and needs_office)):
+            href = url_for("commissions.commission", commission_id=row.id)
+            tasks.append(Task(f"Redovisa uppdraget: {row.what}", href, row.due_on, row.given_at, mine=is_own))
+    return tasks

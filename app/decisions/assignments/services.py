@@ -1,10 +1,10 @@
-"""Giving, removing and reporting commissions, and queueing them for a meeting."""
+"""Giving, correcting, removing and reporting commissions, and queueing them for a meeting."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -18,7 +18,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.panels import PanelLink
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -59,43 +59,104 @@ def give_commission(
         DomainError: ``commission.no_what`` on ``what``, ``commission.no_one`` on ``to_words``,
             ``commission.due_passed`` on ``due_on``; ``minutes.not_open``.
     """
-    task, assignee = domain.normalize_task(what), _resolve_assignee(session, to_words, person_id)
+    commission = Commission(paragraph_id=paragraph_id, given_at=clock.now(), given_by=actor.name)
+    clause = _set_terms(session, commission, meeting.held_on, what, to_words, person_id, due_on)
+    commission.clause_key = minutes.add_clause(
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, clause=clause, source=ClauseSource.ASSIGNMENT
+    )
+    session.add(commission)
+    sentence = f"skrev in uppdraget till {commission.to_words} att {commission.what}"
+    _record_audit(session, actor, commission, "given", sentence)
+    return commission
+
+
+def _set_terms(
+    session: Session,
+    commission: Commission,
+    given_on: date,
+    what: str,
+    to_words: str,
+    person_id: int | None,
+    due_on: date | None,
+) -> str:
+    """Check and set who is to do what by when, and return the att-sats that says so."""
+    name = accounts.get_person_entity(session, person_id).name if person_id else ""
+    task, assignee = domain.normalize_task(what), " ".join(to_words.split()) or name
     if not task:
         raise DomainError("commission.no_what", field="what")
     if not assignee:
         raise DomainError("commission.no_one", field="to_words")
-    if due_on is not None and due_on <= meeting.held_on:
-        day = format_day(meeting.held_on)
-        raise DomainError("commission.due_passed", field="due_on", day=day)
-    key = minutes.add_clause(
-        session,
-        actor=actor,
-        meeting=meeting,
-        paragraph_id=paragraph_id,
-        clause=domain.format_commission_clause(assignee, task, due_on),
-        source=ClauseSource.ASSIGNMENT,
-    )
-    commission = Commission(
-        paragraph_id=paragraph_id,
-        clause_key=key,
-        what=task,
-        to_words=assignee,
-        person_id=person_id,
-        due_on=due_on,
-        given_at=clock.now(),
-        given_by=actor.name,
-    )
-    session.add(commission)
-    _record_audit(session, actor, commission, "given", f"skrev in uppdraget till {assignee} att {task}")
-    return commission
+    if due_on is not None and due_on <= given_on:
+        raise DomainError("commission.due_passed", field="due_on", day=format_day(given_on))
+    commission.what, commission.to_words, commission.due_on = task, assignee, due_on
+    commission.person_id = person_id
+    commission.named_person_id = person_id if assignee == name else None
+    return domain.format_commission_clause(assignee, task, due_on)
 
 
-def _resolve_assignee(session: Session, to_words: str, person_id: int | None) -> str:
-    """Return the given wording, or else the person's name, or ""."""
-    wording = " ".join(to_words.split())
-    if wording or person_id is None:
-        return wording
-    return accounts.get_person_entity(session, person_id).name
+def correct_commission(
+    session: Session,
+    *,
+    actor: Actor,
+    commission_id: int,
+    what: str,
+    to_words: str,
+    person_id: int | None,
+    due_on: date | None,
+) -> None:
+    """Correct a commission that is not yet reported, and the matter that says that it is due.
+
+    Until the lock its att-sats follows. After the attestation the wording changes only to enter a rättelse
+    of the att-sats. The person who follows it up is no part of the decision, and can always be changed.
+
+    Raises:
+        DomainError: ``commission.reported``, ``commission.locked``, ``commission.needs_correction``,
+            or as :func:`give_commission`.
+    """
+    commission = queries.lock_commission(session, commission_id)
+    row = queries.get_commission(session, commission_id)
+    if row.reported_on is not None:
+        raise DomainError("commission.reported")
+    if row.stands and not to_words.strip() and person_id == row.named_person_id:
+        to_words = row.to_words  # as it was signed, though the person may have been renamed since
+    clause = _set_terms(session, commission, row.meeting_on, what, to_words, person_id, due_on)
+    if commission.to_words == row.to_words:
+        commission.named_person_id = row.named_person_id
+    commission.correction_id = row.pending_correction_id or row.correction_id
+    if clause != row.clause and not commission.correction_id:
+        if row.stands:
+            raise DomainError("commission.needs_correction")
+        if not _reword_clause(session, actor, row, clause):
+            raise DomainError("commission.locked")
+    session.flush()
+    corrected = queries.get_commission(session, commission_id)
+    if corrected == row:
+        return
+    replaced = [("Uppdrag", _describe_origin(row))]
+    _record_audit(session, actor, commission, "corrected", "rättade uppdraget", replaced=replaced)
+    if matter := agenda_queries.find_matter_by_origin(session, Origin(commission_id=row.id)):
+        matter.not_before = due_on
+        agenda_services.reword_matter(session, actor, matter, **_word_matter(corrected))
+
+
+def _reword_clause(session: Session, actor: Actor | None, row: CommissionRow, clause: str) -> bool:
+    """Rewrite the commission's att-sats; return False if its § is locked."""
+    meeting = agenda_queries.get_meeting_on(session, row.meeting_on)
+    facts = minutes_queries.load_minutes(session, meeting.id)
+    paragraph = facts.by_id(row.paragraph_id)
+    if not facts.writable or paragraph.immediate_version is not None:
+        return False
+    minutes.reword_clause(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, old=row.clause, new=clause)
+    return True
+
+
+def follow_names(session: Session, actor: Actor | None, _cause: object) -> None:
+    """Write corrected names into the att-satser that name a person, unless they are locked."""
+    session.flush()
+    for row in queries.list_misnamed(session):
+        name = accounts.get_person_entity(session, db.require(row.named_person_id)).name
+        if _reword_clause(session, actor, row, domain.format_commission_clause(name, row.what, row.due_on)):
+            queries.lock_commission(session, row.id).to_words = name
 
 
 def remove_commission(session: Session, *, actor: Actor, commission_id: int) -> None:
@@ -185,6 +246,8 @@ def _require_valid_report(row: CommissionRow, text: str, reported_on: date, *, r
         raise DomainError("commission.waits")
     if row.reported_on is not None:
         raise DomainError("commission.reported")
+    if row.pending_correction:
+        raise DomainError("commission.correction_pending")
     if not text.strip():
         raise DomainError("commission.no_report", field="text")
     if reported_on < row.meeting_on:
@@ -205,8 +268,7 @@ def _queue_report(session: Session, actor: Actor, row: CommissionRow, text: str)
         if due_matter.waits:
             reason = "Uppdraget är redovisat."
             agenda_services.drop_matter(session, actor=actor, waiting_id=due_matter.id, reason=reason)
-    background = f"{_describe_origin(row)}\n\n{text}"
-    _queue_for_meeting(session, actor, row, background=background, origin=origin)
+    _queue_for_meeting(session, actor, row, origin=origin, report=text)
 
 
 def queue_due_commissions(session: Session) -> None:
@@ -216,7 +278,7 @@ def queue_due_commissions(session: Session) -> None:
     """
     for row in queries.list_due_unqueued(session, clock.today()):
         origin = Origin(commission_id=row.id)
-        _queue_for_meeting(session, None, row, background=_describe_origin(row), origin=origin, not_before=row.due_on)
+        _queue_for_meeting(session, None, row, origin=origin, not_before=row.due_on)
 
 
 def mark_reported_at_meeting(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
@@ -253,13 +315,22 @@ def _describe_origin(row: CommissionRow) -> str:
     return f"{row.whom} har i uppdrag att {row.what} ({row.given_at}).{due}"
 
 
+def _word_matter(row: CommissionRow, report: str = "") -> dict[str, Any]:
+    """Return the heading, background and presenter of the matter about a commission."""
+    return {
+        "heading": f"Redovisning av uppdrag: {capfirst(row.what)}",
+        "background": f"{_describe_origin(row)}\n\n{report}".strip(),
+        "presenter": row.person or row.to_words,
+    }
+
+
 def _queue_for_meeting(
     session: Session,
     actor: Actor | None,
     row: CommissionRow,
     *,
-    background: str,
     origin: Origin,
+    report: str = "",
     not_before: date | None = None,
 ) -> None:
     agenda_services.enqueue_matter(
@@ -268,14 +339,12 @@ def _queue_for_meeting(
         body_id=row.body_id,
         reason=WaitingReason.COMMISSION,
         kind=ItemKind.INFORMATION,
-        heading=f"Redovisning av uppdrag: {capfirst(row.what)}",
-        background=background,
         clauses=[NOTED_CLAUSE],
         case_id=row.case_id,
-        presenter=row.person or row.to_words,
         not_before=not_before,
         source_label=row.given_at,
         origin=origin,
+        **_word_matter(row, report),
     )
 
 

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.accounts.services import person_renamed
 from app.association.organisation.services.duties import duties
 from app.decisions.assignments import domain, routes, services
 from app.kernel.core import errors, todo
@@ -12,6 +13,7 @@ from app.meetings.minutes.services import (
     lock_checks,
     paragraph_leaving,
     paragraph_panels,
+    unlocked,
 )
 
 
@@ -22,6 +24,8 @@ def init_app(app: Flask) -> None:
     paragraph_panels.subscribe(routes.build_paragraph_panel)
     paragraph_leaving.subscribe(services.require_no_commission)
     lock_checks.subscribe(services.check_commission_clauses)
+    person_renamed.subscribe(services.follow_names)
+    unlocked.subscribe(services.follow_names)
     attested.subscribe(services.mark_reported_at_meeting)
     attested_immediately.subscribe(services.mark_reported_at_meeting)
     todo.tasks.subscribe(routes.list_commission_tasks)

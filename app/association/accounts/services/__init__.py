@@ -23,9 +23,13 @@ from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, editing
 from app.kernel.database.db import Base
 from app.kernel.mail import outbox
+
+# Called when a person's name has been changed in the register.
+person_renamed: Hook[[Session, Actor, Person], None] = Hook()
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +102,8 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
                 message.subject_id, message.body = (new_invitation.id, notifications.replace_token(message.body, token))
     sentence = f"ändrade uppgifterna om {facts.name}"
     record_audit(session, actor, person, "edit_person", sentence, **changes)
+    if changes["before"].keys() & {"given_name", "family_name"}:
+        person_renamed(session, actor, person)
     return any(message.failed_at for message in messages)
 
 

@@ -185,7 +185,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
             yield Violation(quorum.INVARIANT, lack, *where)
         rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:
-            if row.clause not in paragraph.clauses:
+            if row.clause not in paragraph.clauses and not row.correction_id:
                 yield Violation("I7", f"Uppdraget att {row.what} står inte så i beslutet.", *where)
         if paragraph.stored_draft is None:
             continue

@@ -41,6 +41,7 @@ from app.meetings.agenda.services.waiting import (
     matter_taken_up,
     put_case_on_agenda,
     replace_ruling,
+    reword_matter,
     take_case_off_agenda,
     take_up_matter,
 )

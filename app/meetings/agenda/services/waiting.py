@@ -319,6 +319,25 @@ def enqueue_matter(
     return matter
 
 
+def reword_matter(
+    session: Session, actor: Actor | None, matter: WaitingMatter, *, heading: str, background: str, presenter: str
+) -> None:
+    """Correct a matter's texts. On an agenda that is still open, the parts that nobody has edited follow."""
+    item = session.get(AgendaItem, matter.agenda_item_id) if matter.agenda_item_id else None
+    if item and item.meeting.state in domain.AGENDA_OPEN:
+        agenda.edit_item(
+            session,
+            actor=actor,
+            meeting=item.meeting,
+            item_id=item.id,
+            version=item.version_id,
+            heading=heading if item.heading == matter.heading else item.heading,
+            background=background if item.background == matter.background else item.background,
+            presenter=presenter if item.presenter == matter.presenter else item.presenter,
+        )
+    matter.heading, matter.background, matter.presenter = heading, background, presenter
+
+
 def take_up_matter(
     session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int, report_item: AgendaItem | None = None
 ) -> AgendaItem:

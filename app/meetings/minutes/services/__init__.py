@@ -13,6 +13,6 @@ from app.meetings.minutes.services.attestation import (
     prepare_extract,
     sign_version,
 )
-from app.meetings.minutes.services.decisions import add_clause, remove_clause
+from app.meetings.minutes.services.decisions import add_clause, remove_clause, reword_clause
 from app.meetings.minutes.services.freezing import unlock_immediate, unlock_minutes
 from app.meetings.minutes.services.rulings import check_ruling, confirm_text, set_ruling

@@ -182,6 +182,20 @@ def add_clause(
     return draft.last_key
 
 
+def reword_clause(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, old: str, new: str
+) -> None:
+    """Give an att-sats of a decision another text, in the same place.
+
+    Raises:
+        DomainError: as :func:`lock_decision_for_edit`.
+    """
+    row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    clauses = tuple(replace(clause, text=new) if clause.text == old else clause for clause in paragraph.draft.clauses)
+    store_decision(session, row, replace(paragraph.draft, clauses=clauses))
+    record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=[("Att-sats", old)])
+
+
 def remove_clause(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, key: int | None
 ) -> None:
