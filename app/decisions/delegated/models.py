@@ -56,6 +56,8 @@ class DelegatedDecision(Base):
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     registered_at: Mapped[datetime]
     registered_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    # The decision without a ruling that this one corrects. A ruling's corrections follow from the signed rulings.
+    replaces_id: Mapped[int | None] = mapped_column(ForeignKey("delegated_decision.id"), unique=True)
     notified_in: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # "§ 63"
     notified_on: Mapped[date | None]  # the day of the meeting
 
@@ -63,6 +65,7 @@ class DelegatedDecision(Base):
     case: Mapped[Case] = relationship()
     person: Mapped[Person] = relationship()
     file_version: Mapped[FileVersion] = relationship()
+    replacement: Mapped["DelegatedDecision | None"] = relationship(viewonly=True)
 
     @property
     def label(self) -> str:

@@ -38,6 +38,8 @@ class Dispatch(Base):
     address: Mapped[str] = mapped_column(
         info=holds.kept("Adress för ett protokollsutdrag", Stays.RECIPIENT, personal=True)
     )
+    # Whether the address was another than the register's. None if an earlier release sent it.
+    is_address_typed: Mapped[bool | None]
     # Another mail takes its place when it is sent again.
     outbox_message_id: Mapped[int | None] = mapped_column(ForeignKey("outbox_message.id"))
     posted_on: Mapped[date | None]  # the day when the letter was posted

@@ -54,6 +54,7 @@ class Posting(Base):
     reachable: Mapped[bool] = mapped_column(default=True)
     taken_down_at: Mapped[datetime | None]
     broken_at: Mapped[datetime | None]  # the notice was not shown for the whole time (K20)
+    corrected_on: Mapped[date | None]  # when it replaced a row whose ``posted_on`` was mistyped
     proof_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     # Made when the notice is taken down: how long it was up, and whether it was shown all the time.
     closing_proof_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
