@@ -4,12 +4,13 @@ from collections.abc import Collection, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import Select, exists, func, or_, select
+from sqlalchemy import exists, func, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.models import MemberOrganisation, NoticeBoard
+from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries import select_member_addresses
 from app.decisions.circulation.domain import Audience, Recipient
 from app.decisions.circulation.models import Circulation
 from app.documents.files.models import FileVersion
@@ -40,22 +41,6 @@ def map_recipients(session: Session, meeting: Meeting, today: date) -> dict[Audi
 def list_member_recipients(session: Session, today: date) -> list[Recipient]:
     statement = select_member_addresses(today).order_by(MemberOrganisation.position, MemberOrganisation.id)
     return [Recipient(row.name, row.email, row.id) for row in session.execute(statement)]
-
-
-def select_member_addresses(today: date) -> Select[str, str, int]:
-    """Select each member organisation's name, its own address or else its registrar's, and its id."""
-    registrar = (
-        select(NoticeBoard.registrar_email)
-        .where(NoticeBoard.member_organisation_id == MemberOrganisation.id, NoticeBoard.registrar_email != "")
-        .where(or_(NoticeBoard.ended_on.is_(None), NoticeBoard.ended_on >= today))
-        .order_by(NoticeBoard.id.desc())
-        .limit(1)
-        .scalar_subquery()
-    )
-    address = func.coalesce(func.nullif(MemberOrganisation.email, ""), registrar, "")
-    return select(MemberOrganisation.name, address.label("email"), MemberOrganisation.id).where(
-        or_(MemberOrganisation.left_on.is_(None), MemberOrganisation.left_on >= today)
-    )
 
 
 class ParagraphMarks(NamedTuple):

@@ -327,14 +327,12 @@ def build_contributions_table(session: Session, year: int) -> Table | None:
     return sharing.build_contributions_table(year, shares, money=False) if shares else None
 
 
-def map_emails_by_member(session: Session, *, money: bool = False) -> dict[int, str]:
-    """Map member id to the last e-mail address used, preferring the same kind of matter, or else to its own."""
-    own_addresses = select(MemberOrganisation.id, MemberOrganisation.email).where(MemberOrganisation.email != "")
-    emails = {row.id: row.email for row in session.execute(own_addresses)}
-    for model in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
-        statement = select(model.member_id, model.email).where(model.email != "").order_by(model.id)
-        emails |= {row.member_id: row.email for row in session.execute(statement)}
-    return emails
+def map_invoice_addresses(session: Session) -> dict[int, str]:
+    """Map member id to the address that was typed for its latest request for money, or else to the register's."""
+    was_mailed = (Contribution.email != "") | Contribution.entries.any(models.ContributionEntry.sent_to != "")
+    statement = select(Contribution.member_id, Contribution.email).where(was_mailed).order_by(Contribution.id)
+    typed = dict(session.execute(statement).all())
+    return {key: typed.get(key) or address for key, address in organisation.map_member_addresses(session).items()}
 
 
 def find_consultation(session: Session, year: int) -> Consultation | None:

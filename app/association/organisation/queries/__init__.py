@@ -17,6 +17,7 @@ from app.association.accounts.models import User
 from app.association.organisation import domain
 from app.association.organisation.domain import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard
+from app.kernel.core import clock
 from app.kernel.core.features import Feature
 from app.kernel.database import db, memo
 from app.kernel.database.db import Base
@@ -191,6 +192,26 @@ def _select_member_boards(*, day: date) -> Statement:
         .where(not_ended_before(MemberOrganisation.left_on, day))
         .order_by(MemberOrganisation.position, MemberOrganisation.id, NoticeBoard.id)
     )
+
+
+def select_member_addresses(today: date, *, with_former: bool = False) -> Select[str, str, int]:
+    """Select each member organisation's name, its own address or else its registrar's, and its id."""
+    registrar = (
+        select(NoticeBoard.registrar_email)
+        .where(NoticeBoard.member_organisation_id == MemberOrganisation.id, NoticeBoard.registrar_email != "")
+        .where(not_ended_before(NoticeBoard.ended_on, today))
+        .order_by(NoticeBoard.id.desc())
+        .limit(1)
+        .scalar_subquery()
+    )
+    address = func.coalesce(func.nullif(MemberOrganisation.email, ""), registrar, "")
+    statement = select(MemberOrganisation.name, address.label("email"), MemberOrganisation.id)
+    return statement if with_former else statement.where(not_ended_before(MemberOrganisation.left_on, today))
+
+
+def map_member_addresses(session: Session) -> dict[int, str]:
+    """Map the id of each member, former ones too, to today's address; "" if it has none."""
+    return {row.id: row.email for row in session.execute(select_member_addresses(clock.today(), with_former=True))}
 
 
 def get_last_member_position(session: Session) -> int:

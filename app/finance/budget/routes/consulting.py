@@ -6,6 +6,7 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import map_member_addresses
 from app.documents.files.domain import DOCX
 from app.documents.files.services import name_as_draft
 from app.documents.secrecy.queries import list_secret_files
@@ -58,7 +59,7 @@ def year(year: int) -> ViewResponse:
 
 def _build_send_form(year: int) -> forms.SendOutForm:
     session = db.session()
-    members, emails = queries.list_members(session, year), queries.map_emails_by_member(session)
+    members, emails = queries.list_members(session, year), map_member_addresses(session)
     draft = queries.find_open_version(session, year)
     budget_version = draft and (draft.id, db.or_404(queries.find_budget_year(session, year)).version_id)
     version = editing.content_version((budget_version, consulting.find_full_plan_document(session, year)))
@@ -153,7 +154,7 @@ def type_answer(year: int, member_id: int) -> ViewResponse:
 def send_again(year: int, member_id: int) -> ViewResponse:
     """E-mail one member a new answer link."""
     view = queries.get_member_view(_get_consultation_or_404(year), member_id)
-    form = forms.AddressForm(email=view.email, version=view.version_id)
+    form = forms.AddressForm(email=map_member_addresses(db.session())[member_id] or view.email, version=view.version_id)
     if form.run_on_submit(consulting.resend_link, view=view):
         return flash_and_redirect(f"En ny länk skickas med e-post till {view.member.name}.", ".year", year=year)
     form.version.data = view.version_id

@@ -112,7 +112,7 @@ def ask(year: int) -> ViewResponse:
     giro_kind, _, giro = (contribution_year.giro or payments.get_association_giro(db.session())).partition(" ")
     form = forms.build_request_form(
         shares,
-        queries.map_emails_by_member(db.session(), money=True),
+        queries.map_invoice_addresses(db.session()),
         instalment_count if instalment_count in _INSTALMENT_LABELS else 1,
         due_on=clock.today() + _DEFAULT_PAYMENT_PERIOD,
         giro_kind=giro_kind or next(iter(GIROS)),
@@ -195,7 +195,7 @@ def remind(year: int, member_id: int) -> ViewResponse:
     """E-mail a member a reminder of its overdue contribution."""
     contribution_year = _get_contribution_year_or_404(year)
     share = queries.build_member_share(contribution_year, queries.get_contribution(contribution_year, member_id))
-    form = forms.AddressForm(email=queries.map_emails_by_member(db.session(), money=True).get(member_id))
+    form = forms.AddressForm(email=queries.map_invoice_addresses(db.session()).get(member_id))
     url_args = {"year": year, "member_id": member_id}
     if form.run_on_submit(contributing.send_reminder, **url_args):
         return flash_and_redirect(f"Påminnelsen skickas med e-post till {share.name}.", ".year", year=year)

@@ -5,6 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import map_member_addresses
 from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
@@ -145,10 +146,9 @@ def _send_request(
     payment_request: Request,
 ) -> None:
     """Register one member's request letter, record and audit the entry, and e-mail it."""
-    member, (ore, contribution.email) = (
-        queries.build_member_share(contribution_year, contribution),
-        payment_request.by_member[contribution.member_id],
-    )
+    member = queries.build_member_share(contribution_year, contribution)
+    ore, email = payment_request.by_member[contribution.member_id]
+    _remember_address(session, contribution, email)
     context = documents.build_request_context(
         session, contribution_year, member, payment_request, actor.name if actor else ""
     )
@@ -169,12 +169,17 @@ def _send_request(
         ore=ore,
         dated=clock.today(),
         due_on=payment_request.due_on,
-        sent_to=contribution.email,
+        sent_to=email,
         file_version_id=file.id,
     )
     contribution.entries.append(entry)
     _record_change(session, actor, contribution_year, "requested", f"begärde {format_kronor(ore)} av {member.name}")
     notifications.queue_contribution_request(session, contribution_year, entry, file)
+
+
+def _remember_address(session: Session, contribution: Contribution, email: str) -> None:
+    """Keep an invoice address only if it is not the register's, so that the register's can still be corrected."""
+    contribution.email = "" if email == map_member_addresses(session)[contribution.member_id] else email
 
 
 def send_reminder(
@@ -192,7 +197,7 @@ def send_reminder(
         for request_entry in contribution.list_active_entries(EntryKind.REQUESTED)
         if request_entry.due_on and request_entry.due_on < today
     )
-    contribution.email = email
+    _remember_address(session, contribution, email)
     _record_change(
         session, actor, contribution_year, "reminded", f"påminde {contribution.member.name} om {format_kronor(ore)}"
     )

@@ -11,11 +11,11 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
 from app.association.accounts.queries import find_user_by_email
-from app.association.organisation import queries as organisation
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
+from app.decisions.circulation.queries import list_member_recipients
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding
 from app.documents.secret_text.queries.files import list_marked_files
@@ -39,10 +39,7 @@ def list_recipients(session: Session, meeting: GroupMeeting) -> list[Recipient]:
     """
     today = clock.today()
     if meeting.is_consultation:
-        people = [
-            (row.member_name, row.email or row.registrar_email or "")
-            for row in organisation.list_member_boards(session, today)
-        ]
+        people = [(member.name, member.email) for member in list_member_recipients(session, today)]
     else:
         people = [
             (row.name, row.email) for row in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=today)

@@ -310,12 +310,6 @@ def list_current_auditors(session: Session) -> list[seat_queries.SeatRow]:
     return list({seat.person_id: seat for seat in seats if seat.role is Role.AUDITOR}.values())
 
 
-def map_last_emails_by_member(session: Session) -> dict[int | None, str]:
-    """Map each member id to the e-mail address that a document was last sent to."""
-    statement = select(YearSending.member_id, YearSending.address).order_by(YearSending.id)
-    return dict(session.execute(statement).all())
-
-
 def find_recorded_decision(session: Session, document: YearDocument) -> DecisionRecorded | None:
     """Return the attested § that adopted a document or awaits interpretation."""
     if document.record_id is None:

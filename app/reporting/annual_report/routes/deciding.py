@@ -3,6 +3,7 @@
 from flask import flash, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
+from app.association.organisation.queries import map_member_addresses
 from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.screening import queries as screening
 from app.documents.sealing import services as sealing
@@ -205,7 +206,7 @@ _AUDITED_STATES = (DocumentState.AUDITED, DocumentState.CLOSED)
 def _build_send_form(document: YearDocument) -> forms.SendForm:
     """Build the recipient form, ticking those that have not been sent the current files."""
     session = db.session()
-    addresses = budget.map_emails_by_member(session) | queries.map_last_emails_by_member(session)
+    addresses = map_member_addresses(session)
     members = {
         f"m{member.member_id}": Recipient(member.name, addresses.get(member.member_id, ""), member.member_id)
         for member in queries.list_discharge_rows(session, document.year)

@@ -6,6 +6,7 @@ from datetime import date
 import docx
 import pytest
 
+from app.association.organisation.models import MemberOrganisation
 from app.association.register import queries as register
 from app.finance.budget import queries
 
@@ -126,7 +127,7 @@ def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
     assert task not in desk.client.get("/oversikt").words
     desk.send(f"{home}/paminn", desk.sent | {"version": 5, "email": "k@norrsele.example"})
     assert len(outbox()) == 2
-    assert queries.map_emails_by_member(desk.session) == {last: "k@norrsele.example"}
+    assert queries.map_invoice_addresses(desk.session)[last] == "k@norrsele.example"
 
 
 def test_one_task_asks_for_the_next_instalment_when_the_last_has_run_out(desk):
@@ -151,3 +152,20 @@ def test_a_revised_budget_starts_with_the_present_contributions(desk):
     desk.send("/budget/2018", {})
 
     assert (desk.plan().number, desk.plan().contributions()) == (2, 9_000_000_00)
+
+
+def test_only_a_typed_invoice_address_stays_when_the_register_changes(desk):
+    desk.draft()
+    desk.share()
+    follows, typed = desk.ids[-2:]
+    members = [desk.session.get_one(MemberOrganisation, key) for key in (follows, typed)]
+    for member in members:
+        member.email = "gammal@post.example"
+    desk.fill("/bidrag/2018/begar", {f"email-{typed}": "faktura@post.example"}, giro="670-6600", due_on="2017-02-15")
+
+    for member in members:
+        member.email = "ny@post.example"
+
+    invoices, consultation = queries.map_invoice_addresses(desk.session), desk.client.get("/samrad/2018")
+    assert (invoices[follows], invoices[typed]) == ("ny@post.example", "faktura@post.example")
+    assert consultation.value(f"email-{typed}") == "ny@post.example"
