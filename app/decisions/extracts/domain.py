@@ -1,6 +1,6 @@
 """Recipients, delivery methods, states and e-mail text of extracts. Pure."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
@@ -23,7 +23,9 @@ SENTENCES = {
         "ange skäl för att ändå skicka."
     ),
     "dispatch.is_letter": "Utdraget är ett brev. Skriv ut det och posta det på nytt.",
+    "dispatch.replaced": "Utskicket gäller inte längre. Se på sidan Efter mötet vem som ska ha utdraget.",
 }
+CHECK_RECIPIENTS = "Paragrafen har en rättelse som kan gälla mottagarna. Välj vilka som ska ha utdraget."
 
 _APPLICANT = ("sökande", "sökanden", "den sökande")
 _OWN_FILE = ("akt", "akten", "diariet", "till handlingarna", "ad acta")
@@ -110,6 +112,9 @@ class Suggestion:
     others: tuple[str, ...] = ()  # further addresses of the same name
     note: str = ""
 
+    def offers(self, address: str) -> bool:
+        return address.lower() in {known.lower() for known in (self.address, *self.others)}
+
 
 def suggest_delivery(line: str, contacts: Iterable[Contact]) -> Suggestion:
     """Suggest a delivery method and address for a recipient line by matching names.
@@ -127,6 +132,28 @@ def suggest_delivery(line: str, contacts: Iterable[Contact]) -> Suggestion:
             first, *others = list(dict.fromkeys(contact.email for contact in matches))
             return Suggestion(DeliveryMethod.MAIL, first, tuple(others), note=_describe_contact(matches[0]))
     return Suggestion(DeliveryMethod.MAIL)
+
+
+def choose_next_address(used: str, suggestion: Suggestion, *, is_typed: bool | None) -> str:
+    """Return where a recipient is e-mailed next, or "" if somebody has to choose.
+
+    A typed address stays, and any other follows the register. If it is not known whether the ``used`` one was typed, it
+    stays only where the register has no single address.
+    """
+    if is_typed or suggestion.offers(used):
+        return used
+    if suggestion.address and not suggestion.others:
+        return suggestion.address.lower()
+    return used if is_typed is None else ""
+
+
+def correct_line(line: str, wordings: Mapping[str, str]) -> str:
+    """Return a recipient line as it reads with rättelser. ``wordings`` maps each quoted text to its replacement."""
+    for was, should_be in wordings.items():
+        is_applied = was in should_be and should_be in line
+        if was in " ".join(line.split()) and not is_applied:
+            line = " ".join(line.split()).replace(was, should_be)
+    return line
 
 
 def find_obstacle(suggestion: Suggestion, *, is_held: bool) -> str:

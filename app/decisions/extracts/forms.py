@@ -10,7 +10,7 @@ from wtforms.widgets import HiddenInput
 from app.decisions.extracts.domain import WAY_WORDS, DeliveryMethod, Suggestion
 from app.decisions.extracts.services import Choice, validate_address
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.http.forms import ApprovalReasonField, DateField, Form, TextField
+from app.kernel.http.forms import ApprovalReasonField, DateField, EmailField, Form, TextField
 
 
 class RecipientRow(PlainForm):
@@ -85,8 +85,9 @@ def _parse_ids(text: str | None) -> tuple[int, ...]:
 
 
 class ResendForm(Form):
-    """The reason for sending again what has become sensitive since."""
+    """Where an extract is sent again, and the reason if it has become sensitive since."""
 
+    address = EmailField("E-postadress")
     release_reason = ApprovalReasonField()
 
 

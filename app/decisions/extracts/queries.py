@@ -9,8 +9,15 @@ from sqlalchemy import ColumnElement, and_, literal, or_, select, union_all
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
-from app.decisions.circulation.queries import select_member_addresses
-from app.decisions.extracts.domain import Contact, DeliveryFacts, DeliveryMethod, is_applicant
+from app.association.organisation.queries import select_member_addresses
+from app.decisions.extracts.domain import (
+    Contact,
+    DeliveryFacts,
+    DeliveryMethod,
+    choose_next_address,
+    is_applicant,
+    suggest_delivery,
+)
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
@@ -106,6 +113,26 @@ def _is_outdated() -> ColumnElement[bool]:
         .correlate(DispatchRecipient)
         .exists()
     )
+
+
+def map_wordings(session: Session, meeting_id: int) -> dict[int, dict[str, str]]:
+    """Map each corrected § to the texts that its rättelser quote, each with the latest replacement."""
+    statement = select(Correction).where(Correction.meeting_id == meeting_id, Correction.first_page.is_(None))
+    wordings: dict[int, dict[str, str]] = {}
+    for correction in session.scalars(statement.order_by(Correction.number)):
+        wordings.setdefault(correction.paragraph_id, {})[correction.was] = correction.should_be
+    return wordings
+
+
+def map_next_addresses(session: Session, meeting_id: int, dispatch: Dispatch) -> dict[DispatchRecipient, str]:
+    """Map the recipients of a dispatch to where another extract goes; "" if somebody has to choose."""
+    lines = [line for line in list_recipients(session, meeting_id) if line.dispatch_id == dispatch.id]
+    if dispatch.message is None:
+        return dict.fromkeys(lines, dispatch.address)
+    used, contacts = dispatch.message.recipient, list_contacts(session)
+    # The address of an undelivered e-mail can be corrected in the outbox.
+    is_typed = used != dispatch.address or dispatch.is_address_typed
+    return {line: choose_next_address(used, suggest_delivery(line.name, contacts), is_typed=is_typed) for line in lines}
 
 
 def get_recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:

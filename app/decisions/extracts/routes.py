@@ -33,7 +33,7 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.mail.statuses import SENT, derive_status
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel, PanelLack, PanelLink
 from app.meetings.minutes.domain.terms import ATTESTED
@@ -171,6 +171,7 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
     contacts = queries.list_contacts(session) if open_numbers else []
     findings = list_extract_findings(session, meeting, open_numbers) if open_numbers else []
     held_places = {finding.place for finding in screening.list_unapproved_findings(session, findings)}
+    questioned_ids = _list_questioned_paragraphs(session, meeting, sections) if may_send else set()
     outdated_ids: set[int | None] = set()
     for section in sections:
         is_held = bool(held_places & {f"paragraph:{section.paragraph.id}", format_front_place(meeting.id)})
@@ -179,7 +180,7 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
                 continue
             if line.is_outdated:
                 if line.row.dispatch_id not in outdated_ids:
-                    yield _build_corrected_row(session, actor, meeting, line, may_send=may_send)
+                    yield _build_corrected_row(session, actor, meeting, line, questioned_ids, may_send=may_send)
                 outdated_ids.add(line.row.dispatch_id)
                 continue
             row = Row(
@@ -194,13 +195,29 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
             )
             if may_send and line.state is DeliveryState.OPEN:
                 suggestion = domain.suggest_delivery(line.row.name, contacts)
-                obstacle = domain.find_obstacle(suggestion, is_held=is_held)
+                is_questioned = section.paragraph.id in questioned_ids
+                obstacle = (
+                    domain.CHECK_RECIPIENTS if is_questioned else domain.find_obstacle(suggestion, is_held=is_held)
+                )
                 row = _prepare_row(session, actor, meeting, row, line.row, suggestion, obstacle)
             yield row
 
 
+def _list_questioned_paragraphs(session: Session, meeting: Meeting, sections: Sequence[Section]) -> set[int]:
+    """List the ids of the §§ where a rättelse quotes a recipient who has not been struck."""
+    lines = [line for section in sections for line in section.lines if not line.row.not_needed]
+    is_pending = any(line.state is DeliveryState.OPEN or line.is_outdated for line in lines)
+    wordings = queries.map_wordings(session, meeting.id) if is_pending else {}
+    rows = (line.row for line in lines)
+    return {
+        row.paragraph_id
+        for row in rows
+        if domain.correct_line(row.name, wordings.get(row.paragraph_id, {})) != row.name
+    }
+
+
 def _build_corrected_row(
-    session: Session, actor: Actor, meeting: Meeting, line: RecipientLine, *, may_send: bool
+    session: Session, actor: Actor, meeting: Meeting, line: RecipientLine, questioned_ids: set[int], *, may_send: bool
 ) -> Row:
     """Build the row of a new extract for those whose extract lacks a rättelse."""
     dispatch = db.require(line.row.dispatch)
@@ -215,9 +232,13 @@ def _build_corrected_row(
         return row
     reopen_url = url_for("dispatch.reopen", day=meeting.day, recipient_id=line.row.id)
     actions = [Action("Ändra leveranssätt", reopen_url, is_post=True)]
-    if obstacle := _find_mail_obstacle(session, meeting, line):
+    addresses = queries.map_next_addresses(session, meeting.id, dispatch)
+    is_questioned = any(recipient.paragraph_id in questioned_ids for recipient in addresses)
+    if obstacle := domain.CHECK_RECIPIENTS if is_questioned else _find_mail_obstacle(session, meeting, line, addresses):
         return replace(row, note=f"{row.note} {obstacle}", actions=actions)
-    how = f"Till {dispatch.address}." if dispatch.message else "Ett nytt brev skapas, som du skriver ut och postar."
+    how = "Ett nytt brev skapas, som du skriver ut och postar."
+    if dispatch.message:
+        how = f"Till {join_words(dict.fromkeys(addresses.values()))}."
     return replace(
         row,
         note=f"{row.note} {how}",
@@ -229,13 +250,17 @@ def _build_corrected_row(
     )
 
 
-def _find_mail_obstacle(session: Session, meeting: Meeting, line: RecipientLine) -> str:
-    """Say why a new extract cannot simply be e-mailed where the last one went; "" if it can, or is a letter."""
+def _find_mail_obstacle(
+    session: Session, meeting: Meeting, line: RecipientLine, addresses: Mapping[DispatchRecipient, str]
+) -> str:
+    """Say why a new extract cannot simply be e-mailed to the current addresses; "" if it can, or is a letter."""
     dispatch = db.require(line.row.dispatch)
     if dispatch.message is None:
         return ""
-    if line.state is DeliveryState.FAILED or not may_email(session, dispatch.address):
-        return f"Adressen {dispatch.address} kan inte nås."
+    for address in addresses.values():
+        has_failed = line.state is DeliveryState.FAILED and address == line.address
+        if has_failed or not may_email(session, address):
+            return f"Adressen {address} kan inte nås." if address else "Registret har ingen entydig adress."
     findings = list_extract_findings(session, meeting, queries.list_numbers(dispatch.extract))
     is_held = screening.list_unapproved_findings(session, findings)
     return "Något i utdraget behöver prövas innan det skickas med e-post." if is_held else ""
@@ -286,7 +311,9 @@ def _iter_actions(day: date, line: RecipientLine, *, may_send: bool) -> Iterator
         yield Action("Skicka igen", url_for("dispatch.again", day=day, dispatch_id=dispatch_id))
     yield Action("Hämta utdraget", url_for("dispatch.extract_file", day=day, dispatch_id=dispatch_id))
     if may_send and line.state in {DeliveryState.FAILED, DeliveryState.RETRYING, DeliveryState.PRINTED}:
-        yield Action("Välj en annan adress", reopen_url, is_post=True)
+        yield Action("Rätta adressen", reopen_url, is_post=True)
+    elif may_send and line.state is DeliveryState.SENT:
+        yield Action("Rätta adressen", url_for("dispatch.again", day=day, dispatch_id=dispatch_id))
 
 
 def render_section(session: Session, meeting: Meeting, actor: Actor, _forms: Mapping[str, Form]) -> str:
@@ -360,12 +387,14 @@ def _describe_outcome(outcome: services.Outcome) -> str:
 @pages.route("/<int:dispatch_id>/igen", methods=GET_POST)
 @requires(domain.SEND_EXTRACTS)
 def again(day: date, dispatch_id: int) -> ViewResponse:
-    """Confirm and then resend an extract to the same address."""
+    """Send an extract again, to an address that can be corrected."""
     meeting = get_attested_meeting(day, domain.SEND_EXTRACTS)
     dispatch = queries.get_dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if dispatch.way is not DeliveryMethod.MAIL:
         raise NotFound
-    form = ResendForm()
+    addresses = set(queries.map_next_addresses(db.session(), meeting.id, dispatch).values())
+    form = ResendForm(address=addresses.pop() if len(addresses) == 1 else "")
+    form.address.flags.optional = False  # only a page of an earlier release leaves it out
     if form.run_on_submit(services.resend_extract, meeting_id=meeting.id, dispatch_id=dispatch_id):
         return flash_and_redirect("Utdraget skickas igen.", "after.index", day=day)
     findings = list_extract_findings(db.session(), meeting, queries.list_numbers(dispatch.extract))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING
@@ -15,7 +15,7 @@ from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
 from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries
-from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail
+from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail, correct_line, suggest_delivery
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
@@ -24,18 +24,20 @@ from app.documents.secrecy.queries import find_approval
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
 from app.kernel.text import parsing
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.corrections.domain import format_correction_title, list_paragraph_texts
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+    from app.meetings.corrections.models import Correction
     from app.meetings.minutes.models import Extract, MinutesVersion
 
 
@@ -74,6 +76,49 @@ def create_recipients(session: Session, _actor: Actor | None, minutes: AttestedM
         meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
         sentence = f"listade {pluralize(len(recipients), 'en mottagare', 'mottagare')} av protokollsutdrag"
         _record_audit(session, None, meeting, "listed", sentence)
+
+
+def correct_recipients(session: Session, actor: Actor, correction: Correction) -> None:
+    """Let the recipients of a § follow "Expedieras till" as it reads with its rättelser.
+
+    A rättelse does not say where its text stands. If the § has that text elsewhere too, both the old and the new
+    recipient are listed, and the office chooses.
+    """
+    paragraph, version = correction.paragraph, correction.minutes_version
+    frozen = next(row for row in queries.get_frozen_paragraphs(version) if row["tal"] == paragraph.number)
+    other_texts = list_paragraph_texts(frozen | {"expedieras": ()})
+    wordings = queries.map_wordings(session, correction.meeting_id)[paragraph.id]
+    certain = {was: new for was, new in wordings.items() if not any(was in text for text in other_texts)}
+    names = {
+        correct_line(line, applied): position
+        for position, line in enumerate(frozen.get("expedieras") or ())
+        for applied in (certain, wordings)
+    }
+    rows = [row for row in queries.list_recipients(session, correction.meeting_id) if row.paragraph is paragraph]
+    title = format_correction_title(correction.number).lower()
+    for row in rows:
+        if names.pop(row.name, None) is None and not row.not_needed:
+            earlier = " Ett utdrag gjordes före rättelsen." if row.dispatch else ""
+            _detach(row, not_needed=f"Struken genom {title}.{earlier}")
+            sentence = f"strök {row.name} som mottagare av {row.label} genom {title}"
+            _record_audit(session, actor, correction.meeting, "not_needed", sentence)
+    place = {"meeting_id": correction.meeting_id, "minutes_version_id": version.id, "paragraph_id": paragraph.id}
+    for name, position in names.items():
+        session.add(DispatchRecipient(**place, label=frozen["nummer"], position=position, name=name))
+
+
+def _detach(recipient: DispatchRecipient, *, not_needed: str = "") -> None:
+    """Part a recipient from its dispatch. An unsent e-mail that is for nobody else is stopped."""
+    if recipient.dispatch and recipient.dispatch.recipient == recipient.name:
+        _stop_unsent(recipient.dispatch.message)
+    recipient.dispatch_id, recipient.not_needed = None, not_needed
+
+
+def _stop_unsent(message: outbox.OutboxMessage | None) -> None:
+    if message and not message.sent_at:
+        if not message.failed_at:
+            outbox.mark_refused(message, "Mottagaren, adressen eller utdraget har rättats.")
+        outbox.dismiss(message)
 
 
 @dataclass(frozen=True, slots=True)
@@ -257,7 +302,7 @@ class _Sending:
         for (way, address), lines in lines_by_address.items():
             dispatch = queries.find_dispatch(self.session, extract_id=self.extract.id, address=address)
             if dispatch is None:
-                dispatch = self._create_dispatch(mail, way, address, _join_names(lines))
+                dispatch = self._create_dispatch(mail, way, address, lines)
                 counts[way] += 1
                 mailed += lines if way is DeliveryMethod.MAIL else []
             for line in lines:
@@ -269,13 +314,17 @@ class _Sending:
             _record_audit(self.session, self.actor, self.meeting, "sent", sentence)
         return Outcome(counts[DeliveryMethod.MAIL], counts[DeliveryMethod.LETTER])
 
-    def _create_dispatch(self, mail: ExtractEmail, way: DeliveryMethod, address: str, name: str) -> Dispatch:
+    def _create_dispatch(
+        self, mail: ExtractEmail, way: DeliveryMethod, address: str, lines: Sequence[DispatchRecipient]
+    ) -> Dispatch:
         """Create a dispatch row, queueing the e-mail if it goes that way."""
+        contacts = queries.list_contacts(self.session)
         dispatch = Dispatch(
             extract_id=self.extract.id,
             way=way,
-            recipient=name,
+            recipient=_join_names(lines),
             address=address,
+            is_address_typed=not all(suggest_delivery(line.name, contacts).offers(address) for line in lines),
             outbox_message_id=self.queue(mail, address) if way is DeliveryMethod.MAIL else None,
             made_at=clock.now(),
             made_by=self.actor.name if self.actor else audit_log.SYSTEM_NAME,
@@ -319,33 +368,47 @@ class _Sending:
 
 
 def resend_extract(
-    session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int, release_reason: str = ""
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    dispatch_id: int,
+    address: str = "",
+    release_reason: str = "",
 ) -> None:
-    """Send an extract once more to the same address; a new one if a § has been corrected since.
+    """Send an extract once more, to ``address`` or else the current one; a new extract if a § has been corrected since.
 
     An e-mail that was never sent is retried at once.
 
     Raises:
-        DomainError: ``dispatch.is_letter``; ``dispatch.secret`` as when it was first sent.
+        DomainError: ``dispatch.is_letter``, ``dispatch.replaced``; ``dispatch.secret`` as when it was first sent.
         NotFound: when the sending is not about this meeting.
     """
     agenda_queries.lock_meeting(session, meeting_id)
     dispatch = queries.get_dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
-    message = dispatch.message
-    if message is None:
+    if dispatch.message is None:
         raise DomainError("dispatch.is_letter")
+    addresses = queries.map_next_addresses(session, meeting_id, dispatch)
+    if not addresses:
+        raise DomainError("dispatch.replaced")
+    if address:
+        addresses = dict.fromkeys(addresses, address.lower())
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
     approval = _require_release(session, actor, meeting, numbers, release_reason)
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
-    if _list_corrections(current) != _list_corrections(dispatch.extract):
-        _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch)
-        return
-    if message.sent_at:
+    is_moved = set(addresses.values()) != {dispatch.message.recipient}
+    if is_moved or _list_corrections(current) != _list_corrections(dispatch.extract):
+        if _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch, addresses).mails:
+            return
+        # That address has had this extract before, so its e-mail is the one to repeat.
+        dispatch = db.require(queries.find_dispatch(session, extract_id=current.id, address=min(addresses.values())))
+    message = db.require(dispatch.message)
+    if message.sent_at or message.recipient not in addresses.values():
         sending = _Sending(session, actor, meeting, dispatch.extract, approval)
         mail = ExtractEmail(message.heading, message.body)
-        dispatch.outbox_message_id = sending.queue(mail, message.recipient)
-        sending.register(_list_dispatch_recipients(session, meeting, dispatch), clock.today(), "med e-post igen")
+        dispatch.outbox_message_id = sending.queue(mail, min(addresses.values()))
+        sending.register(addresses, clock.today(), "med e-post igen")
     else:
         outbox.resend(message, approval)
     sentence = f"skickade protokollsutdrag, {dispatch.extract.paragraphs}, igen till {dispatch.recipient}"
@@ -353,7 +416,7 @@ def resend_extract(
 
 
 def send_corrected_extract(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
-    """Give those who hold an extract a new one with its rättelser, the same way and to the same address.
+    """Give those who hold an extract a new one with its rättelser, the same way and to their current addresses.
 
     Raises:
         DomainError: ``dispatch.secret`` as when it was first sent.
@@ -365,24 +428,26 @@ def send_corrected_extract(session: Session, *, actor: Actor | None, meeting_id:
     numbers = queries.list_numbers(dispatch.extract)
     approval = _require_release(session, actor, meeting, numbers, "") if dispatch.message else None
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
-    _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch)
+    addresses = queries.map_next_addresses(session, meeting_id, dispatch)
+    _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch, addresses)
 
 
-def _replace_dispatch(sending: _Sending, version: MinutesVersion, earlier: Dispatch) -> None:
-    session = sending.session
-    if earlier.message and not earlier.message.sent_at:
-        outbox.dismiss(earlier.message)
-    lines = _list_dispatch_recipients(session, sending.meeting, earlier)
-    choice = Choice(tuple(line.id for line in lines), earlier.way, earlier.address)
-    numbers = queries.list_numbers(earlier.extract)
-    mail = _build_extract_email(session, sending.meeting, version, sending.extract, numbers)
-    sending.dispatch_all(mail, [(choice, lines)] if lines else [])
-
-
-def _list_dispatch_recipients(session: Session, meeting: Meeting, dispatch: Dispatch) -> list[DispatchRecipient]:
-    return [
-        recipient for recipient in queries.list_recipients(session, meeting.id) if recipient.dispatch_id == dispatch.id
-    ]
+def _replace_dispatch(
+    sending: _Sending, version: MinutesVersion, earlier: Dispatch, addresses: Mapping[DispatchRecipient, str]
+) -> Outcome:
+    session, message = sending.session, earlier.message
+    _stop_unsent(message)
+    deliveries = []
+    for line, address in addresses.items():
+        validate_address(earlier.way, address, line.name)
+        deliveries.append((Choice((line.id,), earlier.way, address), [line]))
+        if message and address != message.recipient:
+            sentence = f"rättade adressen till {line.name} från {message.recipient} till {address}"
+            _record_audit(session, sending.actor, sending.meeting, "readdressed", sentence)
+    mail = _build_extract_email(
+        session, sending.meeting, version, sending.extract, queries.list_numbers(earlier.extract)
+    )
+    return sending.dispatch_all(mail, deliveries)
 
 
 def register_posted(
@@ -409,7 +474,7 @@ def register_posted(
     dispatch.posted_on = posted_on
     session.flush()
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    lines = _list_dispatch_recipients(session, meeting, dispatch)
+    lines = [line for line in queries.list_recipients(session, meeting_id) if line.dispatch_id == dispatch.id]
     _Sending(session, actor, meeting, dispatch.extract).register(lines, posted_on, "som brev")
     sentence = f"registrerade att utdraget av {dispatch.extract.paragraphs} till {dispatch.recipient} postades"
     _record_audit(session, actor, meeting, "posted", f"{sentence} {posted_on.isoformat()}")
@@ -425,9 +490,7 @@ def reopen_recipient(session: Session, *, actor: Actor | None, meeting_id: int, 
     """
     agenda_queries.lock_meeting(session, meeting_id)
     recipient = queries.get_recipient(session, meeting_id=meeting_id, recipient_id=recipient_id)
-    if recipient.dispatch and recipient.dispatch.message:
-        outbox.dismiss(recipient.dispatch.message)
-    recipient.dispatch_id, recipient.not_needed = None, ""
+    _detach(recipient)
     session.flush()
     number = recipient.paragraph.number or 0
     meeting = agenda_queries.get_meeting(session, meeting_id)

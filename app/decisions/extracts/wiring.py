@@ -8,6 +8,7 @@ from app.decisions.after_meeting import services as after_meeting
 from app.decisions.extracts import domain, routes, services
 from app.kernel.core import errors, todo
 from app.meetings.agenda.services import workspace_panels
+from app.meetings.corrections.services import text_corrected
 from app.meetings.minutes.services import attested, attested_immediately
 
 
@@ -16,6 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     attested.subscribe(services.create_recipients)
     attested_immediately.subscribe(services.create_recipients)
+    text_corrected.subscribe(services.correct_recipients)
     workspace_panels.subscribe(routes.build_meeting_panel)
     after_meeting.rows.subscribe(routes.list_rows)
     after_meeting.sections.subscribe(routes.render_section)

@@ -76,6 +76,9 @@ ruling_correction_proposed: Hook[[Session, int, MatterRuling], None] = Hook()
 ruling_corrected: Hook[[Session, Actor, int, MatterRuling, SignedCorrection, str], None] = Hook()
 """Called with a § (its id), its new ruling, who signed and the rättelse's name when that has been signed."""
 
+text_corrected: Hook[[Session, Actor, Correction], None] = Hook()
+"""Called when a rättelse of a §'s text has been signed."""
+
 
 class PreparedCorrection(NamedTuple):
     """A rättelse ready to be signed: its context, its exact bytes, and its §.
@@ -507,6 +510,8 @@ def _make_correction(
     if request.ruling is not None:
         cause = f"{format_correction_title(correction.number)} av {prepared.context['paragraf']}"
         ruling_corrected(session, actor, prepared.paragraph.id, request.ruling, authority, cause)
+    elif request.first_page is None:
+        text_corrected(session, actor, correction)
     sealing.request_pdf(session, source=file_version, sealed=True, is_awaited=True)
     return correction
 
