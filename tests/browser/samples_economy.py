@@ -40,6 +40,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     "payees.account_holder": _sample_payment_requests,
     "requisitions.write": _sample_initiatives,
     "requisitions.show": _sample_payment_requests,
+    "requisitions.correct": _sample_payment_requests,
     "requisitions.word": _sample_payment_requests,
     "requisitions.evidence": lambda session: [
         {**request_values, "file_id": 1} for request_values in _sample_payment_requests(session)[:1]

@@ -47,7 +47,8 @@ class StepForm(VersionForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The input as service arguments."""
-        values = {name: self[name].data for name in ("note", "day", "confirmed", "project_code") if name in self}
+        names = ("note", "day", "confirmed", "project_code", "whole_list")
+        values = {name: self[name].data for name in names if name in self}
         return {"version": self.expected_version, **values}
 
 
@@ -127,6 +128,12 @@ class PaidForm(StepForm):
     """The date when money was paid or received."""
 
     day = DateField("Betalningsdatum", "Ange dagen då beloppet betalades.")
+
+
+class PaidDayForm(PaidForm):
+    """The right date of a payment."""
+
+    whole_list = BooleanField("Rätta alla betalningar på listan som har samma dag")
 
 
 class PartyForm(StepForm):
@@ -256,6 +263,12 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     def uploads(self) -> list[Any]:
         """Return the files that were chosen."""
         return [upload for upload in self.file.data or () if getattr(upload, "filename", "")]
+
+
+class RequestCorrectionForm(RequestForm):
+    """A request that the office has typed and sent, with its payee."""
+
+    payee = TextField("Betalningsmottagare", "Skriv vem som ska ha beloppet.", limit=MAX_NAME_LENGTH)
 
 
 class ReleaseForm(LinesForm, NoteForm):

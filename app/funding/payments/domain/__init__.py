@@ -42,6 +42,8 @@ class RequestEvent(StrEnum):
     WITHDRAW = "withdraw"
     STOP = "stop"
     UNPAY = "unpay"
+    CORRECT = "correct"
+    REDATE = "redate"
 
 
 class PaymentKind(StrEnum):
@@ -103,6 +105,11 @@ def _guard_second_person(participants: RequestParticipants) -> str | None:
     return "payment.same_person" if is_same_person else None
 
 
+def _guard_typed_by_office(participants: RequestParticipants) -> str | None:
+    return "payment.owners_words" if participants.writers & participants.owner_side else None
+
+
+_CORRECTOR_GUARDS = (_guard_not_owner, _guard_not_recused, _guard_typed_by_office)
 _APPROVER_GUARDS = (_guard_not_owner, _guard_not_recused, _guard_confirmed_login, _guard_second_person)
 
 REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] = StateMachine(
@@ -117,6 +124,8 @@ REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] =
         Transition(_S.APPROVED, _E.PAY, _S.PAID),
         Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
         Transition(_S.PAID, _E.UNPAY, _S.APPROVED),
+        Transition(_S.PAID, _E.REDATE, _S.PAID),
+        *(Transition(state, _E.CORRECT, _S.SENT, _CORRECTOR_GUARDS) for state in sorted(WITH_ASSOCIATION)),
         *(Transition(state, _E.RETURN, _S.RETURNED, (_guard_not_recused,)) for state in sorted(WITH_ASSOCIATION)),
         *(Transition(state, _E.REFUSE, _S.REFUSED, (_guard_not_recused,)) for state in sorted(WITH_ASSOCIATION)),
         *(Transition(state, _E.WITHDRAW, _S.WITHDRAWN) for state in sorted(OPEN)),
@@ -212,6 +221,16 @@ SENTENCES = {
     "payment.same_person": ("Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."),
     "payment.report_due": ("Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."),
     "payment.other_owner": ("Insatsen har bytt insatsägare till {owner}. Ändra rekvisitionen innan den skickas in."),
+    "payment.owners_words": "Insatsägaren har skrivit rekvisitionen. Välj Be insatsägaren ändra något.",
+    "payment.approved": (
+        "En attesterad rekvisition kan inte rättas. Är den inte betald väljer du Stoppa och registrerar en ny. "
+        "Har för lite betalats registrerar du en ny rekvisition på resten, och har för mycket betalats väljer du "
+        "Återkräv medel. Betalade banken ett annat belopp än det attesterade väljer du Registrera som obetald, Stoppa "
+        "och Registrera en tidigare utbetalning. Skriv då i skälet att felet är förbundets."
+    ),
+    "payment.payee_taken": "Rekvisition {number} till samma mottagare behöver först attesteras eller återtas.",
+    "payment.unchanged": "Ingenting är ändrat. Ändra det som blev fel, eller avbryt.",
+    "payment.after_repayment": "En återbetalning den {day} bygger på utbetalningen. Ange den dagen eller en tidigare.",
     "payment.no_party": "Välj en part eller skriv dess namn.",
     "payment.nothing": "Skriv ett belopp på minst en rad.",
     "payment.negative": "{line}: skriv beloppet utan minustecken.",

@@ -169,3 +169,9 @@ def get_association_giro(session: Session) -> str:
     """Return the association's own bank account, as it was given in the latest claim that has one, or ""."""
     latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
     return session.scalar(latest.where(models.RepaymentClaim.giro != "")) or ""
+
+
+def sum_paid_through(session: Session, initiative: Initiative, day: date) -> int:
+    """Sum what had been paid at the end of a day, less what had been repaid."""
+    valid_payments = (payment for payment in list_payments(session, initiative) if not payment.struck_on)
+    return sum(payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day)

@@ -84,9 +84,9 @@ def map_reserved(session: Session, initiative: Initiative, before: PaymentReques
     return sum_by_key((line.key, line.ore) for request in waiting for line in request.lines)
 
 
-def get_unreserved_account(session: Session, initiative: Initiative) -> Account:
-    """Return the balances as if all sent requests were approved."""
-    return _reserve(get_account(session, initiative), map_reserved(session, initiative))
+def get_unreserved_account(session: Session, initiative: Initiative, before: PaymentRequest | None = None) -> Account:
+    """Return the balances as if all sent requests, or those sent ``before`` one, were approved."""
+    return _reserve(get_account(session, initiative), map_reserved(session, initiative, before))
 
 
 def _reserve(balances: Account, reserved: Mapping[Key, int]) -> Account:

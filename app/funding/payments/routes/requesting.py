@@ -70,12 +70,13 @@ _STEPS = {
     ),
     _E.REFUSE: _Step(forms.NoteForm, requesting.refuse_request, "Avslå rekvisitionen", "avslagen", "Avslå"),
     _E.STOP: _Step(forms.StopForm, requesting.stop_payment, "Stoppa utbetalningen", "stoppad", "Stoppa"),
+    _E.REDATE: _Step(forms.PaidDayForm, requesting.correct_paid_day, "Rätta dagen", "rättad", "Rätta betalningsdagen"),
     _E.UNPAY: _Step(
         forms.NoteForm,
         requesting.mark_unpaid,
         "Registrera som obetald",
         "registrerad som obetald",
-        "Betalningen gick inte igenom, eller dagen är fel",
+        "Betalningen gick inte igenom",
     ),
     _E.WITHDRAW: _Step(forms.StepForm, requesting.withdraw_request, "Återta rekvisitionen", "återtagen", "Återta"),
 }
@@ -181,6 +182,38 @@ def write(initiative_id: int) -> ViewResponse:
     )
 
 
+@pages.route("/rekvisitioner/<int:number>/ratta", methods=GET_POST)
+@requires(domain.HANDLE_MONEY)
+def correct(initiative_id: int, number: int) -> ViewResponse:
+    """Correct a request that the office has typed, or say what to do instead."""
+    session, actor = db.session(), require_actor()
+    row = _get_request_or_404(initiative_id, number, domain.ACT_ON_REQUEST)
+    if row.state in domain.WITH_ASSOCIATION:
+        participants = queries.load_participants(session, row, actor.person_id)
+        refusals = domain.REQUEST_MACHINE.blocking_reasons(row.state, _E.CORRECT, participants)
+    else:
+        refusals = ["payment.approved" if row.payment else "payment.changed"]
+    if refusals:
+        flash(format_error(DomainError(refusals[0])), "info")
+        return redirect_to(".show", initiative_id=initiative_id, number=number)
+    account = queries.get_unreserved_account(session, row.initiative, before=row)
+    due = spread_over_lines(account, queries.compute_due_now(session, row.initiative, account).ore)
+    payee = queries.load_payee(session, row.initiative, row.payee)
+    form = _build_request_form(row, account, due, payee, has_plan=False, form_class=forms.RequestCorrectionForm)
+    if form.validate_on_submit() and form.run_service(
+        requesting.correct_request,
+        actor=actor,
+        row=row,
+        content_entered=replace(form.asked, payee=form["payee"].data),
+        uploads=_list_new_uploads(form, row),
+        removed=form.removed.data or (),
+        **form.service_kwargs,
+    ):
+        message = "Rekvisitionen är rättad och ska granskas på nytt."
+        return flash_and_redirect(message, ".show", initiative_id=initiative_id, number=number)
+    return form.render("funding/payments/correct.html", initiative=row.initiative, row=row)
+
+
 def _get_last_project_code(session: Session, initiative: "Initiative") -> str:
     codes = (other.project_code for other in queries.list_requests(session, initiative))
     return next(filter(None, codes), "")
@@ -232,6 +265,7 @@ def _build_request_form(
     payee: queries.Payee,
     *,
     has_plan: bool,
+    form_class: type[forms.RequestForm] = forms.RequestForm,
 ) -> forms.RequestForm:
     proposed = due if has_plan else {}
     amounts = payment_request.amounts if payment_request else proposed
@@ -257,7 +291,7 @@ def _build_request_form(
         initial["organisation_number"] = payment_request.organisation_number
     if payment_request and payment_request.payee == payee.name and not payment_request.account_warning:
         initial |= {"signatory": payment_request.signatory, **forms.split_giro_account(payment_request.giro)}
-    form = forms.build_lines_form(forms.RequestForm, lines, amounts, **initial)
+    form = forms.build_lines_form(form_class, lines, amounts, payee=payee.name, **initial)
     form.removed.choices = {
         str(attachment.id): attachment.file_version.filename
         for attachment in (payment_request.files if payment_request else ())
@@ -298,7 +332,7 @@ def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]
     if actor.may(domain.APPROVE_REQUEST):
         events |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP, _E.RECONFIRM}
     if actor.may(domain.HANDLE_MONEY):
-        events |= {_E.PAY, _E.UNPAY}
+        events |= {_E.PAY, _E.UNPAY, _E.REDATE}
     return events
 
 
@@ -337,7 +371,8 @@ def _render_request_page(
         reasons.pop(_E.RECONFIRM, None)
     hindrances = [error for error in errors + holds if error.code != IN_DOUBT]  # a doubt has its own notice
     blockers_by_event = {_E.SEND: errors, _E.CHECK: errors + holds, _E.APPROVE: errors + holds}
-    initial = {"version": payment_request.version_id, "day": clock.today()}
+    paid_on = payment_request.payment and payment_request.payment.paid_on
+    initial = {"version": payment_request.version_id, "day": paid_on or clock.today()}
     if _E.CHECK in reasons:
         initial["project_code"] = _get_last_project_code(session, initiative)
     offered = [

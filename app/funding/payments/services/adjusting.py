@@ -31,6 +31,7 @@ from app.funding.payments.models import (
     Waiver,
 )
 from app.funding.payments.queries import debts
+from app.funding.payments.queries.entries import sum_paid_through
 from app.funding.payments.services.carrying import carry_unused_money
 from app.funding.payments.services.waivers import lower_groundless_waivers, lower_waivers
 from app.funding.reports import services as report_services
@@ -218,8 +219,7 @@ def record_repayment(
     account, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
     services.raise_first(rules.check_repayable(account, amounts))
     _validate_payment_day(initiative, day)
-    valid_payments = (payment for payment in queries.list_payments(session, initiative) if not payment.struck_on)
-    paid = sum(payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day)
+    paid = sum_paid_through(session, initiative, day)
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
     claims = debts.list_open_claims(session, initiative)

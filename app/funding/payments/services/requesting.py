@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -12,7 +13,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.accounts.services.strong import append_interventions, confirm_strongly
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain import RecordDirection, diff_fields
 from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files import services as files
@@ -33,6 +34,7 @@ from app.funding.payments.models import (
     RequestWriter,
     UndonePayment,
 )
+from app.funding.payments.queries.entries import sum_paid_through
 from app.funding.payments.queries.payees import resolve_payee_name
 from app.funding.payments.services import (
     add_payment,
@@ -45,6 +47,7 @@ from app.funding.payments.services.reviewing import accept_review, needs_reconfi
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, db
 from app.kernel.mail.templating import render_email
 from app.kernel.text.sensitive import mask_personal_numbers
@@ -72,58 +75,125 @@ def save_request(
     """
     queries.lock_initiative(session, initiative)
     domain.require_no_personal_numbers(payee=content_entered.payee)
-    payee = queries.load_payee(session, initiative, resolve_payee_name(session, initiative, content_entered.payee))
-    payment_request = queries.find_open_request(session, initiative, payee.name)
+    payee = resolve_payee_name(session, initiative, content_entered.payee)
+    payment_request = queries.find_open_request(session, initiative, payee)
     if payment_request and payment_request.state not in domain.WITH_OWNER:
         raise DomainError("payment.one_at_a_time", number=payment_request.number)
     if version != (payment_request.version_id if payment_request else 0):
         raise DomainError("payment.changed")
-    raise_first(queries.check_amounts(session, initiative, content_entered.amounts))
-    domain.validate_vat(content_entered.vat_ore, sum(content_entered.amounts.values()))
-    texts = {
-        "purpose": content_entered.purpose,
-        "reference": content_entered.reference,
-        "signatory": content_entered.signatory,
-    }
-    texts["invoice_number"] = content_entered.invoice_number
-    domain.require_no_personal_numbers(**texts)
-    values = texts | {
-        "vat_ore": content_entered.vat_ore,
-        "giro": domain.format_giro_account(content_entered.giro_kind, content_entered.giro),
-        "payee": payee.name,
-        "is_other_party": payee.name != initiative.owner,
-        "organisation_number": content_entered.organisation_number or payee.organisation_number,
-        "is_account_in_doubt": False,
-        "account_holder": None,
-    }
     payment_request = payment_request or PaymentRequest(
         initiative_id=initiative.id,
         number=len(queries.list_requests(session, initiative)) + 1,
         state=RequestState.DRAFT,
     )
+    _write_content(session, actor, initiative, payment_request, content_entered)
+    _replace_evidence(session, actor, payment_request, uploads, removed)
+    sentence = f"sparade {payment_request.amount_words} till {payment_request.giro.lower()}"
+    _record_audit(session, actor, payment_request, "saved", sentence)
+    return payment_request
+
+
+def _write_content(
+    session: Session, actor: Actor, initiative: Initiative, payment_request: PaymentRequest, content: RequestContent
+) -> None:
+    """Validate and store what a request says, with the actor as one of its writers."""
+    raise_first(queries.check_amounts(session, initiative, content.amounts, payment_request))
+    domain.validate_vat(content.vat_ore, sum(content.amounts.values()))
+    texts = {name: getattr(content, name) for name in ("purpose", "reference", "signatory", "invoice_number")}
+    domain.require_no_personal_numbers(**texts)
+    payee = queries.load_payee(session, initiative, resolve_payee_name(session, initiative, content.payee))
+    values = texts | {
+        "vat_ore": content.vat_ore,
+        "giro": domain.format_giro_account(content.giro_kind, content.giro),
+        "payee": payee.name,
+        "is_other_party": payee.name != initiative.owner,
+        "organisation_number": content.organisation_number or payee.organisation_number,
+        "is_account_in_doubt": False,
+        "account_holder": None,
+    }
     for name, value in values.items():
         setattr(payment_request, name, value)
     payment_request.written_by_id = actor.person_id
     payment_request.lines = [
-        RequestLine(text=key.text, year=key.year, ore=ore) for key, ore in content_entered.amounts.items() if ore
+        RequestLine(text=key.text, year=key.year, ore=ore) for key, ore in content.amounts.items() if ore
     ]
-    detached = [file.file_version_id for file in payment_request.files if file.id in removed]
-    payment_request.files = [attachment for attachment in payment_request.files if attachment.id not in removed]
     session.add(payment_request)
     flag_modified(payment_request, "purpose")  # other lines or files alone are a new version too
     _add_writer(session, actor, payment_request)
+
+
+def _replace_evidence(
+    session: Session, actor: Actor, row: PaymentRequest, uploads: Sequence[tuple[str, bytes]], removed: Collection[int]
+) -> None:
+    detached = [file.file_version_id for file in row.files if file.id in removed]
+    row.files = [attachment for attachment in row.files if attachment.id not in removed]
     if detached:
+        session.flush()
         files.files_detached(session, actor, detached)
     for filename, content in uploads:
-        _attach_evidence(session, actor, payment_request, filename, content)
-    _record_audit(
-        session,
-        actor,
-        payment_request,
-        "saved",
-        f"sparade {payment_request.amount_words} till {payment_request.giro.lower()}",
-    )
-    return payment_request
+        _attach_evidence(session, actor, row, filename, content)
+
+
+def correct_request(
+    session: Session,
+    *,
+    actor: Actor,
+    row: PaymentRequest,
+    version: int,
+    content_entered: RequestContent,
+    uploads: Sequence[tuple[str, bytes]] = (),
+    removed: Collection[int] = (),
+) -> None:
+    """Correct a sent request that the office typed. It is checked again, and the actor cannot approve it (rule PAY).
+
+    The owner gets a new receipt only for another payee or account, so that a false one is still noticed.
+    """
+    lock_request(session, row, version)
+    domain.require_no_personal_numbers(payee=content_entered.payee)
+    payee = resolve_payee_name(session, row.initiative, content_entered.payee)
+    other = queries.find_open_request(session, row.initiative, payee)
+    if other and other is not row:
+        raise DomainError("payment.payee_taken", field="payee", number=other.number)
+    if payee != row.payee and content_entered.organisation_number == row.organisation_number:
+        content_entered = replace(content_entered, organisation_number="")  # it is the former payee's
+    before, destination = _describe_content(row), (row.payee, row.giro)
+    purpose, evidence = row.purpose, list(row.files)
+    _write_content(session, actor, row.initiative, row, content_entered)
+    _replace_evidence(session, actor, row, uploads, removed)
+    if not row.files:
+        raise DomainError("payment.no_original", field="file")
+    changes = [
+        f"{name} från {old or '–'} till {new or '–'}"
+        for name, (old, new) in diff_fields(before, _describe_content(row)).items()
+    ]
+    if row.purpose != purpose:
+        changes.append("vad beloppet avser")
+    if row.files != evidence:
+        changes.append("underlaget")
+    if not changes:
+        raise DomainError("payment.unchanged")
+    advance_request(session, actor, row, RequestEvent.CORRECT, f"rättade rekvisitionen: {'; '.join(changes)}")
+    _clear_check(row)
+    sent_text = f"{row.frozen['inskickad']}, rättad {clock.today()} av {actor.name}"
+    _freeze_and_register(session, actor, row, sent_text, RecordDirection.IN, suffix=", rättad")
+    if (row.payee, row.giro) != destination:
+        check_typed_text(session, row.initiative, payee=row.payee)
+        _queue_receipt(session, row)
+    _ask_presidium_to_check(session, row)
+
+
+def _describe_content(row: PaymentRequest) -> dict[str, str]:
+    """Return the facts whose old and new values the history shows, by their Swedish names."""
+    return {
+        "belopp": ", ".join(f"{format_kronor(line.ore)} ({line.key})" for line in row.lines),
+        "moms": format_kronor(row.vat_ore),
+        "mottagare": row.payee,
+        "organisationsnummer": row.organisation_number,
+        "konto": row.giro.lower(),
+        "referens": row.reference,
+        "fakturanummer": row.invoice_number,
+        "företrädare": row.signatory,
+    }
 
 
 def _add_writer(session: Session, actor: Actor, payment_request: PaymentRequest) -> None:
@@ -172,13 +242,22 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     record_arrival(
         session, actor=actor, about=row.initiative, text=f"Rekvisition {row.number} för {name}", path=row.place
     )
+    _queue_receipt(session, row)
+    _ask_presidium_to_check(session, row)
+
+
+def _queue_receipt(session: Session, row: PaymentRequest) -> None:
     email = render_email(
         "funding/payments/email/request_received.txt",
         initiative=row.initiative,
         request=row,
-        obstacles=map(format_error, queries.check_overdue_reports(session, initiative)),
+        obstacles=map(format_error, queries.check_overdue_reports(session, row.initiative)),
     )
     notifications.queue_to_payees(session, row, email)
+
+
+def _ask_presidium_to_check(session: Session, row: PaymentRequest) -> None:
+    """E-mail the chairs if nobody at the office may check the request."""
     if not any(seat.role in OFFICE_ROLES for seat in queries.list_next_approvers(session, row)):
         notifications.queue_approval_request(session, row)
 
@@ -188,7 +267,12 @@ def _build_filename(payment_request: PaymentRequest) -> str:
 
 
 def _freeze_and_register(
-    session: Session, actor: Actor, payment_request: PaymentRequest, sent_text: str, direction: RecordDirection
+    session: Session,
+    actor: Actor,
+    payment_request: PaymentRequest,
+    sent_text: str,
+    direction: RecordDirection,
+    suffix: str = "",
 ) -> None:
     """Store the request as a Word document, and register it in the case (rule O2)."""
     context, is_incoming = (
@@ -209,10 +293,7 @@ def _freeze_and_register(
         case_id=db.require(payment_request.initiative.case_id),
         direction=direction,
         counterpart=payment_request.payee if is_incoming else actor.name,
-        content=(
-            f"Rekvisition {payment_request.number}, "
-            f"{payment_request.amount_words}{'' if is_incoming else ', attesterad'}"
-        ),
+        content=f"Rekvisition {payment_request.number}, {payment_request.amount_words}{suffix}",
         file_version_ids=[
             document.id,
             *(attachment.file_version_id for attachment in payment_request.files if is_incoming),
@@ -317,7 +398,7 @@ def approve_request(
     row.approved_conditions = decision_ids
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
-    _freeze_and_register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
+    _freeze_and_register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL, suffix=", attesterad")
     parts = account.allocate_to_grants(queries.get_account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
     text = f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
@@ -345,7 +426,12 @@ def return_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     """Return a request to its owner with an e-mailed reason, and clear its check."""
     lock_request(session, row, version)
     _reject_with_note(session, actor, row, RequestEvent.RETURN, note)
-    row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
+    row.returned_on = clock.today()
+    _clear_check(row)
+
+
+def _clear_check(row: PaymentRequest) -> None:
+    row.checked_by_id, row.checked_on = None, None
     row.account_confirmed_by_id = None
     row.checked_conditions = None
     row.early_reason = ""
@@ -484,18 +570,27 @@ def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: 
         _record_paid(session, actor, payment_request, day)
 
 
-def _record_paid(session: Session, actor: Actor, payment_request: PaymentRequest, day: date) -> None:
-    """Validate the date, mark the request as paid and e-mail the payees."""
-    payment = _require_payment(payment_request)
+def _set_paid_day(payment: Payment, day: date) -> None:
     if day > clock.today():
         raise DomainError("payment.future", field="day")
     if day < payment.made_on:
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
+    payment.paid_on, payment.marked_paid_on = day, clock.today()
+
+
+def _undo_paid_day(session: Session, payment: Payment) -> None:
+    """Clear the day, and keep it for the ledger, which says what was known at earlier dates."""
+    days = {"paid_on": payment.paid_on, "marked_paid_on": payment.marked_paid_on, "undone_on": clock.today()}
+    session.add(UndonePayment(payment_id=payment.id, **days))
+    payment.paid_on = payment.marked_paid_on = None
+
+
+def _record_paid(session: Session, actor: Actor, payment_request: PaymentRequest, day: date) -> None:
+    """Validate the date, mark the request as paid and e-mail the payees."""
+    _set_paid_day(_require_payment(payment_request), day)
     advance_request(
         session, actor, payment_request, RequestEvent.PAY, f"registrerade att rekvisitionen betalades {day}"
     )
-    payment.paid_on = day
-    payment.marked_paid_on = clock.today()
     email = render_email(
         "funding/payments/email/request_paid.txt",
         initiative=payment_request.initiative,
@@ -505,15 +600,37 @@ def _record_paid(session: Session, actor: Actor, payment_request: PaymentRequest
     notifications.queue_to_payees(session, payment_request, email)
 
 
+def correct_paid_day(
+    session: Session, *, actor: Actor, row: PaymentRequest, version: int, day: date, whole_list: bool = False
+) -> None:
+    """Correct the day of a payment, or of all on its list that have the same day. Nobody is e-mailed."""
+    own = _require_payment(row)
+    payments = own.listed.payments if whole_list and own.listed else [own]
+    _lock_all(session, [db.require(payment.request) for payment in payments])
+    lock_request(session, row, version)
+    wrong_day = _require_payment(row).paid_on
+    if day == wrong_day:
+        raise DomainError("payment.unchanged", field="day")
+    for payment in [payment for payment in payments if payment.paid_on == wrong_day]:
+        request = db.require(payment.request)
+        advance_request(
+            session, actor, request, RequestEvent.REDATE, f"rättade betalningsdagen från {wrong_day} till {day}"
+        )
+        flag_modified(request, "state")  # a page that showed the old day is out of date
+        _undo_paid_day(session, payment)
+        _set_paid_day(payment, day)
+        for repayment in queries.list_payments(session, request.initiative):
+            is_passed = repayment.ore < 0 and not repayment.struck_on and db.require(repayment.paid_on) < day
+            if is_passed and sum_paid_through(session, request.initiative, db.require(repayment.paid_on)) < 0:
+                raise DomainError("payment.after_repayment", field="day", day=repayment.paid_on)
+
+
 def mark_unpaid(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
     """Undo the paid mark and e-mail the payees; the payment stays on its list."""
     lock_request(session, row, version)
     check_typed_text(session, row.initiative, note=note)
     advance_request(session, actor, row, RequestEvent.UNPAY, f"registrerade att rekvisitionen inte är betald: {note}")
-    payment = _require_payment(row)
-    days = {"paid_on": payment.paid_on, "marked_paid_on": payment.marked_paid_on, "undone_on": clock.today()}
-    session.add(UndonePayment(payment_id=payment.id, **days))
-    payment.paid_on = payment.marked_paid_on = None
+    _undo_paid_day(session, _require_payment(row))
     for line in queries.get_account(session, row.initiative).lines:
         if line.paid < 0:
             raise DomainError("payment.needed", line=line.key)

@@ -129,9 +129,8 @@ def test_a_typed_address_is_corrected_and_then_stays(dispatch):
 def test_going_back_to_an_earlier_address_sends_the_extract_there(dispatch):
     desk = dispatch()
     desk.send()
+    desk.outbox()[0].sent_at = clock.now()
     desk.send_again(address="fel@post.example")
-    for message in desk.outbox():
-        message.sent_at = clock.now()
 
     assert desk.send_again(address="n@post.example") == "n@post.example"
     assert (len(desk.outbox()), desk.rows[0].dispatch.address) == (3, "n@post.example")

@@ -115,7 +115,9 @@ def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(db_se
     queued.sent_at = kernel_clock.now()
     db_session.flush()
     confirmation_page = office.get(resend_url)
-    assert "Skicka det en gång till bara om adressen var fel eller mottagaren har bett om det." in confirmation_page.words
+    assert (
+        "Skicka det en gång till bara om adressen var fel eller mottagaren har bett om det." in confirmation_page.words
+    )
     office.post(resend_url, data=confirmation_page.form())
     assert len(outbox()) == 2
     assert office.get(f"{EXTRACTS}/{letter.id}/igen").status_code == 404

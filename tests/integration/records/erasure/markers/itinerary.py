@@ -171,6 +171,8 @@ FIRST = [
     Visit(OFFICE, request("checked"), press="Skicka tillbaka"),
     Visit(APPLICANT, initiative("/rekvirera")),
     Visit(APPLICANT, request("returned"), press="Skicka in"),
+    states.let_office_have_typed_requests,
+    Visit(OFFICE, request("sent", "/ratta")),
     Visit(OFFICE, request("sent"), press="till attest"),
     states.approve_payment,
     Visit(OFFICE, request("approved", "/konto")),

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, time
 from types import SimpleNamespace
 
-from sqlalchemy import select, text
+from sqlalchemy import delete, select, text
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import Verdict
@@ -20,7 +20,7 @@ from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.casework.services.received import store_uploads
 from app.funding.initiatives.services import import_initiative
-from app.funding.payments.models import PaymentRequest
+from app.funding.payments.models import PaymentRequest, RequestWriter
 from app.funding.payments.services import requesting
 from app.funding.payments.services.reviewing import confirm_as_shown
 from app.funding.preparation.domain import Occasion
@@ -91,6 +91,12 @@ def hand_in_agreement(session: Session) -> None:
 def recall_agreement(session: Session) -> None:
     offered = session.scalars(select(Agreement).filter_by(state="offered").order_by(Agreement.id.desc())).first()
     agreements.recall_agreement(session, actor=_get_office(session), application_id=offered.application_id)
+
+
+def let_office_have_typed_requests(session: Session) -> None:
+    for request in session.scalars(select(PaymentRequest).filter_by(state="sent")).all():
+        session.execute(delete(RequestWriter).filter_by(request_id=request.id))
+        request.written_by_id = _get_office(session).person_id
 
 
 def approve_payment(session: Session) -> None:
