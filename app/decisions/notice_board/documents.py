@@ -26,6 +26,7 @@ def build_proof_context(
     address: str,
     signed_by: tuple[str, str],
     replaces_broken: bool,
+    mistyped_day: date | None,
     appeal_until: date | None,
     take_down_on: date | None,
 ) -> Context:
@@ -33,14 +34,17 @@ def build_proof_context(
 
     ``address`` is where a digital board is read, ``signed_by`` a name and what the person is.
     """
+    remarks = ["Ett tidigare anslag visades inte hela tiden och har ersatts av detta."] if replaces_broken else []
+    if mistyped_day:
+        remarks.append(f"Beviset ersätter ett tidigare, där dagen var felskriven som den {format_day(mistyped_day)}.")
     return {
         **_build_common_context(posting, minutes, "Bevis om anslag", address, signed_by),
-        "datum": posting.posted_on.isoformat(),
+        "datum": (posting.corrected_on or posting.posted_on).isoformat(),
         "overklagande_sista_dag": _format_appeal_day(appeal_until),
         "inledning": _describe_attestation(posting, minutes),
         "justerare": "; ".join(minutes.signers),
         "anslaget_tas_ned": take_down_on.isoformat() if take_down_on else TAKE_DOWN_PENDING,
-        "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta." if replaces_broken else "",
+        "avbrott": " ".join(remarks),
         "overklagande": charter.how_to_appeal,
     }
 

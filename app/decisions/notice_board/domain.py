@@ -38,6 +38,8 @@ SENTENCES = {
     ),
     "posting.before_earlier": "Datumet hör till det tidigare anslaget. Ange den dag då det nya sattes upp.",
     "posting.not_early": "Anslaget togs inte ned för tidigt, eller har redan ersatts.",
+    "posting.fixed_day": "Dagen kan bara rättas för ett gällande anslag som någon har registrerat för hand.",
+    "posting.same_day": "Det är den dag som redan är registrerad. Ange den dag då anslaget sattes upp.",
     "posting.already_down": "Anslaget är redan nedtaget.",
     "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget automatiskt.",
     "posting.no_registrar": ("Registratorns e-postadress saknas för {board}. Ange den under Förbundet."),

@@ -314,7 +314,7 @@ def load_postings_with_periods(session: Session, meeting_id: int) -> tuple[Seque
 
 
 def _drop_superseded(postings: Iterable[Posting]) -> list[Posting]:
-    """Drop postings that were marked broken and then reinstated by an identical one."""
+    """Drop postings that were replaced by a copy: one that was reinstated, or whose day was corrected."""
     latest = {(posting.minutes_version_id, posting.notice_board_id, posting.posted_at): posting for posting in postings}
     return list(latest.values())
 

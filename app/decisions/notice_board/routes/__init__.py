@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
-from wtforms import RadioField
+from wtforms import BooleanField, RadioField
 from wtforms.validators import InputRequired
 
 from app.association.organisation.queries import settings as settings_queries
@@ -59,6 +59,12 @@ class PostingForm(Form):
     """The day when the notice was put up on a physical board, or anew."""
 
     posted_on = DateField("Uppsatt den", "Ange den dag då anslaget sattes upp.")
+
+
+class PostingDayForm(PostingForm):
+    """The right day of a notice."""
+
+    all_boards = BooleanField("Rätta alla tavlor som har samma dag")
 
 
 class TakenDownForm(Form):
@@ -158,6 +164,17 @@ def put_up_anew(day: date, posting_id: int) -> ViewResponse:
     service = partial(services.repost_notice, posting_id=posting_id, posted_on=_get_day_or_today(form.posted_on))
     message = "Anslaget är uppsatt på nytt, med en ny överklagandetid."
     return _run_action(day, form, f"anslag-{posting_id}", service, message)
+
+
+@pages.post(f"{_ONE}/ratta")
+@requires(POST_NOTICES)
+def correct_day(day: date, posting_id: int) -> ViewResponse:
+    """Correct the day when a notice was put up."""
+    form = PostingDayForm(prefix=f"ratta-{posting_id}-")
+    service = partial(services.correct_posting_day, posting_id=posting_id, **form.service_kwargs)
+    return _run_action(
+        day, form, f"ratta-{posting_id}", service, "Dagen är rättad. Läs under Anslag vad som nu gäller."
+    )
 
 
 @pages.post(f"{_ONE}/for-tidigt")
@@ -318,6 +335,7 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
     meeting_id, paragraph_id = minutes.meeting_id, minutes.paragraph_id
     requests = notifications.get_latest_requests(session, minutes.version_id)
     period = queries.get_appeal_period(session, minutes.version_id)
+    postings = queries.list_postings_about(session, meeting_id, paragraph_id)
     return {
         "period": period,
         "early": describe_early_notices(session, period),
@@ -330,10 +348,7 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
         "minutes": minutes,
         "due": due,
         "late": clock.today() > due,
-        "rows": [
-            _build_posting_row(posting, period, forms, office=is_office_user)
-            for posting in queries.list_postings_about(session, meeting_id, paragraph_id)
-        ],
+        "rows": [_build_posting_row(posting, postings, period, forms, office=is_office_user) for posting in postings],
         "missing": [
             _build_missing_row(notice_board, paragraph_id, forms, office=is_office_user)
             for notice_board in queries.list_missing_boards(session, meeting_id, paragraph_id)
@@ -342,7 +357,12 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
 
 
 def _build_posting_row(
-    posting: Posting, period: domain.AppealPeriod, forms: Mapping[str, Form], *, office: bool
+    posting: Posting,
+    postings: Sequence[Posting],
+    period: domain.AppealPeriod,
+    forms: Mapping[str, Form],
+    *,
+    office: bool,
 ) -> dict[str, Any]:
     is_down, is_broken = posting.taken_down_at is not None, posting.broken_at is not None
     is_physical = not posting.notice_board.digital
@@ -354,8 +374,12 @@ def _build_posting_row(
     gaps = services.map_unanswered_gaps(db.session(), [posting]).get(posting.id, ())
     can_repost = office and is_broken and not is_down and not gaps
     is_manual = office and is_physical and not is_down and not is_broken
+    same_day = services.list_with_same_day(postings, posting) if office else []
+    day_form = _get_or_create_form(forms, PostingDayForm, f"ratta-{posting.id}", posting.posted_on)
     return {
         "posting": posting,
+        "day_form": day_form if posting in same_day else None,
+        "shares_day": len(same_day) > 1,
         "appeal_until": period.day_on_notice(posting.last_day, reachable=posting.reachable),
         "take_down_on": take_down_on,
         "is_prolonged": is_manual and not is_over and period.last_day_up(posting.last_day) != posting.last_day,
@@ -405,9 +429,9 @@ def _build_missing_row(
     return {"board": board, "id": name, "form": _get_or_create_form(forms, PostingForm, name) if office else None}
 
 
-def _get_or_create_form(forms: Mapping[str, Form], form_class: type[Form], name: str) -> Form:
-    """Return the form that was sent, or an empty one with today's date."""
-    defaults = dict.fromkeys(("posted_on", "taken_down_on"), clock.today())
+def _get_or_create_form(forms: Mapping[str, Form], form_class: type[Form], name: str, day: date | None = None) -> Form:
+    """Return the form that was sent, or an empty one with a day, by default today."""
+    defaults = dict.fromkeys(("posted_on", "taken_down_on"), day or clock.today())
     return forms.get(name) or form_class(formdata=None, prefix=f"{name}-", data=defaults)
 
 

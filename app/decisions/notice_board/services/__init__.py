@@ -252,18 +252,78 @@ def reinstate_posting(session: Session, *, actor: Actor | None, posting: Posting
 
     A posting's fields are never changed back, so a copy with the same dates replaces it.
     """
-    posting.taken_down_at = clock.now()
-    session.flush()
-    columns = (column.key for column in inspect(Posting).columns)
-    reset_columns = {"id", "broken_at", "taken_down_at"}
-    copy = Posting(**{name: getattr(posting, name) for name in columns if name not in reset_columns})
-    session.add(copy)
-    session.flush()
+    copy = _replace_by_copy(session, posting)
     sentence = (
         f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
         f"för överklagande är {copy.last_day.isoformat()}"
     )
     _record_on_meeting(session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=copy.id)
+    return copy
+
+
+def _replace_by_copy(session: Session, posting: Posting, **changes: Any) -> Posting:
+    """Discard a posting for a copy that is up. The copy has the same ``posted_at``, which hides the original."""
+    posting.broken_at = posting.broken_at or clock.now()
+    posting.taken_down_at = posting.taken_down_at or clock.now()
+    session.flush()
+    columns = (column.key for column in inspect(Posting).columns)
+    reset_columns = {"id", "broken_at", "taken_down_at", "closing_proof_id"}
+    copy = Posting(**{name: getattr(posting, name) for name in columns if name not in reset_columns} | changes)
+    session.add(copy)
+    session.flush()
+    return copy
+
+
+def list_with_same_day(postings: Sequence[Posting], posting: Posting) -> list[Posting]:
+    """List the unbroken notices whose day was typed and is this one's. It is among them if its day can be corrected."""
+    return [
+        row
+        for row in postings
+        if row.posted_on == posting.posted_on and not (row.notice_board.digital or row.broken_at)
+    ]
+
+
+def correct_posting_day(
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, posted_on: date, all_boards: bool
+) -> None:
+    """Correct a mistyped day on one board, or on all that have it. The last day to appeal follows (rule K20).
+
+    A notice that is down keeps the day when it came down. If that is within its new period, it must be put up anew,
+    since the period expires only if the notice is up throughout (KL 13:5). The proofs are made last, since the last day
+    to appeal depends on every board.
+    """
+    posting = _lock_posting(session, meeting_id, posting_id)
+    minutes, mistyped_day = get_posted_minutes(session, posting), posting.posted_on
+    mistyped = list_with_same_day(queries.list_version_postings(session, minutes.version_id), posting)
+    if posting not in mistyped:
+        raise DomainError("posting.fixed_day")
+    if posted_on == mistyped_day:
+        raise DomainError("posting.same_day", field="posted_on")
+    _check_posting_day(minutes, posting.notice_board, posted_on)
+    copies = {old: _redate(session, actor, old, posted_on) for old in (mistyped if all_boards else [posting])}
+    for old, copy in copies.items():
+        create_posting_proof(session, actor, copy, minutes, mistyped_day=mistyped_day)
+        if copy.taken_down_at and old.closing_proof and (proof := old.closing_proof.data):
+            down_on = date.fromisoformat(proof["anslaget_togs_ned"])
+            create_closing_proof(session, actor, copy, minutes, down_on=down_on, down_by=proof["nedtaget_av"])
+    notify_registrars(session, minutes.version_id)
+
+
+def _redate(session: Session, actor: Actor | None, old: Posting, posted_on: date) -> Posting:
+    period, taken_down_at = domain.compute_period(posted_on), old.taken_down_at
+    copy = _replace_by_copy(session, old, **asdict(period), corrected_on=clock.today(), proof_id=None)
+    if taken_down_at:
+        proof = (old.closing_proof and old.closing_proof.data) or {}
+        down_on = date.fromisoformat(proof["anslaget_togs_ned"]) if proof else clock.local_date(taken_down_at)
+        if down_on > period.last_day:
+            copy.taken_down_at = taken_down_at
+        else:
+            copy.broken_at = clock.now()
+    sentence = (
+        f"rättade dagen för anslaget på {old.notice_board.name} från {old.posted_on} till {posted_on}, "
+        f"så att det ska vara uppe minst till och med {period.last_day}"
+    )
+    _record_on_meeting(session, actor, old.minutes_version.meeting_id, "posted", sentence, posting=copy.id)
     return copy
 
 
@@ -472,7 +532,9 @@ def take_down_due_notices(session: Session) -> None:
         sentence = f"tog ned anslaget på {posting.notice_board.name}"
         _record_on_meeting(session, None, meeting_id, "taken_down", sentence, posting=posting.id)
         # The page itself shows it no more from midnight, whenever the worker comes to it.
-        down_on = db.require(queries.find_due_take_down_day(session, posting))
+        # A period that was shortened afterwards did not take it off the page before the correction.
+        corrected_days = [row.corrected_on for row in queries.list_version_postings(session, minutes.version_id)]
+        down_on = max(filter(None, [queries.find_due_take_down_day(session, posting), *corrected_days]))
         create_closing_proof(session, None, posting, minutes, down_on=down_on)
         finish_when_all_are_down(session, None, meeting_id)
         if write_lock.is_batch_over(session):
@@ -559,7 +621,7 @@ def _iter_posting_problems(posting: Posting, log_sentence: str | None, take_down
             "till och "
             f"med den {period.last_day.isoformat()}."
         )
-    if posting.posted_on > clock.local_date(posting.posted_at):
+    if posting.posted_on > (posting.corrected_on or clock.local_date(posting.posted_at)):
         yield "dagen för anslaget ligger efter den dag då det registrerades."
     taken_down_at = posting.taken_down_at
     if taken_down_at and not posting.broken_at and taken_down_at < domain.start_of_day(posting.take_down_on):

@@ -73,7 +73,14 @@ def find_appeal_deadline(session: Session, posting: Posting) -> date | None:
     return period.day_on_notice(posting.last_day, reachable=posting.reachable)
 
 
-def create_posting_proof(session: Session, actor: Actor | None, posting: Posting, minutes: AttestedMinutes) -> None:
+def create_posting_proof(
+    session: Session,
+    actor: Actor | None,
+    posting: Posting,
+    minutes: AttestedMinutes,
+    *,
+    mistyped_day: date | None = None,
+) -> None:
     """Make the proof that the notice was put up on this board and register it (rules K19, F7)."""
     period = queries.get_appeal_period(session, posting.minutes_version_id)
     postings = queries.list_version_postings(session, posting.minutes_version_id)
@@ -83,10 +90,12 @@ def create_posting_proof(session: Session, actor: Actor | None, posting: Posting
         charter=settings_queries.get_charter(session),
         address=get_board_url(),
         signed_by=_resolve_certifier(session, actor),
-        replaces_broken=any(row.notice_board_id == posting.notice_board_id and row.broken_at for row in postings),
+        replaces_broken=any(row.notice_board_id == posting.notice_board_id and row.id < posting.id for row in postings),
+        mistyped_day=mistyped_day,
         appeal_until=period.day_on_notice(posting.last_day, reachable=posting.reachable),
         take_down_on=period.take_down_day(posting.last_day),
     )
+    name = "Rättat bevis" if mistyped_day else "Bevis"
     posting.proof_id = register_records.register_document(
         session,
         kinds.ANSLAGSBEVIS,
@@ -95,14 +104,20 @@ def create_posting_proof(session: Session, actor: Actor | None, posting: Posting
         actor=actor,
         filename=f"anslagsbevis-{_build_filename_stem(posting)}.docx",
         case_id=minutes.case_id,
-        dated=posting.posted_on,
-        content=f"Bevis om anslag {minutes.paragraphs}, {posting.notice_board.name}",
+        dated=posting.corrected_on or posting.posted_on,
+        content=f"{name} om anslag {minutes.paragraphs}, {posting.notice_board.name}",
         is_public=True,
     ).id
 
 
 def create_closing_proof(
-    session: Session, actor: Actor | None, posting: Posting, minutes: AttestedMinutes, *, down_on: date
+    session: Session,
+    actor: Actor | None,
+    posting: Posting,
+    minutes: AttestedMinutes,
+    *,
+    down_on: date,
+    down_by: str = "",
 ) -> None:
     """Make the proof of how long the notice was up and that it was shown, and register it (K20).
 
@@ -112,7 +127,7 @@ def create_closing_proof(
         posting,
         minutes,
         down_on=down_on,
-        down_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        down_by=down_by or (actor.name if actor else audit_log.SYSTEM_NAME),
         address=get_board_url(),
         signed_by=_resolve_certifier(session, actor),
         appeal_until=find_appeal_deadline(session, posting),
