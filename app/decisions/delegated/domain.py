@@ -40,6 +40,7 @@ SENTENCES = {
         "{name} var inte ledamot, ersättare eller tjänsteman hos förbundet den dagen, och styrelsen kan inte "
         "delegera till någon annan. Kontrollera beslutsdatumet och personens uppdrag under Förbundet."
     ),
+    "delegation.replaced": "{label} kan inte rättas här. Öppna det senaste beslutet i ärendet och rätta det.",
     "delegation.twice": "Beslutet är redan registrerat som {label}.",
 }
 

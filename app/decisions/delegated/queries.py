@@ -53,7 +53,7 @@ def list_decisions(session: Session, *, year: int, kind: DecisionKind | None = N
         select(DelegatedDecision)
         .where(DelegatedDecision.year == year)
         .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.kind, DelegatedDecision.number.desc())
-        .options(joinedload(DelegatedDecision.case))
+        .options(joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.replacement))
     )
     if kind is not None:
         statement = statement.where(DelegatedDecision.kind == kind)
@@ -61,9 +61,12 @@ def list_decisions(session: Session, *, year: int, kind: DecisionKind | None = N
 
 
 def find_duplicate(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
-    """Return a registered decision by the same person on the same day in the same words."""
-    columns = ("kind", "decided_on", "decided_by_id", "heading", "background_words")
+    """Return a registered decision by the same person on the same day in the same words, unless it is replaced."""
+    columns = ["kind", "decided_on", "decided_by_id", "heading", "background_words"]
+    if decision.replaces_id:  # a correction may change only these
+        columns += ["ground", "urgency"]
     statement = select(DelegatedDecision).filter_by(**{name: getattr(decision, name) for name in columns})
+    statement = statement.where(~DelegatedDecision.replacement.has())
     return next((candidate for candidate in session.scalars(statement) if candidate.clauses == decision.clauses), None)
 
 
@@ -88,7 +91,7 @@ def _select_unscheduled() -> Statement:
 def _select_unreported() -> Select[DelegatedDecision]:
     return (
         select(DelegatedDecision)
-        .where(DelegatedDecision.notified_in.is_(None))
+        .where(DelegatedDecision.notified_in.is_(None), ~DelegatedDecision.replacement.has())
         .order_by(DelegatedDecision.decided_on, DelegatedDecision.id)
     )
 
@@ -105,6 +108,7 @@ def list_for_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]
         select(DelegatedDecision)
         .where(DelegatedDecision.case_id == case_id)
         .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.id.desc())
+        .options(joinedload(DelegatedDecision.replacement))
     ).all()
 
 

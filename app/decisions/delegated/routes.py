@@ -12,6 +12,7 @@ from app.association.register.domain import CaseDeadline, CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
+from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.routes import between
 from app.decisions.matters.services.between import find_undecided_matter, get_matter
 from app.kernel.core import clock
@@ -61,32 +62,43 @@ def index() -> ViewResponse:
 def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
-    form = _build_form(session)
-    form.offer(queries.map_deciders(session, form.decided_on.data), services.build_case_choices(session))
+    corrected_id = request.args.get("rattar", type=int)
+    corrected = queries.get_decision(session, corrected_id) if corrected_id else None
+    has_ruling = corrected and corrected in map_ruling_decisions(session, corrected.case_id).values()
+    replaced = None if has_ruling else corrected
+    form = _build_replacement_form(replaced) if replaced else _build_form(session, corrected)
+    cases = {str(replaced.case_id): replaced.case.number} if replaced else services.build_case_choices(session)
+    form.offer(queries.map_deciders(session, form.decided_on.data), cases)
     is_ready = form.edit_rows_or_validate() and between.is_complete(form) and not between.hold_for_frame(form)
     if (
         is_ready
         and not between.hold_for_warnings(form)
-        and (new_decision := form.run_for_result(_register_from_form, form))
+        and (new_decision := form.run_for_result(_register_from_form, form, replaced))
     ):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
-    is_correction = "rattar" in request.args and getattr(form, "corrected", None) is not None
+    is_correction = has_ruling and getattr(form, "corrected", None) is not None
     return between.render_form(
         form,
         "decisions/delegated/new.html",
         decider_id=(form.decided_by_id.data or None) if is_correction else None,
         is_correction=is_correction,
+        replaced=replaced,
         kind_help=domain.KIND_HELP,
     )
 
 
-def _build_form(session: Session) -> DecisionForm:
-    """Build the form; with ``?rattar=ID`` it opens with what that decision says."""
-    corrected_id = request.args.get("rattar", type=int) if request.method == "GET" else None
-    if corrected_id is None:
+def _build_replacement_form(replaced: DelegatedDecision) -> DecisionForm:
+    """Build the form with all that a decision without a ruling says."""
+    names = ("kind", "decided_on", "decided_by_id", "heading", "ground", "urgency", "background", "clauses", "case_id")
+    values = {name: getattr(replaced, name) for name in names}
+    return between.build_form(DecisionForm, values, leaves_matter=True, may_correct=True)
+
+
+def _build_form(session: Session, corrected: DelegatedDecision | None) -> DecisionForm:
+    """Build an empty form, or one that opens with the ruling of a decision to correct."""
+    if corrected is None or request.method != "GET":
         return between.build_form(DecisionForm, _get_initial_values(session), may_correct=True)
-    corrected = queries.get_decision(session, corrected_id)
     values = {name: getattr(corrected, name) for name in ("kind", "decided_by_id", "ground", "case_id")}
     values["heading"] = f"Rättelse av {corrected.label}"
     ruling = services.find_correctable_ruling(session, corrected)
@@ -102,8 +114,9 @@ def _get_initial_values(session: Session) -> dict[str, object]:
     return {"case_id": matter.case_id, "heading": capfirst(matter.title)} if matter else {}
 
 
-def _register_from_form(session: Session, form: DecisionForm) -> DelegatedDecision:
-    return services.register_decision(session, actor=require_actor(), **form.service_kwargs | between.read_ruling(form))
+def _register_from_form(session: Session, form: DecisionForm, replaced: DelegatedDecision | None) -> DelegatedDecision:
+    values = form.service_kwargs | between.read_ruling(form)
+    return services.register_decision(session, actor=require_actor(), replaces=replaced, **values)
 
 
 @pages.get("/<int:decision_id>")
@@ -119,7 +132,7 @@ def decision(decision_id: int) -> ViewResponse:
         decision=stored_decision,
         delegation_rules=list_delegation_rules(session, require_actor(), stored_decision.decided_on),
         correction=services.find_correction(session, stored_decision),
-        may_correct=may_correct,
+        may_correct=may_correct or (is_office and services.is_replaceable(session, stored_decision)),
         matter_path=get_matter(session, stored_decision.case_id).path if may_correct else "",
         context=stored_decision.file_version.data,
         entries=audit_log.list_entries(session, stored_decision),
@@ -179,7 +192,9 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         PanelLink(
             text=row.label,
             href=url_for("delegation.decision", decision_id=row.id),
-            note=f"{row.heading}, {ui.full_date(row.decided_on)}",
+            note=f"Ersatt av {row.replacement.label}"
+            if row.replacement
+            else f"{row.heading}, {ui.full_date(row.decided_on)}",
         )
         for row in queries.list_for_case(session, case.id)
     )

@@ -49,6 +49,7 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.services.carrying import return_notification
+from app.meetings.agenda.services.waiting import replace_notification
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.outcomes import is_dealt_with
@@ -103,12 +104,14 @@ def register_decision(
     case_id: int | None = None,
     ruling: MatterRuling | None = None,
     leaves_matter: bool = False,
+    replaces: DelegatedDecision | None = None,
 ) -> DelegatedDecision:
     """Number, write and register a decision, and put it in the queue for notification (F17/K16).
 
     The number is the next of its kind and year, from a locked counter. Without ``case_id`` a case
     is opened for it. A ``ruling`` settles the case's matter, or corrects the decider's own earlier
-    ruling on it; ``leaves_matter`` says that the decision does neither.
+    ruling on it; ``leaves_matter`` says that the decision does neither. It ``replaces`` a mistyped decision
+    that has no ruling.
 
     Raises:
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
@@ -120,6 +123,8 @@ def register_decision(
     att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter, may_correct=True)
     facts = DecisionFacts(kind, decided_on, heading, att_clauses, ground, urgency)
     domain.check_decision(facts, today=clock.today())
+    if replaces and not (is_replaceable(session, replaces) and case_id == replaces.case_id):
+        raise DomainError("delegation.replaced", label=replaces.label)
     body = organisation_queries.get_board(session)
     decision = DelegatedDecision(
         kind=kind,
@@ -132,6 +137,7 @@ def register_decision(
         clauses=list(att_clauses),
         ground=ground,
         urgency=urgency.strip(),
+        replaces_id=replaces.id if replaces else None,
         registered_at=clock.now(),
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
@@ -150,15 +156,16 @@ def register_decision(
     context = build_base_context(session, body, case, decision.heading, decision.label, decided_on)
     context |= _build_decision_context(decision, decider)
     corrected = between.find_delegate_ruling(between.get_matter(session, case.id)) if ruling else None
-    if corrected:
-        context["anmals"] = f"Beslutet rättar och ersätter {corrected.label}. {context['anmals']}"
+    earlier = corrected or replaces
+    if earlier:
+        context["anmals"] = f"Beslutet rättar och ersätter {earlier.label}. {context['anmals']}"
     decision.file_version_id = store_document(session, actor, DELEGATIONSBESLUT, context).id
     session.add(decision)
     session.flush()
     _record_audit(session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}")
     summary = f"beslutat den {decided_on.isoformat()} av {decision.decided_by}"
-    if corrected:
-        summary += f", som rättelse av {corrected.label}"
+    if earlier:
+        summary += f", som rättelse av {earlier.label}"
     origin = Origin(delegated_decision_id=decision.id)
     record_id = register_and_queue(session, actor, decision, decided_on, summary=summary, origin=origin)
     if ruling is not None:
@@ -167,8 +174,26 @@ def register_decision(
         name = capfirst(f"{decider.title} {decider.name}")
         recorded = DecisionRecorded(case.id, record_id, decided_on, body.id, name, decision.label, ruling.clauses)
         gate.put_into_effect(between.get_matter(session, case.id), ruling, authority, recorded, actor=actor)
+    if replaces:
+        _retire_decision(session, actor, replaces, decision)
     _tell_decider(session, actor, decision)
     return decision
+
+
+def is_replaceable(session: Session, decision: DelegatedDecision) -> bool:
+    """Say whether a decision is words alone, and has not been replaced."""
+    return decision.replacement is None and decision not in map_ruling_decisions(session, decision.case_id).values()
+
+
+def _retire_decision(session: Session, actor: Actor | None, old: DelegatedDecision, new: DelegatedDecision) -> None:
+    """Let the case's heading, unless it has been edited, and the notification follow a correction."""
+    _record_audit(session, actor, old, "replaced", f"rättade {old.label} genom {new.label}")
+    if (case := old.case).heading == old.heading:
+        kept: dict[str, Any] = {"counterpart": case.counterpart, "responsible_id": case.responsible_id}
+        register_cases.edit_case(
+            session, actor=actor, case_id=case.id, version=case.version_id, heading=new.heading, **kept
+        )
+    replace_notification(session, actor, Origin(delegated_decision_id=old.id), Origin(delegated_decision_id=new.id))
 
 
 def find_correctable_ruling(session: Session, decision: DelegatedDecision) -> MatterRuling | None:
@@ -182,7 +207,7 @@ def find_correctable_ruling(session: Session, decision: DelegatedDecision) -> Ma
 def find_correction(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
     """Return the decision that has corrected this one."""
     ruling_decisions = map_ruling_decisions(session, decision.case_id).values()
-    return next((later for earlier, later in pairwise(ruling_decisions) if earlier is decision), None)
+    return next((later for earlier, later in pairwise(ruling_decisions) if earlier is decision), decision.replacement)
 
 
 def build_case_choices(session: Session) -> dict[str, str]:

@@ -39,6 +39,7 @@ def list_notes(session: Session, case_id: int) -> list[Note]:
     """List the sent questions and the delegates' decisions in a case that put no ruling into effect."""
     questions = select(PerCapsulamDecision).filter_by(case_id=case_id).order_by(PerCapsulamDecision.id)
     texts = select(DelegatedDecision).filter_by(case_id=case_id).where(~_HAS_RULING).order_by(DelegatedDecision.id)
+    texts = texts.where(~DelegatedDecision.replacement.has())
     return [
         *(
             Note(True, row.id, _describe_question(row))

@@ -464,6 +464,18 @@ def strike_notification(session: Session, actor: Actor | None, item: AgendaItem,
     )
 
 
+def replace_notification(session: Session, actor: Actor | None, old: Origin, new: Origin) -> None:
+    """Notify a corrected decision in place of the mistyped one, unless a meeting that has begun has that."""
+    matter, successor = (db.require(queries.find_matter_by_origin(session, origin)) for origin in (old, new))
+    if matter.agenda_item_id:
+        item = session.get_one(AgendaItem, matter.agenda_item_id)
+        if item.meeting.state not in domain.AGENDA_OPEN:
+            return
+        take_up_matter(session, actor=actor, meeting=item.meeting, waiting_id=successor.id)
+        strike_notification(session, actor, item, matter)
+    matter.agenda_item_id, matter.dropped_at, matter.dropped_because = None, clock.now(), "Beslutet är rättat."
+
+
 def _add_to_notification_item(
     session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter, *, is_secret: bool
 ) -> AgendaItem:
