@@ -150,7 +150,7 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
         "budget": _build_budget_rows(terms.budget) or [no_funds_row],
         "rapporter": _build_report_rows(session, application, terms)
         or [{"dag": "–", "slag": "Inga rapporter" if comparison else "Som i den tidigare överenskommelsen"}],
-        "utbetalningsvillkor": _describe_payment(drafts.find_plan_rhythm(session, application, terms), organisation)
+        "utbetalningsvillkor": _describe_payment(drafts.find_plan_rhythm(session, application, terms))
         if terms.payments
         else "",
         "utbetalningar": _build_payment_rows(session, application, terms) or [no_funds_row],
@@ -187,14 +187,9 @@ def _build_payment_rows(session: Session, application: Application, terms: domai
     return rows
 
 
-def _describe_payment(rhythm: PaymentRhythm | None, organisation: Mapping[str, Any]) -> str:
-    """Say how the money is paid, and to the account that the application gives."""
+def _describe_payment(rhythm: PaymentRhythm | None) -> str:
     when = f" {PAYMENT_WORDS[rhythm].lower()}," if rhythm else ""
-    accounts = [f"{kind} {organisation[kind]}" for kind in ("bankgiro", "plusgiro") if organisation.get(kind)]
-    where = "Insatsägaren anger kontot i rekvisitionen."
-    if accounts:
-        where = f"Betalningen görs till {join_words(accounts, 'eller')}."
-    return f"Medlen betalas ut{when} efter rekvisition från insatsägaren.\n{where}"
+    return f"Medlen betalas ut{when} efter rekvisition från insatsägaren.\nInsatsägaren anger kontot i rekvisitionen."
 
 
 def _describe_earlier_agreement(session: Session, application: Application) -> str:

@@ -76,7 +76,7 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
     assert sum(payment.ore for payment in agreement.payments) == 60_000_000
     sentence = agreement.file_version.data["utbetalningsvillkor"]
     assert sentence.startswith(
-        "Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren.\nBetalningen görs till "
+        "Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren.\nInsatsägaren anger "
     )
 
 

@@ -62,7 +62,7 @@ def test_the_offer_has_the_offices_clauses_and_the_application_and_stays_as_sent
     assert [" ".join(line.text_content().split()) for line in shown] == numbered
     start = numbered.index("10 Insyn och revision")
     assert numbered[start + 1 : start + 4] == ["10.1 Revisorn ser allt.", "10.2 I tio år.", "11 Ändring av insatsen"]
-    assert "8.2 Betalningen görs till bankgiro 670-6600." in numbered
+    assert "8.2 Insatsägaren anger kontot i rekvisitionen." in numbered
     assert numbered[start - 1].startswith("9.1 Deltagare redovisas som antal")
     assert numbered[-2].startswith(f"14.1 Bilaga 1 är ansökan Vägen vidare (dnr {granted.case_number}, version 1 från")
     [financing] = (each for each in document.paragraphs if each.text.startswith("Förbundet åtar sig att finansiera"))
