@@ -77,7 +77,7 @@ def seed_years(session: Session, actor: Actor, years: range, initiatives: int = 
 def _report_on_grant(session: Session, actor: Actor, initiative: Initiative) -> None:
     """Give an imported initiative goals, and accept its final report."""
     reports.delete_imported_reports(session, initiative)
-    initiative_services.describe_imported_initiative(
+    initiative_services.describe_grant(
         session, actor=actor, initiative_id=initiative.id, direction=initiative.direction, goals=list(_GOALS)
     )
     _send_final_report(session, actor, initiative)

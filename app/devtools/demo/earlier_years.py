@@ -83,7 +83,7 @@ def _import_initiative(session: Session, office: Actor, seed: PastInitiative, pa
     initiative = initiative_services.import_initiative(session, actor=office, grant=grant, case_id=case.id)
     services.mark_past_reports_imported(session, initiative)
     goals = [dict(zip(("goal", "indicator", "target"), seed_goal[:3], strict=True)) for seed_goal in seed.goals]
-    initiative_services.describe_imported_initiative(
+    initiative_services.describe_grant(
         session, actor=office, initiative_id=initiative.id, direction=initiative.direction, goals=goals
     )
     return initiative

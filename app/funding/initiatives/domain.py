@@ -220,9 +220,7 @@ SENTENCES = {
     "initiative.incomplete": (
         "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
     ),
-    "initiative.described": (
-        "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en ändring har påbörjats."
-    ),
+    "initiative.described": "Målen går inte längre att ändra här. Beskriv ändrade mål i nästa rapport.",
     "initiative.name_taken": "Insatsen {name} har eller har haft det namnet. Välj ett annat.",
     "initiative.standing": "Insatsen är stående. Dess belopp och tid ändras med en ny eller reviderad budget.",
     "initiative.cannot_stand": (

@@ -328,19 +328,15 @@ def _list_start_blockers(shown_initiative: Initiative) -> list[str]:
 @pages.route("/<int:initiative_id>/mal", methods=GET_POST)
 @requires(domain.HANDLE_INITIATIVE)
 def describe(initiative_id: int) -> ViewResponse:
-    """Describe an own project, or give an imported initiative the direction and goals that lists seldom include."""
-    imported_initiative = queries.get_permitted_initiative(
-        db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
-    )
-    if imported_initiative.is_own:
-        return _describe_own_project(imported_initiative)
-    form = forms.DescriptionForm(data={"direction": imported_initiative.direction, "goals": imported_initiative.goals})
-    if form.run_on_submit(services.describe_imported_initiative, initiative_id=imported_initiative.id):
-        return flash_and_redirect(
-            "Uppgifterna är sparade.", "followup.initiative", initiative_id=imported_initiative.id
-        )
-    is_editable = services.can_be_described(db.session(), imported_initiative)
-    return form.render("funding/initiatives/describe.html", initiative=imported_initiative, still=is_editable)
+    """Describe an own project, or give goals to a grant that was imported or came as a file."""
+    described = queries.get_permitted_initiative(db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE)
+    if described.is_own:
+        return _describe_own_project(described)
+    form = forms.DescriptionForm(data={"direction": described.direction, "goals": described.goals})
+    if form.run_on_submit(services.describe_grant, initiative_id=described.id):
+        return flash_and_redirect("Uppgifterna är sparade.", "followup.initiative", initiative_id=described.id)
+    is_editable = services.can_be_described(db.session(), described)
+    return form.render("funding/initiatives/describe.html", initiative=described, still=is_editable)
 
 
 def _describe_own_project(project: Initiative) -> ViewResponse:

@@ -136,7 +136,7 @@ def _extend_initiative(session: Session, actor: Actor, application: Application,
             added_at=clock.now(),
         )
     )
-    initiative.ends_on, initiative.goals = ends_on, _get_goals(session, application)
+    initiative.ends_on, initiative.goals = ends_on, _get_goals(session, application) or initiative.goals
     action_text = f"registrerade beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
     totals_text = f"{format_kronor(sum_granted(session, initiative))} till och med {ends_on}"
     _record_audit(session, actor, initiative, "extended", f"{action_text}: {totals_text}")
@@ -220,11 +220,13 @@ def delete_imported_initiative(session: Session, *, actor: Actor | None, initiat
 
 
 def can_be_described(session: Session, initiative: Initiative) -> bool:
-    """Return whether an imported initiative's direction and goals may change (rule TYPE).
+    """Return whether the office may enter goals, and an imported initiative's direction (rule TYPE).
 
-    They may until a report, an extension or a change depends on them.
+    It may until a report depends on them. For an imported initiative, an extension or a change does so too.
     """
-    return is_only_registered(session, initiative) and not report_queries.has_begun_reporting(session, initiative)
+    came_as_file = initiative.application is not None and initiative.application.is_received_file
+    lacks_form = came_as_file or is_only_registered(session, initiative)
+    return lacks_form and not report_queries.has_begun_reporting(session, initiative)
 
 
 def is_only_registered(session: Session, initiative: Initiative) -> bool:
@@ -238,10 +240,10 @@ def is_only_registered(session: Session, initiative: Initiative) -> bool:
     )
 
 
-def describe_imported_initiative(
+def describe_grant(
     session: Session, *, actor: Actor, initiative_id: int, direction: InitiativeDirection, goals: list[Any]
 ) -> None:
-    """Set an imported initiative's direction and goals.
+    """Set a grant's goals and, if it is imported, its direction.
 
     Raises:
         DomainError: ``initiative.described``.
@@ -249,11 +251,13 @@ def describe_imported_initiative(
     initiative = queries.get_initiative(session, initiative_id)
     if not can_be_described(session, initiative):
         raise DomainError("initiative.described")
-    initiative.direction, initiative.goals = direction, goals
-    agreement_exchange.set_direction_and_goals(
-        session, actor=actor, application=initiative.first_application, direction=direction, goals=goals
-    )
-    log_text = "angav insatsens inriktning och mål"
+    initiative.goals = goals
+    if initiative.moved_in:
+        initiative.direction = direction
+        agreement_exchange.set_direction_and_goals(
+            session, actor=actor, application=initiative.first_application, direction=direction, goals=goals
+        )
+    log_text = "angav insatsens inriktning och mål" if initiative.moved_in else "angav insatsens mål"
     _record_audit(session, actor, initiative, "described", log_text)
 
 

@@ -74,8 +74,9 @@ def collect_texts(
         for text, report in events.items()
     ]
     outcome = (read_value(report.answers, name) for report in reports for name in ("learned", "taken_over"))
+    about = application.get("initiative", {})
     texts = {
-        "description": read_value(application.get("initiative", {}), "summary") or "",
+        "description": read_value(about, "summary") or about.get("in_short") or "",
         "target_group": read_value(application.get("target_group", {}), "description") or "",
         "events": join_texts(paragraphs, Notation.MARKED, "\n"),
         "outcome": join_texts(outcome, Notation.MARKED, "\n"),

@@ -65,7 +65,7 @@ def test_an_import_its_description_and_its_undoing_are_logged(db_session, direct
 
     with record_effects(db_session, "initiative.") as effects:
         initiative = import_grant(db_session, director, date(2017, 1, 1), date(2017, 12, 31))
-        services.describe_imported_initiative(
+        services.describe_grant(
             db_session, actor=director, initiative_id=initiative.id, direction=direction, goals=goals
         )
         assert (initiative.direction, initiative.application.direction, initiative.goals) == (
