@@ -169,6 +169,9 @@ class Application(Base):
     declined_on: Mapped[date | None]
     # A placeholder for an imported grant; it has no pages of its own.
     moved_in: Mapped[bool] = mapped_column(default=False)
+    # The office has edited the proposal, or its agenda item's background, and the source has changed since.
+    has_unchecked_proposal: Mapped[bool] = mapped_column(default=False, server_default=false())
+    has_unchecked_background: Mapped[bool] = mapped_column(default=False, server_default=false())
     version_id: Mapped[int] = mapped_column()
 
     case: Mapped[Case | None] = relationship()
@@ -731,6 +734,12 @@ class Preparation(Base):
             return {}
         version = self.earlier_version or self.application.submissions[-1]
         return dict(version.content["sections"])
+
+    @property
+    def awaits_board(self) -> bool:
+        """Whether it has ended with a position, on an application that the board has yet to decide."""
+        states = (domain.ApplicationState.READY_FOR_BOARD, domain.ApplicationState.ON_AGENDA)
+        return self.position is not None and not self.open and self.application.state in states
 
     @property
     def is_outdated(self) -> bool:

@@ -204,7 +204,10 @@ APPLICATION = exchange.Format(
     ),
     key="application",
     root=exchange.FilePart(
-        model=models.Application, omitted=_OMITTED_COLUMNS | {"begun_by_user_id": exchange.Omitted("a login here")}
+        model=models.Application,
+        omitted=_OMITTED_COLUMNS
+        | {"begun_by_user_id": exchange.Omitted("a login here")}
+        | dict.fromkeys(("has_unchecked_proposal", "has_unchecked_background"), exchange.Omitted("a task here")),
     ),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
@@ -241,7 +244,9 @@ APPLICATION = exchange.Format(
             "round",
             "stage",
             "id",
-            omitted=_OMITTED_COLUMNS | {"declined_on": exchange.Omitted("history of this association's ledger")},
+            omitted=_OMITTED_COLUMNS
+            | {"declined_on": exchange.Omitted("history of this association's ledger")}
+            | dict.fromkeys(("organisation", "starts_on"), exchange.Omitted("the application has taken them over")),
             parts={
                 "lines": exchange.FilePart(model=GrantLine, parent="decision_id", order=("year", "position")),
                 "letters": exchange.FilePart(model=DecisionLetter, parent="decision_id"),

@@ -9,6 +9,8 @@ from enum import StrEnum
 
 from app.kernel.core.state_machine import StateMachine, Transition
 
+RECEIVED_TITLE = "Ansökan så som den kom in"
+
 
 class ApplicationState(StrEnum):
     """Where an application is in its life; the stepper shows the same order."""

@@ -225,17 +225,17 @@ def get_application_for_update(session: Session, application_id: int) -> Applica
 
 
 def list_all_attachments(session: Session, application_id: int) -> Sequence[ApplicationFile]:
-    """List the attachments, including removed ones, in the order they were added."""
+    """List the attachments, including removed ones: the application's own file, then the rest as added."""
     return session.scalars(
         select(ApplicationFile)
         .where(ApplicationFile.application_id == application_id)
         .options(joinedload(ApplicationFile.file_version), joinedload(ApplicationFile.detachment))
-        .order_by(ApplicationFile.id)
+        .order_by(ApplicationFile.title != domain.RECEIVED_TITLE, ApplicationFile.id)
     ).all()
 
 
 def list_attachments(session: Session, application_id: int) -> list[ApplicationFile]:
-    """List the attachments that have not been removed, in the order they were added."""
+    """List the attachments that have not been removed."""
     return [attachment for attachment in list_all_attachments(session, application_id) if attachment.removed_at is None]
 
 
