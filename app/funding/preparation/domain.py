@@ -74,6 +74,10 @@ SENTENCES = {
     ),
     "preparation.due_passed": "Datumet har passerat. Välj i dag eller en senare dag.",
     "preparation.due_after_meeting": ("Gruppen möts den {day}. Be om yttranden senast den dagen."),
+    "preparation.position_missing": "Ange gruppens ställningstagande. Skriv 0 som belopp om gruppen avstyrker.",
+    "preparation.position_final": (
+        "Ställningstagandet går inte att rätta när styrelsens sammanträde har börjat. Anteckna det rätta i paragrafen."
+    ),
     "preparation.none_open": "Ansökan bereds inte just nu, så det här går inte att ändra.",
     "preparation.cannot_pass_on": "Ansökan kan lämnas vidare när gruppen har tagit ställning, fram till beslutet.",
     "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",

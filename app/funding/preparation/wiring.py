@@ -27,9 +27,9 @@ from app.funding.preparation.routes import (
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import calendar, invitations, leavers, recipients, replies_by_mail
 from app.funding.preparation.services import rounds as round_services
-from app.funding.preparation.services.briefs import list_outdated_briefs, renew_briefs
+from app.funding.preparation.services.briefs import renew_briefs
 from app.funding.preparation.services.closing import load_open_work
-from app.funding.preparation.services.handover import attach_report
+from app.funding.preparation.services.handover import attach_report, list_outdated_annexes, renew_reports
 from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
@@ -61,8 +61,9 @@ def init_app(app: Flask) -> None:
     register_hooks.recusal_hints.subscribe(round_services.map_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
-    outdated_annexes.provide(list_outdated_briefs)
+    outdated_annexes.provide(list_outdated_annexes)
     summons_leaving.subscribe(renew_briefs)
+    summons_leaving.subscribe(renew_reports)
     outgoing_files.subscribe(select_attached_file_ids)
     outgoing_files.subscribe(summons_queries.select_point_file_ids)
     app.register_blueprint(meeting_link.pages)

@@ -8,6 +8,7 @@ from app.funding.applications.domain import Access
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applying.services import detaching
+from app.funding.preparation.services.refreshing import refreshing_agendas
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.web import ViewResponse
@@ -28,7 +29,7 @@ def handled_files(application: Application, access: Access) -> ViewResponse:
 @application_routes.application_view(_REATTACH, HANDLE_APPLICATION, application_routes.POST)
 def reattach_file(application: Application, _access: Access, file_id: int) -> ViewResponse:
     """Put a detached attachment back."""
-    with db.transaction() as session:
+    with db.transaction() as session, refreshing_agendas(session, require_actor(), application):
         detaching.set_detached(session, require_actor(), application_id=application.id, file_id=file_id, detached=False)
     return application_routes.redirect_to_page("applications.handled_files", application.id, "Bilagan är tillbaka.")
 
@@ -45,7 +46,7 @@ def detach_file(application: Application, access: Access, file_id: int) -> ViewR
     if request.method == "POST":
         actor = require_actor()
         message = f"Bilagan ”{attachment.title}” är bortkopplad från ansökan."
-        with db.transaction() as session:
+        with db.transaction() as session, refreshing_agendas(session, actor, application):
             detaching.set_detached(session, actor, application_id=application.id, file_id=file_id, detached=True)
             if readers.withdraw_ticked(session, actor=actor, among=elsewhere, ticked=request.form.getlist("withdraw")):
                 message += " Det som du kryssade för är återkallat."

@@ -136,6 +136,7 @@ class PositionForm(NumbersForm, InlineConflictForm):
             "share": self.share,
             "text": self.text.data or "",
             "notes": self.notes.data or "",
+            "is_correction": not self.column.is_open,
         }
 
     def save(self, session: Session, *, is_final: bool = False) -> None:

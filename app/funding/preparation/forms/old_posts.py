@@ -29,6 +29,7 @@ from app.funding.preparation import domain
 from app.funding.preparation.forms import STANCE_BY_WORD, STANCE_CHOICES, format_stance, read_stance_word
 from app.funding.preparation.forms.group_meetings import GroupMeetingForm, PositionForm
 from app.funding.preparation.services import rounds
+from app.funding.preparation.services.refreshing import following_position
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.http import merging
@@ -180,17 +181,18 @@ class OldPositionForm(NumbersForm, EditForm):
         round_ = self.round
         stance, ore = self.position
         is_same = (stance, ore) == (round_.position, round_.position_ore)
-        self.with_number_explanation(get_screening_place(round_.application), rounds.set_position)(
-            session,
-            actor=require_actor(),
-            application_id=round_.application_id,
-            version=self.expected_version,
-            stance=stance,
-            ore=ore,
-            text=_keep_formatting(self.text.data, round_.position_text),
-            notes=_keep_formatting(self.notes.data, round_.notes),
-            share=round_.share if is_same else None,
-        )
+        with following_position(session, require_actor(), round_.application):
+            self.with_number_explanation(get_screening_place(round_.application), rounds.set_position)(
+                session,
+                actor=require_actor(),
+                application_id=round_.application_id,
+                version=self.expected_version,
+                stance=stance,
+                ore=ore,
+                text=_keep_formatting(self.text.data, round_.position_text),
+                notes=_keep_formatting(self.notes.data, round_.notes),
+                share=round_.share if is_same else None,
+            )
 
 
 def _rename_fields(token: str, names: Mapping[str, str]) -> str:

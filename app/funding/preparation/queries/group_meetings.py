@@ -103,6 +103,13 @@ def find_meeting_of_report_matter(session: Session, waiting_id: int) -> GroupMee
     return session.scalar(select(GroupMeeting).join(ReportMatter).where(ReportMatter.waiting_matter_id == waiting_id))
 
 
+def list_reporting_meetings(session: Session, board_meeting_id: int) -> Sequence[GroupMeeting]:
+    """List the group meetings whose reports are on an agenda."""
+    query = select(GroupMeeting).join(ReportMatter).join(WaitingMatter)
+    query = query.join(AgendaItem, WaitingMatter.agenda_item_id == AgendaItem.id)
+    return session.scalars(query.where(AgendaItem.meeting_id == board_meeting_id).order_by(GroupMeeting.id)).all()
+
+
 def find_report_item(session: Session, meeting_id: int) -> AgendaItem | None:
     """Return the agenda item that has taken up a group meeting's report."""
     return session.scalar(

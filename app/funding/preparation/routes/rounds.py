@@ -8,10 +8,12 @@ from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_PREPARATION
 from app.funding.preparation import queries
 from app.funding.preparation.forms import ReasonForm
+from app.funding.preparation.forms.group_meetings import PositionForm
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, find_sent_brief, make_brief
 from app.funding.preparation.services.opinions import can_see_round_opinions, is_recused_in_any
+from app.funding.preparation.services.sheet import load_sheet
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -51,6 +53,19 @@ def preparation_skip(application_id: int) -> ViewResponse:
         message = "Ansökan är klar för styrelsen, utan beredning."
         return routes.redirect_to_page("applications.workspace", application_id, message)
     return form.render("funding/preparation/preparation_skip.html", application=application)
+
+
+@routes.application_view(f"{_PAGE}/ratta", HANDLE_APPLICATION, GET_POST)
+def correct_position(application: Application, _: Access) -> ViewResponse:
+    """Correct a position that has gone on to the board. The application stays on its agenda."""
+    round_ = db.or_404(queries.find_latest_round(db.session(), application.id))
+    if not round_.awaits_board or round_.meeting is None:
+        return routes.redirect_to_page("applications.position", application.id)
+    columns = load_sheet(db.session(), round_.meeting, require_actor()).columns
+    form = PositionForm.for_column(next(column for column in columns if column.round is round_))
+    if Form().validate_on_submit() and form.is_posted and form.validate() and form.run_service(form.save):
+        return routes.redirect_to_page("applications.workspace", application.id, "Ställningstagandet är rättat.")
+    return form.render("funding/preparation/correct_position.html", application=application)
 
 
 @routes.application_view(f"{_PAGE}/klar", HANDLE_APPLICATION, routes.POST)

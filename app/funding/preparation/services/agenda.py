@@ -128,10 +128,10 @@ def list_application_papers(session: Session, application: Application) -> tuple
         is_cover = submission.form.start is FormPreset.FILE and not application.topic
         if not application.is_received_file:
             title = "Försättsblad till ansökan" if is_cover else "Ansökan"
-            papers.append(MatterPaper(f"{title}, {application.name}", submission.file_version_id))
+            papers.append(MatterPaper(title, submission.file_version_id))
         if is_cover or application.is_received_file:
             papers += [
-                MatterPaper(f"{attachment.title}, {application.name}", attachment.file_version_id)
+                MatterPaper(attachment.title, attachment.file_version_id)
                 for attachment in application_queries.list_submitted_attachments(session, submission)
             ]
     return tuple(papers)

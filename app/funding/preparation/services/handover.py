@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
@@ -20,6 +21,7 @@ from app.funding.rulings.domain import Ruling
 from app.funding.rulings.domain.positions import draft_proposal, needs_division
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_reasons
 from app.kernel.database import db
@@ -27,10 +29,11 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, WaitingReason
+from app.meetings.agenda.queries.agenda import list_item_annexes
 
 if TYPE_CHECKING:
     from app.association.register.domain import MeetingAhead
-    from app.meetings.agenda.models import WaitingMatter
+    from app.meetings.agenda.models import Meeting, WaitingMatter
 
 
 @dataclass(slots=True)
@@ -176,6 +179,28 @@ def deliver_report(
         attach_report(session, actor, matter)
 
 
+def _list_outdated_reports(session: Session, board_meeting: Meeting) -> list[GroupMeeting]:
+    """List the group meetings whose reports on an agenda are outdated, and can be made anew."""
+    return [
+        meeting
+        for meeting in meeting_queries.list_reporting_meetings(session, board_meeting.id)
+        if meeting.file_version and meeting.present and meeting.held_on <= clock.today() and not meeting.is_cancelled
+        if not documents.is_report_current(meeting, documents.build_group_report_context(session, meeting))
+    ]
+
+
+def list_outdated_annexes(session: Session, board_meeting: Meeting) -> list[str]:
+    """List the checksums of the briefs and the reports that a summons would make anew."""
+    reports = [db.require(meeting.file_version).sha256 for meeting in _list_outdated_reports(session, board_meeting)]
+    return briefs.list_outdated_briefs(session, board_meeting) + reports
+
+
+def renew_reports(session: Session, actor: Actor | None, board_meeting: Meeting) -> None:
+    """Make the groups' outdated reports on an agenda anew, as its summons is sent."""
+    for meeting in _list_outdated_reports(session, board_meeting):
+        deliver_report(session, actor=db.require(actor), meeting_id=meeting.id)
+
+
 def _enqueue_report(session: Session, actor: Actor, meeting: GroupMeeting) -> WaitingMatter:
     matter = agenda_services.enqueue_matter(
         session,
@@ -201,5 +226,11 @@ def attach_report(session: Session, actor: Actor | None, matter: WaitingMatter) 
     if meeting is None or meeting.file_version_id is None or item is None or item.meeting.state not in AGENDA_OPEN:
         return
     secrecy = ", ".join(meeting_queries.list_report_provisions(session, meeting))
-    paper = (documents.build_report_title(meeting), meeting.file_version_id, secrecy)
+    title = documents.build_report_title(meeting)
+    for annex in list_item_annexes(session, item):
+        if re.fullmatch(
+            rf"Rapport från {re.escape(meeting.name)} [\d-]{{10}}", annex.title
+        ):  # the day may be corrected
+            annex.title = title
+    paper = (title, meeting.file_version_id, secrecy)
     agenda_services.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=[paper])

@@ -6,9 +6,12 @@ from app.funding.applications.domain import Stance
 from app.funding.applications.domain.shares import Share, derive_position, validate_share
 from app.funding.applications.models import Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.services import opinions, rounds, sheet
+from app.funding.preparation.services import rounds, sheet
+from app.funding.preparation.services.refreshing import following_position
+from app.funding.rulings.queries import find_proposal
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 
 
 def save_share(
@@ -21,16 +24,17 @@ def save_share(
     text: str = "",
     notes: str = "",
     is_final: bool = False,
+    is_correction: bool = False,
 ) -> Preparation:
     """Store what was entered, and the position that follows from it.
 
     It is only a draft before the day of the meeting, and while it lacks the reasons that its stance
-    needs. With ``is_final``, missing reasons are refused instead.
+    needs. With ``is_final``, missing reasons are refused instead. So they are when a proposal follows the position.
 
     Raises:
         DomainError: on a year's amount; as ``rounds.set_position``.
     """
-    round_ = opinions.require_open_round(queries.find_open_round_for_update(session, application_id))
+    round_ = rounds.lock_round_for_position(session, application_id, is_correction=is_correction)
     applied = queries.map_seen_years(session, [round_])[round_.id]
     validate_share(share, applied)
     stance, ore = derive_position(share, applied)
@@ -40,16 +44,21 @@ def save_share(
             stance, ore, share = round_.position, round_.position_ore, Share()
     is_early = round_.position is None and (round_.meets_on or clock.today()) > clock.today()
     lacks_reasons = stance is not Stance.GRANT and not text.strip()
-    if is_early or (lacks_reasons and not is_final):
+    is_followed = round_.position is not None and (is_correction or find_proposal(session, application_id) is not None)
+    if is_early or (lacks_reasons and not is_final and not is_followed):
         stance, ore = None, None
-    return rounds.set_position(
-        session,
-        actor=actor,
-        application_id=application_id,
-        version=version,
-        stance=stance,
-        ore=ore,
-        text=text,
-        notes=notes,
-        share=share,
-    )
+    if is_correction and stance is None:
+        raise DomainError("preparation.position_missing")
+    with following_position(session, actor, round_.application):
+        return rounds.set_position(
+            session,
+            actor=actor,
+            application_id=application_id,
+            version=version,
+            stance=stance,
+            ore=ore,
+            text=text,
+            notes=notes,
+            share=share,
+            is_correction=is_correction,
+        )

@@ -1,68 +1,132 @@
-"""Update an application's proposed ruling and agenda items when the office changes its registered facts."""
+"""Let an application's proposal, agenda items and unlocked §§ follow its facts and its group's position.
 
-from collections.abc import Iterator
+Each wrapper computes what the application gives them before and after a change. What still has the old value gets the
+new. What a person has edited stays, and the application is marked so that the office is asked to check it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications.models import Application
-from app.funding.applications.queries import get_case_id
 from app.funding.preparation.services import briefs
 from app.funding.preparation.services.agenda import build_default_background, list_application_papers
 from app.funding.rulings import queries
-from app.funding.rulings.queries.agenda import find_placement
+from app.funding.rulings.domain import AppliedLine, Matter, Ruling, normalise_ruling, terms
+from app.funding.rulings.domain.positions import follow_position
+from app.funding.rulings.queries.agenda import find_placement, is_unsent
+from app.funding.rulings.queries.positions import find_position
 from app.funding.rulings.services import following, proposals
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.text.notation import Notation
-from app.kernel.text.stored_text import join_texts
+from app.kernel.text.paragraphs import follow_paragraphs
 from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.queries import list_items_about_case
-from app.meetings.agenda.services import edit_item
-from app.meetings.agenda.services.annexes import attach_stored_files
+from app.meetings.agenda.queries.agenda import list_item_annexes
+from app.meetings.agenda.services import annexes, edit_item
+from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.queries import list_open_treatments
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, reload_paragraph_facts
+from app.meetings.minutes.services.rewording import reword_rulings
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import AgendaItem
+    from app.meetings.minutes.models import Paragraph
+
+
+@dataclass(frozen=True, slots=True)
+class _Source:
+    """What an application gives an agenda item. ``papers`` has the annexes' titles by file version id."""
+
+    heading: str
+    background: str
+    papers: Mapping[int, str]
+    matter: Matter
+    lines: tuple[AppliedLine, ...]
+
+
+def _read_source(session: Session, application: Application) -> _Source:
+    return _Source(
+        application.heading,
+        build_default_background(session, application),
+        {paper.file_version_id: paper.title for paper in list_application_papers(session, application)},
+        queries.build_matter(application),
+        queries.list_applied_lines(session, application.id),
+    )
 
 
 @contextmanager
 def refreshing_agendas(session: Session, actor: Actor, application: Application) -> Iterator[None]:
-    """Wrap a change of the facts, and then bring the proposal and the items on open agendas up to date.
-
-    The heading, background and files that the application would give an item are computed before and after the change.
-    An item that still has the old generated text gets the new. If a person has edited its background, the new text is
-    appended instead. New files become annexes.
-    """
-    old_heading = application.heading
-    old_text = build_default_background(session, application)
-    old_file_ids = {paper.file_version_id for paper in list_application_papers(session, application)}
-    # A ruling's wording is built from the application's main facts and from the amounts applied for.
-    old_facts = queries.build_matter(application), queries.list_applied_lines(session, application.id)
-
+    """Wrap a change of the application, and then update its proposal, its open agenda items and its unlocked §§."""
+    old = _read_source(session, application)
     yield
-
-    new_facts = queries.build_matter(application), queries.list_applied_lines(session, application.id)
-    if new_facts != old_facts:
+    if application.case_id is None:  # a draft
+        return
+    new = _read_source(session, application)
+    if (new.matter, new.lines) != (old.matter, old.lines):
         _refresh_proposal(session, actor, application)
-    text = build_default_background(session, application)
-    papers = list_application_papers(session, application)
-    # Each is (title, file, secrecy provision).
-    added = [(paper.title, paper.file_version_id, "") for paper in papers if paper.file_version_id not in old_file_ids]
-    for item in list_items_about_case(session, get_case_id(application)):
+        for treatment in list_open_treatments(session, application.case_id):
+            row = treatment.paragraph
+            is_writable = treatment.meeting.state in WRITING_STATES
+            if row and is_writable and reload_paragraph_facts(session, row)[1].immediate_version is None:
+                row, _, facts = lock_decision_for_edit(session, treatment.meeting, row.id)
+                row.heading, row.background = _follow_texts(application, row, old, new)
+                reword_rulings(session, row, facts.draft, lambda ruling: _reword(ruling, old, new))
+    for item in list_items_about_case(session, application.case_id):
         if item.meeting.state not in AGENDA_OPEN:
             continue
-        if text != old_text:
-            texts = [text]
-            if item.background not in ("", old_text):
-                texts = [item.background, "Uppgifterna har därefter ändrats.", text]
+        if new.background != old.background:
+            heading, background = _follow_texts(application, item, old, new)
             edit_item(
                 session,
                 actor=actor,
                 meeting=item.meeting,
                 item_id=item.id,
                 version=item.version_id,
-                heading=application.heading if item.heading == old_heading else item.heading,
-                background=join_texts(texts, Notation.MARKED),
+                heading=heading,
+                background=background,
             )
-        attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=added)
+        _follow_papers(session, actor, item, old, new)
         briefs.renew_attached_brief(session, actor, application, item)
+
+
+def _follow_texts(application: Application, row: AgendaItem | Paragraph, old: _Source, new: _Source) -> tuple[str, str]:
+    """Return the heading and the background that an item or a § should have, and mark one that cannot follow."""
+    heading = new.heading if row.heading == old.heading else row.heading
+    background, is_rewritten = follow_paragraphs(row.background, old.background, new.background)
+    if is_rewritten or (old.matter.name in heading and new.matter.name not in heading):
+        application.has_unchecked_background = True
+    return heading, background
+
+
+def _reword(ruling: MatterRuling, old: _Source, new: _Source) -> MatterRuling:
+    """Word a ruling with the new facts. A full grant stays full; a partial one keeps its amounts."""
+    if ruling.verdict.postpones:
+        return ruling
+    decided = terms.from_terms(ruling.verdict, ruling.terms, old.matter, old.lines)
+    return terms.to_matter_ruling(normalise_ruling(decided, new.lines), new.matter, new.lines)
+
+
+def _follow_papers(session: Session, actor: Actor, item: AgendaItem, old: _Source, new: _Source) -> None:
+    """Replace, remove and add annexes. A sent annex without a successor stays until the office withdraws it."""
+    added = {file_id: title for file_id, title in new.papers.items() if file_id not in old.papers}
+    successors = {title: file_id for file_id, title in added.items()}
+    for annex in reversed(list_item_annexes(session, item)):
+        title = old.papers.get(annex.file_version_id)
+        if title and annex.title == f"{title}, {old.matter.name}":  # as earlier releases titled it
+            annex.title = title
+        if title is None or annex.file_version_id in new.papers:
+            continue
+        if title in successors or is_unsent(item):
+            annexes.remove_annex(session, actor=actor, meeting=item.meeting, number=annex.number)
+    papers = [(title, file_id, "") for file_id, title in added.items()]
+    annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
 
 def _refresh_proposal(session: Session, actor: Actor, application: Application) -> None:
@@ -70,12 +134,39 @@ def _refresh_proposal(session: Session, actor: Actor, application: Application) 
     row = queries.find_proposal(session, application.id)
     if row is None or application.state not in proposals.PROPOSABLE:
         return
-    ruling = queries.read_ruling(row)
     try:
-        proposals.save_proposal(
-            session, actor=actor, application_id=application.id, version=row.version_id, proposed_ruling=ruling
-        )
+        _save_proposal(session, actor, application, row.version_id, queries.read_ruling(row))
     except DomainError as error:
         raise DomainError("registering.proposal", fault=format_error(error)) from error
-    if find_placement(session, application):  # it is on an agenda
+
+
+def _save_proposal(session: Session, actor: Actor, application: Application, version: int, ruling: Ruling) -> None:
+    """Save on the office's behalf, which checks nothing for it, and update an agenda item that is still open."""
+    is_unchecked = application.has_unchecked_proposal
+    row = proposals.save_proposal(
+        session, actor=actor, application_id=application.id, version=version, proposed_ruling=ruling
+    )
+    row.conditions = "\n".join(ruling.conditions)  # a rejection prints none, but may be corrected to a grant again
+    application.has_unchecked_proposal = is_unchecked
+    placement = find_placement(session, application)
+    if placement and placement.item.meeting.state in AGENDA_OPEN:
         following.update_item(session, actor=actor, application_id=application.id)
+
+
+@contextmanager
+def following_position(session: Session, actor: Actor, application: Application) -> Iterator[None]:
+    """Wrap a change of the group's position, and let the proposal and the agenda items follow it."""
+    before = find_position(session, application.id)
+    with refreshing_agendas(session, actor, application):
+        yield
+        after, row = find_position(session, application.id), queries.find_proposal(session, application.id)
+        if row is None or after == before:
+            return
+        own = queries.read_ruling(row)
+        ruling, must_check = follow_position(own, before, after, queries.list_applied_lines(session, application.id))
+        try:
+            if ruling != own:
+                _save_proposal(session, actor, application, row.version_id, ruling)
+        except DomainError:  # it does not fit a part that the office has edited, such as an earlier end
+            must_check = True
+        application.has_unchecked_proposal |= must_check

@@ -23,11 +23,13 @@ from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import links, meetings, notices, opinions, requests
+from app.funding.rulings.queries.agenda import find_placement
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db, editing
+from app.meetings.agenda.domain import AGENDA_OPEN
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -241,6 +243,7 @@ def set_position(
     text: str = "",
     notes: str = "",
     share: Share | None = None,
+    is_correction: bool = False,
 ) -> Preparation:
     """Save the group's position and meeting notes; without a stance, only the notes.
 
@@ -250,7 +253,7 @@ def set_position(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: on ``ore``, ``text`` or ``notes``; ``preparation.none_open``.
     """
-    round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
+    round_ = lock_round_for_position(session, application_id, is_correction=is_correction)
     text, notes = text.strip(), notes.strip()
     place = get_screening_place(round_.application)
     require_no_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
@@ -270,6 +273,7 @@ def set_position(
         texts.append(("", "Belopp per år", _format_years(share), _format_years(round_.share)))
     is_about_earlier_version = stance is not None and round_.is_outdated  # a correction must not redate it
     values["chosen_stance"] = share.chosen
+    former_sentence = round_.sentence
     if not (earlier := editing.save(session, round_, values, version=version, texts=texts)):
         return round_
     stored_years = {row.year: row for row in round_.position_years}
@@ -279,7 +283,20 @@ def set_position(
     if "position" in earlier["before"] and not is_about_earlier_version:
         round_.position_at = clock.now() if stance else None
     log_text = f"registrerade ställningstagandet från {round_.body.name}"
+    if is_correction:
+        log_text = f"rättade ställningstagandet från ”{former_sentence}” till ”{round_.sentence}”"
     audit_log.record(session, actor=actor, action="preparation.position", subject=round_, sentence=log_text)
+    return round_
+
+
+def lock_round_for_position(session: Session, application_id: int, *, is_correction: bool) -> Preparation:
+    """Return the open round. A correction is of the last, closed round, until the board's meeting begins."""
+    if not is_correction:
+        return opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
+    round_ = db.or_404(rows.find_latest_round_for_update(session, application_id))
+    placement = find_placement(session, round_.application)
+    if not round_.awaits_board or (placement and placement.item.meeting.state not in AGENDA_OPEN):
+        raise DomainError("preparation.position_final")
     return round_
 
 

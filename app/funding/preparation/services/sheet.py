@@ -224,8 +224,11 @@ def can_divide(application: Application, applied: Mapping[int, int], answers: Co
 
 
 def read_share(round_: Preparation, applied: Mapping[int, int], *, divisible: bool) -> Share:
-    """Return what was entered for a round, or else what stands for its position."""
-    if round_.share != Share():
+    """Return what was entered for a round, or else what stands for its position.
+
+    Support for the whole amount is read from the application, whose figures may have been corrected since.
+    """
+    if round_.share != Share() and round_.position is not Stance.GRANT:
         return round_.share
     return express_position(round_.position, round_.position_ore, applied, divisible=divisible)
 

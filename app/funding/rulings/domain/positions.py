@@ -1,11 +1,11 @@
 """A preparatory group's position, to draft a proposal from and compare it with. Pure."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.opinions import describe_position
-from app.funding.rulings.domain import AppliedLine, Cell, Ruling, get_full_amounts
+from app.funding.rulings.domain import GRANTING, AppliedLine, Cell, Ruling, get_full_amounts, normalise_ruling
 from app.kernel.text.stored_text import spell_out_links
 
 _KINDS = {
@@ -88,3 +88,34 @@ def _place_years(years: Mapping[int, int], applied: Mapping[Cell, int]) -> dict[
 
 def needs_division(draft: Ruling) -> bool:
     return draft.kind is DecisionKind.GRANT_IN_PART and not draft.amounts
+
+
+def follow_position(
+    own: Ruling, before: Position | None, after: Position | None, lines: tuple[AppliedLine, ...]
+) -> tuple[Ruling, bool]:
+    """Return a proposal after the position has changed, and whether the office must check it.
+
+    The outcome, the amounts and the reasons each follow, unless the office has edited them. It must check an edited
+    part whose source has changed, and amounts that only a person can divide between costs.
+    """
+    if before is None or after is None:
+        return own, after is None or after.differs_from(own)
+    old, new = (normalise_ruling(draft_proposal(position, lines), lines) for position in (before, after))
+    is_unedited = (own.kind, own.amounts) == (old.kind, old.amounts)
+    can_follow = is_unedited and not needs_division(new)
+    has_new_outcome = (old.kind, old.amounts, before.ore) != (new.kind, new.amounts, after.ore)
+    must_check = has_new_outcome and not can_follow and (own.kind, own.amounts) != (new.kind, new.amounts)
+
+    followed = own
+    if can_follow or (own.kind is old.kind and new.kind not in GRANTING):
+        followed = replace(own, kind=new.kind, amounts=new.amounts)
+    reworded = replace(followed, reasons=new.reasons, refer_to=new.refer_to)
+    # The reasons for one outcome are no reasons for another.
+    if _list_reason_words(own) == _list_reason_words(old) and new.kind in {followed.kind, old.kind}:
+        return reworded, must_check
+    has_other_reasons = normalise_ruling(reworded, lines) != normalise_ruling(followed, lines)
+    return followed, must_check or (has_other_reasons and _list_reason_words(old) != _list_reason_words(new))
+
+
+def _list_reason_words(ruling: Ruling) -> list[str]:
+    return f"{ruling.reasons} {ruling.refer_to}".split()

@@ -43,8 +43,13 @@ def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
         return Panel()
     if not has_item_with_ruling(session, meeting.id):  # answered from the rows that the page has loaded
         return Panel()
-    differing = [placement for placement in list_placements(session, meeting.id) if placement.differs]
-    return Panel(lacks=tuple(PanelLack(_describe(each), _build_url(each), "warning") for each in differing))
+    placements = list_placements(session, meeting.id)
+    lacks = [PanelLack(_describe(each), _build_url(each), "warning") for each in placements if each.differs]
+    for application in (placement.application for placement in placements):
+        if application.has_unchecked_proposal or application.has_unchecked_background:
+            text = f"Stämmer kansliets egen text om {application.name}? Underlaget har rättats sedan den skrevs"
+            lacks.append(PanelLack(text, url_for("applications.workspace", application_id=application.id), "warning"))
+    return Panel(lacks=tuple(lacks))
 
 
 def list_tasks(session: Session) -> list[Task]:
@@ -71,6 +76,14 @@ def proposal_to_agenda(application: Application, _: Access) -> ViewResponse:
 def proposal_from_agenda(application: Application, _: Access) -> ViewResponse:
     """Give up the changed proposal for the one on the agenda."""
     return _settle(application, proposals.restore_placed_proposal, "Förslaget är åter det som står på dagordningen.")
+
+
+@application_view(f"{ONE}/forslag/stammer", HANDLE_APPLICATION, POST)
+def confirm_edits(application: Application, _: Access) -> ViewResponse:
+    """Keep the office's own proposal and background after a correction."""
+    with db.transaction() as session:
+        proposals.confirm_edits(session, actor=require_actor(), application_id=application.id)
+    return redirect_to_page("applications.workspace", application.id, "Kansliets text står kvar.")
 
 
 def _settle(application: Application, service: Callable[..., None], message: str) -> ViewResponse:

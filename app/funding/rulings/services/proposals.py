@@ -46,6 +46,7 @@ def save_proposal(
     former_row = queries.find_proposal(session, application.id)
     former = queries.read_ruling(former_row) if former_row else None
     proposal = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
+    application.has_unchecked_proposal = False
     following.follow_proposal(session, actor, application, ruling, former)
     clause_texts = list(compose_clauses(session, application, ruling))
     record_audit(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=clause_texts)
@@ -60,6 +61,13 @@ def restore_placed_proposal(session: Session, *, actor: Actor, application_id: i
     placed = read_placed_ruling(session, placement)
     version = placement.proposal.version_id
     save_proposal(session, actor=actor, application_id=application_id, version=version, proposed_ruling=placed)
+
+
+def confirm_edits(session: Session, *, actor: Actor, application_id: int) -> None:
+    """Record that the office's own proposal and background stand, although their source has changed."""
+    application = application_queries.get_application_for_update(session, application_id)
+    application.has_unchecked_proposal = application.has_unchecked_background = False
+    record_audit(session, actor, application, "edits_confirmed", "bekräftade att kansliets egen text stämmer")
 
 
 def validate_proposed_ruling(session: Session, application: Application, proposed: Ruling) -> Ruling:
@@ -89,6 +97,7 @@ def validate_proposed_ruling(session: Session, application: Application, propose
         reasons=ruling.reasons,
         conditions="\n".join(ruling.conditions),
         refer_to=ruling.refer_to,
+        organisation=ruling.organisation,
     )
     purpose = application_queries.get_answers(session, application.id).get("purpose", {})
     # A short change keeps the purpose; for an imported grant it was assessed back then.

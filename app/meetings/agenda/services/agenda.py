@@ -412,7 +412,7 @@ def edit_item(
         marks.forget_original(session, item)
     proposal = (*ruled, *text.wording.clauses)
     if old_clauses != proposal:
-        _write_clauses(session, item, proposal)
+        write_proposal_clauses(session, item, proposal)
     audit_details = {
         "before": {name: None if value is None else str(value) for name, value in old_values.items()},
         "clauses": list(old_clauses),
@@ -436,7 +436,7 @@ def settle_reference(
     references.follow_annexes(session, item, item.read_text(numbering).settle(key, annex_id, numbering), actor=actor)
 
 
-def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence[str]) -> None:
+def write_proposal_clauses(session: Session, item: models.AgendaItem, proposal: Sequence[str]) -> None:
     item.clauses = []
     session.flush()  # the old rows leave before the new ones take their places
     item.clauses = _build_clauses(proposal)

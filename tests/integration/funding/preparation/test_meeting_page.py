@@ -156,7 +156,7 @@ def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, w
     assert {application.state for application in applications} == {ApplicationState.ON_AGENDA}
     annexes = {
         "Rapport från LSG": ["Rapport från LSG 2017-02-15"],
-        **{f"Ansökan om medfinansiering, {name}": ["Beredningsunderlag", f"Ansökan, {name}"] for name in APPLIED},
+        **{f"Ansökan om medfinansiering, {name}": ["Beredningsunderlag", "Ansökan"] for name in APPLIED},
     }
     assert list_annexes(db_session, meeting) == annexes
     assert meeting.annexes[0].secrecy == "26 kap. 1 § OSL"

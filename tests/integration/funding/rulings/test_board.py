@@ -56,7 +56,7 @@ def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(db_sessio
     assert [clause.text for clause in item.clauses] == [GRANTED]
     assert item.heading == "Ansökan om medfinansiering, Vägen vidare"
     papers = agenda.list_annexes(db_session, meeting.id)
-    assert [paper.title for paper in papers if paper.item_id == item.id] == ["Ansökan, Vägen vidare"]
+    assert [paper.title for paper in papers if paper.item_id == item.id] == ["Ansökan"]
     assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
     (placement,) = proposals.list_meetings_with_case(db_session, application)
     assert placement.meeting_id == meeting.id
