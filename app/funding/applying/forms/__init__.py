@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import PurePath
 from typing import Any, Self
 
@@ -15,7 +15,7 @@ from app.funding.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, 
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.forms import NamedForm, NumbersForm
-from app.funding.applications.models import Call, Collaborator
+from app.funding.applications.models import Call
 from app.funding.applying.services.submissions import WithdrawalReport
 from app.kernel.database import db
 from app.kernel.http import forms
@@ -235,11 +235,13 @@ class ContactForm(NamedForm):
     """The new contact for an application, and whom they replace."""
 
     leaving = SelectField("Ersätter", coerce=int)
+    without_login = BooleanField(
+        "Bjud inte in till något konto", description="Kontakten får handlingarna med e-post, men kan inte logga in."
+    )
 
     @classmethod
-    def with_choices(cls, collaborators: Iterable[Collaborator]) -> Self:
-        """Build the form with the collaborators who can be replaced."""
-        form = cls()
-        name_by_id = {collaborator.person_id: collaborator.person.name for collaborator in collaborators}
+    def with_choices(cls, name_by_id: Mapping[int, str], **initial: Any) -> Self:
+        """Build the form with the people who can be replaced."""
+        form = cls(data=initial)
         form.leaving.choices = [(0, "Ingen, alla är kvar"), *name_by_id.items()]
         return form

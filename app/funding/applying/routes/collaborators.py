@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from flask import flash
+from flask import flash, request
 
 from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import policies
@@ -121,11 +121,18 @@ def change_contact(application_id: int) -> ViewResponse:
     """Let the office replace an application's contact, seeing only name and writers."""
     session = db.session()
     application = application_queries.get_application(session, application_id)
-    form = ContactForm.with_choices(application_queries.list_collaborators(session, application_id))
-    if form.run_on_submit(
-        replace_contact, leaving_id=form.leaving.data or None, **_build_invitation_kwargs(application.id)
-    ):
-        return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, form.mailed)
+    names = {row.person_id: row.person.name for row in application_queries.list_collaborators(session, application_id)}
+    has_no_login = application.on_paper and not application.moved_in and not names
+    is_readable = application.on_paper or application.submitted_at
+    if is_readable and (named := services.find_named_contact(session, application)):
+        names[services.NAMED_CONTACT] = named.name or named.email
+    initial = {"without_login": True, "leaving": min(names, default=0)} if has_no_login else {}
+    form = ContactForm.with_choices(names, **({} if request.method == "POST" else initial))
+    without_login = application.on_paper and form.without_login.data
+    kwargs = _build_invitation_kwargs(application.id)
+    if form.run_on_submit(replace_contact, leaving_id=form.leaving.data or None, without_login=without_login, **kwargs):
+        message = "Kontakten är ändrad." if without_login else form.mailed
+        return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, message)
     sharing = list_sharing_contacts(session, application)
     return form.render("funding/applying/contact.html", application=application, sharing=sharing)
 

@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
+from app.funding.agreements.exchange import merge_answers
 from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PART_WORDS, WriterPart
 from app.funding.applications.models import Application, Collaborator, FormerCollaborator
+from app.funding.applications.notifications import Recipient
 from app.funding.applications.services import (
     IN_ANSWERS,
     Colleague,
@@ -110,6 +112,41 @@ def find_only_submitter(collaborators: Iterable[Collaborator]) -> Collaborator |
     return submitters[0] if len(submitters) == 1 else None
 
 
+NAMED_CONTACT = -1
+"""Stands in a person id's place for the contact whom the answers name, if she has no account."""
+
+
+def find_named_contact(session: Session, application: Application) -> Recipient | None:
+    """Return the first contact in the answers who is not a collaborator."""
+    taken = {row.person.email.lower() for row in application_queries.list_collaborators(session, application.id)}
+    contacts = notifications.list_contacts(session, application)
+    return next((contact for contact in contacts if contact.email.lower() not in taken), None)
+
+
+def retire_contact(
+    session: Session, actor: Actor, application: Application, email: str | None, successor: Recipient | None
+) -> None:
+    """Put a successor in the place of the contact with this address, who loses her access. None replaces nobody."""
+    is_same_address = successor is not None and successor.email.lower() == (email or "").lower()
+    for each in (application, *list_sharing_contacts(session, application)):
+        people = application_queries.get_answers(session, each.id).get("contacts", {}).get("people") or ()
+        contacts = [person for person in people if person.get("role") == "contact"]
+        leaving = [
+            person for person in contacts if email is not None and (person.get("email") or "").lower() == email.lower()
+        ]
+        kept = [person for person in people if person not in leaving]
+        is_listed = any(successor and person.get("email") == successor.email for person in contacts if person in kept)
+        if successor and not is_listed and (leaving or each.on_paper):
+            named = {"role": "contact", "name": successor.name, "email": successor.email}
+            kept.insert(0 if leaving else len(kept), leaving[0] | named if leaving and is_same_address else named)
+        if kept != list(people):
+            merge_answers(session, actor.name, each, "contacts", {"people": kept})
+        for row in application_queries.list_collaborators(session, each.id):
+            if email and row.person.email.lower() == email.lower() and not is_same_address:
+                session.delete(row)
+    session.flush()
+
+
 def replace_contact(
     session: Session,
     *,
@@ -119,16 +156,27 @@ def replace_contact(
     leaving_id: int | None,
     build_link: Callable[[str], str],
     page: str,
-) -> Collaborator:
-    """Make a person a submitter, inviting them if needed; optionally remove another.
+    without_login: bool = False,
+) -> None:
+    """Make a person the contact, in the answers and as a submitter who is invited if needed; optionally remove another.
 
-    An initiative and its change under way get the same replacement. Everybody on the applicant's side is notified,
-    including the one who leaves.
+    An initiative and its change under way get the same replacement. The collaborators are notified, including one who
+    leaves. ``without_login`` only names the contact of an application on paper, and sends nothing.
 
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
     """
     application = application_queries.get_application_for_update(session, application_id)
+    leaving = _find_leaving(session, application, leaving_id)
+    successor = Recipient(f"{colleague.given_name} {colleague.family_name}", colleague.email)
+    if without_login and application.on_paper:
+        require_no_personal_numbers(
+            session, notifications.get_screening_place(application), IN_ANSWERS, family_name=successor.name
+        )
+        retire_contact(session, actor, application, leaving.email if leaving else None, successor)
+        log_text = f"gjorde {successor.name} till kontakt" + (f" i stället för {leaving.name}" if leaving else "")
+        record_audit(session, actor, application, "replace_contact", log_text)
+        return
     sharing = list_sharing_contacts(session, application)
     earlier_recipients = [
         recipient for each in (application, *sharing) for recipient in notifications.list_recipients(session, each)
@@ -136,22 +184,32 @@ def replace_contact(
     person = ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
-    new_contact, log_text = _set_contact(session, actor, application, person, leaving_id)
+    log_text = _set_contact(session, actor, application, person, leaving_id)
     for other in sharing:
         _set_contact(session, actor, other, person, leaving_id)
+    if leaving:
+        retire_contact(session, actor, application, leaving.email, Recipient(person.name, person.email))
     notify_added_collaborator(session, application, person, colleague, page, actor=actor)
     email = render_email(
         "funding/applying/email/contact_replaced.txt", application=application, editor=actor.name, change=log_text
     )
     others = [row for row in earlier_recipients if row.email.lower() != (person.email or "").lower()]
-    notifications.queue_emails(session, application, email, to=others)
-    return new_contact
+    notifications.queue_emails(
+        session, application, email, to=[row for row in others if row != leaving or not row.named_only]
+    )
+
+
+def _find_leaving(session: Session, application: Application, leaving_id: int | None) -> Recipient | None:
+    if leaving_id == NAMED_CONTACT:
+        return find_named_contact(session, application)
+    people = (row.person for row in application_queries.list_collaborators(session, application.id))
+    return next((Recipient(person.name, person.email) for person in people if person.id == leaving_id), None)
 
 
 def _set_contact(
     session: Session, actor: Actor, application: Application, person: Person, leaving_id: int | None
-) -> tuple[Collaborator, str]:
-    """Make the replacement in one application; return the new contact and the log's text."""
+) -> str:
+    """Make the replacement among one application's collaborators, and return the log's text."""
     collaborator_by_person = {
         collaborator.person_id: collaborator
         for collaborator in application_queries.list_collaborators(session, application.id)
@@ -171,7 +229,7 @@ def _set_contact(
     log_text = f"gjorde {person.name} till kontakt för {subject_word}{replacement_text}"
     details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
     record_audit(session, actor, application, "replace_contact", log_text, **details)
-    return new_contact, log_text
+    return log_text
 
 
 def get_comments_place(application_id: int) -> str:
