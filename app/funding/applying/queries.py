@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Seat
-from app.association.register.models import Case
+from app.association.register.domain import RecordDirection
+from app.association.register.models import Case, Record
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import find_last_reminder_time
 from app.funding.agreements.domain import AgreementState
@@ -312,3 +313,9 @@ def list_open_completion_requests(session: Session) -> Sequence[models.Completio
     request = models.CompletionRequest
     statement = select(request).filter_by(state=application_domain.CompletionState.OPEN).order_by(request.id)
     return session.scalars(statement.options(joinedload(request.application))).all()
+
+
+def list_received_records(session: Session, application: Application) -> Sequence[Record]:
+    """List the incoming records in the application's case that are neither voided nor erased."""
+    query = select(Record).filter_by(case_id=application.case_id, direction=RecordDirection.IN)
+    return session.scalars(query.filter_by(struck_at=None, erased_at=None).order_by(Record.serial)).all()

@@ -23,6 +23,9 @@ class FormerRecord(NamedTuple):  # a record's values before the change
 record_changed: Hook[[Session, Actor | None, Record, FormerRecord], None] = Hook()
 """Called with a record that has been moved or reworded, and with what it was."""
 
+record_redated: Hook[[Session, Actor | None, Record], None] = Hook()
+"""Called with a record whose date has been corrected. A subscriber refuses with a DomainError."""
+
 records_ended: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 """Called with the ids of records that have been voided or erased."""
 

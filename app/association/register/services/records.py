@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import domain, queries
 from app.association.register.models import Case, Record, RecordFile
-from app.association.register.services.followers import FormerRecord, record_changed
+from app.association.register.services.followers import FormerRecord, record_changed, record_redated
 from app.documents.files import services as files
 from app.documents.word.marks import Mark
 from app.kernel.core import clock
@@ -165,6 +165,8 @@ def correct_record(
         record.is_public = False
         retitle_files(record, before["content"], facts.content)
         record_changed(session, actor, record, FormerRecord(record.id, record.number, before["content"]))
+    if "dated" in changes:
+        record_redated(session, actor, record)
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"

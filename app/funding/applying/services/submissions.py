@@ -19,7 +19,7 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import ApplicationState, changes, form
+from app.funding.applications.domain import RECEIVED_TITLE, ApplicationState, changes, form
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
@@ -53,8 +53,6 @@ from app.meetings.minutes.services import leaving_out
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
-
-RECEIVED_TITLE = "Ansökan så som den kom in"
 
 
 def create_submission(

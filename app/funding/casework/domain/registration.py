@@ -12,8 +12,9 @@ from enum import StrEnum
 from app.association.register.domain.amounts import list_other_amounts
 from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications.domain import Stance
-from app.funding.applications.domain.changes import Change, Grant, Topic, compute_requested_grant
-from app.funding.applications.domain.form import Content
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.changes import AMOUNTS, CHANGE, Change, Grant, Topic, compute_requested_grant
+from app.funding.applications.domain.form import BUDGET, Content
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
@@ -35,10 +36,16 @@ SENTENCES = {
         "Andra ändringar registrerar du från insatsens sida."
     ),
     "registering.new_cost": "En ny kostnad utan ytterligare medel är en omfördelning. Registrera den från insatsen.",
-    "registering.settled": "Uppgifterna går inte att ändra, eftersom ansökan är avgjord eller avslutad.",
-    "registering.meeting_begun": (
-        "Uppgifterna går inte att ändra, eftersom sammanträdet har börjat. Anteckna rätt uppgifter i paragrafen."
+    "registering.closed": "Ansökan är återtagen eller avskriven. Återuppta den först, om den ska prövas.",
+    "registering.decided": (
+        "Uppgiften ingår i ett beslut som är låst eller fattat. Är protokollet fel låser du upp det, eller gör en "
+        "rättelse om det är justerat. Annars behövs ett nytt beslut, eller en ansökan om ändring från insatsens sida."
     ),
+    "registering.file_too_late": (
+        "Styrelsen har behandlat ansökan med de filer som den har. Diarieför den nya filen som en handling i ärendet."
+    ),
+    "registering.sent_in_klubba": "Ansökan skickades in i Klubba {day}, så den dagen gäller. Ange den.",
+    "registering.arrived_later": "Ansökan kompletterades eller avgjordes {day}. Ange den dagen eller en tidigare.",
     "registering.unsent": "En komplettering är påbörjad. Registrera den eller återkalla begäran innan du rättar.",
     "registering.stale": "Uppgifterna har ändrats sedan du öppnade sidan. Välj Avbryt och börja om.",
     "registering.unchanged": "Ingen uppgift är ändrad.",
@@ -66,6 +73,8 @@ class Registration:
     provision: str = ""  # the legal ground, if the case is to be marked as confidential
     what_number: str = ""  # explains a number that only looks like a personnummer
     sends_receipt: bool = False
+    corrects_arrival: bool = False  # in a correction: whether ``received_on`` is the application's own day
+    replaces_file: bool = False  # in a completion: whether its first file becomes the application
     is_known_to_groups: bool | None = None  # in a correction: whether the groups had the right amount, if asked
 
 
@@ -115,6 +124,17 @@ def choose_topic(before: Grant, answers: Content) -> Topic:
     if after.ends_on > before.ends_on:
         return Topic.TIME
     raise DomainError("registering.nothing_changed", total=format_kronor(before.total))
+
+
+def read_decided_facts(answers: Content) -> dict[str, object]:
+    """Return the answers that a decision rests on, by their fields in the form: who gets what, and for how long."""
+    initiative = {**answers.get("initiative", {}), **answers.get(CHANGE, {})}
+    facts = {name: initiative.get(name) for name in ("starts_on", "ends_on", "kind", "reason")}
+    facts |= {f"ore_{year}": ore for year, ore in read_budget(answers.get(BUDGET)).applied.items()}
+    facts |= answers.get(AMOUNTS, {})
+    facts["organisation"] = answers.get("organisation", {}).get("name")
+    facts["purposes"] = sorted(answers.get("purpose", {}).get("purposes") or ())
+    return {name: value for name, value in facts.items() if value}
 
 
 def contradicts_full_grant(clauses: Sequence[str], full_grant: MatterRuling) -> bool:

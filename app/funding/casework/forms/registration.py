@@ -20,6 +20,7 @@ from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Application
 from app.funding.casework.domain.registration import Destination, GivenPosition, Registration, Routing
 from app.funding.casework.services.received import Received
+from app.funding.rulings.queries import find_applied_end
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -44,6 +45,8 @@ class RegistrationForm(NumbersForm):
     late_reason = TextField("Skäl att ta emot den efter sista dagen")
     provision = TextField("Sekretessbestämmelse", description="Fyller du i en bestämmelse markeras hela ärendet.")
     sends_receipt = BooleanField("Skicka kvitto till sökanden med e-post")
+    replaces_file = BooleanField("Filen ersätter den som är ansökan", description="Den tidigare finns kvar i diariet.")
+    corrects_arrival = BooleanField()  # a page from an earlier release posts today's date with every correction
     # Asked when a mistyped amount is corrected after a group has met: which amount did the group go by?
     group_saw = SelectField(
         "Belopp som gruppen utgick från",
@@ -155,6 +158,8 @@ class RegistrationForm(NumbersForm):
             provision=self.provision.data or "",
             what_number=self.what_number.data or "",  # explains a number that only looks like a personnummer
             sends_receipt=self.sends_receipt.data,
+            corrects_arrival=self.corrects_arrival.data,
+            replaces_file=self.replaces_file.data,
             is_known_to_groups={"right": True, "wrong": False}.get(self.group_saw.data),
         )
 
@@ -211,8 +216,9 @@ class NewApplicationForm(RegistrationForm):
         people = answers.get("contacts", {}).get("people") or ()
         first_by_role = {person.get("role"): person for person in reversed(people)}
         initial = {**answers.get("initiative", {}), **answers.get("purpose", {})}
-        for name in ("organisation", "organisation_number", "starts_on", "ends_on", "direction"):
+        for name in ("organisation", "organisation_number", "starts_on", "direction"):
             initial[name] = getattr(application, name)
+        initial["ends_on"] = find_applied_end(application)
         initial |= {f"contact_{name}": value for name, value in first_by_role.get("contact", {}).items()}
         initial["signatory"] = first_by_role.get("signatory", {}).get("name")
         initial |= {f"ore_{year}": ore for year, ore in read_budget(answers.get(BUDGET)).applied.items()}
@@ -251,6 +257,12 @@ class NewApplicationForm(RegistrationForm):
             BUDGET: {"applied": applied},
         }
         return {key: {**self.stored.get(key, {}), **answers} for key, answers in pages.items()}
+
+
+class NameForm(forms.Form):
+    """The name of an application whose other answers are the applicant's own."""
+
+    name = TextField("Insatsens namn", "Fyll i insatsens namn.", limit=200)
 
 
 class ExtensionForm(RegistrationForm):

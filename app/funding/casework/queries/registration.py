@@ -11,12 +11,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.documents.files.models import FileVersion
+from app.funding.applications.domain import UNDECIDED
 from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_application_for_case
 from app.funding.applying.queries import list_applications_with
 from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
+from app.funding.rulings.queries import find_paragraph_awaiting_ruling
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
@@ -24,6 +26,7 @@ from app.meetings.agenda.queries import get_meeting
 from app.meetings.agenda.queries.agenda import list_item_annexes
 from app.meetings.agenda.queries.earlier import list_paragraph_annexes
 from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import has_locked_ruling
 from app.meetings.minutes.queries.writing import get_paragraph
 
 
@@ -75,3 +78,10 @@ def has_unsigned_ruling(session: Session, application: Application) -> bool:
     """Return whether a § rules on the application but is not signed yet. It need not have an agenda item."""
     # A § gets its ``record_id`` when it is signed and registered.
     return any(session.scalars(select(Paragraph.ruling).filter_by(case_id=application.case_id, record_id=None)))
+
+
+def is_decision_locked(session: Session, application: Application) -> bool:
+    """Return whether the applicant, the amounts and the period are final: it is closed, or its § is locked."""
+    if application.state not in UNDECIDED or has_locked_ruling(session, [application.case_id]):
+        return True
+    return find_paragraph_awaiting_ruling(session, application) is not None

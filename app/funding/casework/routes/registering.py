@@ -2,7 +2,8 @@
 
 Its URL holds all state, so a refused form keeps the file: ``fil`` (stored files) or ``meddelande`` (in Inkommet),
 ``punkt`` or ``paragraf`` (where it is decided), and ``insats`` (the granted application that it continues).
-With ``rattar`` or ``kompletterar`` (an application), the page corrects or completes one that is already registered.
+With ``rattar`` or ``kompletterar`` (an application), the page corrects or completes one that is already registered;
+``ersatter`` proposes that the completion replaces its file.
 An ``Origin`` is the agenda item or § that ``punkt`` or ``paragraf`` names.
 """
 
@@ -27,7 +28,7 @@ from app.funding.applications.queries import calls as call_queries
 from app.funding.applications.queries import get_answers
 from app.funding.applications.routes import get_application_or_404, redirect_to_page
 from app.funding.casework.domain.registration import Destination, Routing
-from app.funding.casework.forms.registration import ExtensionForm, NewApplicationForm, RegistrationForm
+from app.funding.casework.forms.registration import ExtensionForm, NameForm, NewApplicationForm, RegistrationForm
 from app.funding.casework.queries import registration as queries
 from app.funding.casework.queries.registration import Origin
 from app.funding.casework.services import amending
@@ -49,7 +50,7 @@ from app.kernel.text.swedish import capfirst, format_day
 
 pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
 
-_STATE = ("fil", "meddelande", "punkt", "paragraf", "insats", "rattar", "kompletterar")
+_STATE = ("fil", "meddelande", "punkt", "paragraf", "insats", "rattar", "kompletterar", "ersatter")
 _NEXT_STEPS = {
     ApplicationState.IN_PREPARATION: " Ansökan är under beredning.",
     ApplicationState.READY_FOR_BOARD: " Ansökan är inte på någon dagordning ännu.",
@@ -67,11 +68,12 @@ def register() -> ViewResponse:
                 read_uploads_ahead(file.content for file in received.files)
     origin = _find_origin()
     amended = _find_amended()
-    if amended and (obstacle := amending.find_obstacle(db.session(), amended)):
+    if amended and _get_id("rattar"):
+        no_files = Received((), arrived_on=clock.local_date(db.require(amended.submitted_at)))
+        return _amend(amended, no_files) if amended.has_registered_facts else _correct_name(amended)
+    if amended and (obstacle := amending.find_file_obstacle(db.session(), amended)):
         flash(format_error(obstacle), "warning")
         return redirect_to_page("applications.workspace", amended.id)
-    if amended and _get_id("rattar"):
-        return _amend(amended, Received((), arrived_on=clock.today()))
     if origin and origin.is_taken:  # the item or § already has a case that cannot be replaced
         flash("Ärendet har redan ett diarienummer. Ta bort kopplingen om det ska gälla en ny ansökan.", "warning")
         return make_response(redirect(_build_origin_url(origin), HTTPStatus.SEE_OTHER))
@@ -135,9 +137,18 @@ def _find_amended() -> Application | None:
     if not application_id:
         return None
     application, _ = get_application_or_404(application_id, HANDLE_APPLICATION)
-    if not application.has_registered_facts:  # only an application that was registered on this page is amended here
+    if not application.submitted_at or not (application.has_registered_facts or _get_id("rattar")):
         raise NotFound
     return application
+
+
+def _correct_name(application: Application) -> ViewResponse:
+    form = NameForm(name=application.name)
+    if form.validate_on_submit() and form.run_service(
+        amending.correct_name, actor=require_actor(), application_id=application.id, name=form.name.data or ""
+    ):
+        return redirect_to_page("applications.workspace", application.id, "Namnet är rättat.")
+    return form.render("funding/casework/correct_name.html", application=application)
 
 
 def _amend(application: Application, received: Received) -> ViewResponse:
@@ -152,6 +163,7 @@ def _amend(application: Application, received: Received) -> ViewResponse:
     form.offer(received, calls={}, groups={}, meetings={})  # an amendment does not choose where the application goes
     if not form.is_submitted():
         form.version.data = before.number
+        form.replaces_file.data = bool(_get_id("ersatter"))
     if not form.validate_on_submit() or not form.run_for_result(
         amending.amend,
         actor=require_actor(),
@@ -246,6 +258,7 @@ def _render_form(
     return form.render(
         "funding/casework/amend.html" if amended else "funding/casework/register.html",
         amended=amended,
+        is_locked=amended and queries.is_decision_locked(session, amended),
         received=received,
         origin=origin,
         own_url=_build_url,

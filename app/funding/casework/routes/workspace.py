@@ -304,7 +304,9 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     """Render the application as one open document, with the user's task beside it."""
     session, actor = db.session(), require_actor()
     can_handle = actor.may(policies.HANDLE_APPLICATION, access)
-    content = queries.get_effective_answers(session, application.id)
+    # The current answers have the office's corrections. Those begun for a completion are private until they are sent.
+    may_have_unsent = access.completion_open or application.state is ApplicationState.WITHDRAWN
+    content = (queries.get_effective_answers if may_have_unsent else queries.get_answers)(session, application.id)
     completion_requests = queries.list_completion_requests(session, application.id)
     is_pending = application.state in domain.PENDING
     is_on_agenda = application.state is ApplicationState.ON_AGENDA

@@ -1,23 +1,29 @@
 """Amend the facts that the office has typed for an application that came as a file.
 
 The amendment is a completion if the applicant has sent new files, and otherwise a correction of the office's own
-typing. Either becomes a new version of the application.
+typing. Either becomes a new version of the application. Once the decision is locked, only the facts that it does not
+rest on can be corrected.
 """
 
 from datetime import datetime, time
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.register.services import cases as register_cases
+from app.funding.agreements.exchange import merge_answers
 from app.funding.applications import queries
-from app.funding.applications.domain import UNDECIDED, ApplicationState
-from app.funding.applications.models import Application
-from app.funding.applications.services import record_audit
-from app.funding.applying.services import completions, submissions
-from app.funding.casework.domain.registration import Registration, choose_topic
-from app.funding.casework.queries.registration import has_unsigned_ruling
+from app.funding.applications.domain import RECEIVED_TITLE, UNDECIDED, ApplicationState
+from app.funding.applications.domain.differences import compare_answers
+from app.funding.applications.domain.form import Content
+from app.funding.applications.models import Application, CompletionRequest
+from app.funding.applications.notifications import get_screening_place, list_contacts
+from app.funding.applications.services import IN_ANSWERS, record_audit, require_no_personal_numbers
+from app.funding.applying.services import collaborators, completions, corrections, detaching, submissions
+from app.funding.casework.domain.registration import Registration, choose_topic, read_decided_facts
+from app.funding.casework.queries.registration import has_unsigned_ruling, is_decision_locked
 from app.funding.casework.services.received import Received
 from app.funding.casework.services.registration import attach_files, save_answers
+from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.preparation.queries import list_rounds, map_applied_years
 from app.funding.preparation.services.notices import tell_of_completion
 from app.funding.preparation.services.refreshing import refreshing_agendas
@@ -28,14 +34,16 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 
+_CLOSED_UNDECIDED = frozenset({ApplicationState.WITHDRAWN, ApplicationState.DISMISSED})
 
-def find_obstacle(session: Session, application: Application) -> DomainError | None:
-    """Return the reason why the facts cannot be changed now, if there is one."""
-    if application.state not in UNDECIDED:
-        return DomainError("registering.settled")
+
+def find_file_obstacle(session: Session, application: Application) -> DomainError | None:
+    """Return the reason why the application cannot get new files now, if there is one."""
+    if application.state in _CLOSED_UNDECIDED:
+        return DomainError("registering.closed")
     has_begun = application.state is ApplicationState.ON_AGENDA and proposals.meeting_has_begun(session, application)
-    if has_begun or has_unsigned_ruling(session, application):
-        return DomainError("registering.meeting_begun")
+    if application.state not in UNDECIDED or has_begun or has_unsigned_ruling(session, application):
+        return DomainError("registering.file_too_late")
     return None
 
 
@@ -44,42 +52,90 @@ def amend(
 ) -> Application:
     """Store the facts as the version after ``version``: a completion if files were received, or else a correction."""
     application = queries.get_application_for_update(session, application_id)
-    if obstacle := find_obstacle(session, application):
+    if received.files and (obstacle := find_file_obstacle(session, application)):
         raise obstacle
     if version != application.submissions[-1].number:
         raise DomainError("registering.stale")
     # An application to change a grant must keep its topic, which is either more money or only more time.
     if (change := application.form.change) and choose_topic(change.before, facts.answers) is not change.topic:
         raise DomainError("registering.other_topic")
-    case = db.require(application.case)
-    old_heading, old_organisation = application.heading, application.organisation
-    with refreshing_agendas(session, actor, application):
+    old_name, old_contacts = application.name, list_contacts(session, application)[:1]
+    with refreshing_agendas(session, actor, application), corrections.following_names(session, actor, application):
         if received.files:
             _add_completion(session, actor, application, received, facts)
         else:
             _correct(session, actor, application, facts)
-    # The case's heading and counterpart follow, unless the office has reworded them.
-    register_cases.edit_case(
-        session,
-        actor=actor,
-        case_id=case.id,
-        version=case.version_id,
-        heading=application.heading if case.heading == old_heading else case.heading,
-        counterpart=application.organisation if case.counterpart == old_organisation else case.counterpart,
-        responsible_id=case.responsible_id,
-    )
+    _rename_changes(session, actor, application, old_name)
+    for contact in old_contacts:
+        successor = next(iter(list_contacts(session, application)), None)
+        if successor != contact:
+            collaborators.retire_contact(session, actor, application, contact.email, successor)
     return application
 
 
+def correct_name(session: Session, *, actor: Actor, application_id: int, name: str) -> None:
+    """Correct the name of an application that the office has not registered. The submitted versions stay as sent."""
+    application = queries.get_application_for_update(session, application_id)
+    require_no_personal_numbers(session, get_screening_place(application), IN_ANSWERS, name=name)
+    old_name = application.name
+    if name == old_name:
+        raise DomainError("registering.unchanged")
+    with refreshing_agendas(session, actor, application), corrections.following_names(session, actor, application):
+        application.name = name
+        merge_answers(session, actor.name, application, "initiative", {"name": name})
+        session.flush()
+    record_audit(session, actor, application, "renamed", f"rättade namnet från ”{old_name}” till ”{name}”")
+    _rename_changes(session, actor, application, old_name)
+
+
+def _rename_changes(session: Session, actor: Actor, application: Application, old_name: str) -> None:
+    """Pass a corrected name on to the extensions and changes that have inherited it."""
+    if application.name != old_name:
+        heirs = select(Application.id).filter_by(extends_id=application.id, name=old_name)
+        for heir_id in session.scalars(heirs).all():
+            correct_name(session, actor=actor, application_id=heir_id, name=application.name)
+
+
+def _require_same_decided_facts(session: Session, application: Application, typed: Content) -> None:
+    """Refuse a correction of anything that the locked decision rests on."""
+    stored = queries.get_answers(session, application.id)
+    old, new = read_decided_facts(stored), read_decided_facts({**stored, **typed})
+    if "initiative" in typed and find_initiative_for_application(session, application.id):  # rule TYPE
+        old["direction"], new["direction"] = application.direction, typed["initiative"]["direction"]
+    code = "registering.closed" if application.state in _CLOSED_UNDECIDED else "registering.decided"
+    for name in sorted({*old, *new}):
+        if old.get(name) != new.get(name):
+            raise DomainError(code, field=name)
+
+
 def _correct(session: Session, actor: Actor, application: Application, facts: Registration) -> None:
-    before = application.submissions[-1]
+    """Correct the day of arrival and the answers. Only changed answers make a new version."""
+    is_redated = facts.corrects_arrival and facts.received_on != clock.local_date(db.require(application.submitted_at))
+    if is_redated:
+        corrections.correct_arrival_day(session, actor, application, facts.received_on, "received_on")
     request = queries.find_open_completion_request(session, application.id)
     # The answers to an open request have been edited but not submitted, and would become part of the correction.
     if request and completions.list_changed_page_keys(session, application, request):
         raise DomainError("registering.unsent")
-    save_answers(session, actor, application, facts)
-    if queries.get_answers(session, application.id) == before.content["sections"]:
+    old_answers = queries.get_answers(session, application.id)
+    if not is_decision_locked(session, application):
+        save_answers(session, actor, application, facts)
+    else:
+        _require_same_decided_facts(session, application, facts.answers)
+        if not application.topic:  # a change has no other answers than those
+            granted_end = application.ends_on
+            save_answers(session, actor, application, facts)
+            application.ends_on = granted_end  # the decision may have given another than the answers have
+    if queries.get_answers(session, application.id) != old_answers:
+        _submit_correction(session, actor, application, facts, request)
+    elif not is_redated:
         raise DomainError("registering.unchanged")
+
+
+def _submit_correction(
+    session: Session, actor: Actor, application: Application, facts: Registration, request: CompletionRequest | None
+) -> None:
+    before = application.submissions[-1]
     years = map_applied_years(session, [application.id])[application.id]
     groups_knew_amount = facts.is_known_to_groups
     if before.applied_years == {year: ore for year, ore in years.items() if ore}:  # no amount is corrected
@@ -94,7 +150,10 @@ def _correct(session: Session, actor: Actor, application: Application, facts: Re
     after = submissions.create_submission(session, actor=actor, application=application, correction=correction)
     if request:
         request.before_number = after.number  # the applicant's answer will be compared with the corrected version
-    record_audit(session, actor, application, "corrected", f"rättade uppgifterna, version {after.number}", **correction)
+    pages = compare_answers(application.form, before.content["sections"], after.content["sections"])
+    replaced = [(row.label, f"{row.before or '–'} → {row.after or '–'}") for page in pages for row in page.fields]
+    log_text = f"rättade uppgifterna, version {after.number}"
+    record_audit(session, actor, application, "corrected", log_text, replaced=replaced, **correction)
 
 
 def _add_completion(
@@ -108,7 +167,11 @@ def _add_completion(
     if attached_files.intersection(received.stored):  # these uploads are already registered
         raise DomainError("registering.done", number=application.case_number)
     save_answers(session, actor, application, facts)
-    attach_files(session, actor, application, received, facts, f"Komplettering den {format_day(day)}")
+    for attachment in queries.list_attachments(session, application.id):
+        if facts.replaces_file and attachment.title == RECEIVED_TITLE:
+            detaching.set_detached(session, actor, application_id=application.id, file_id=attachment.id, detached=True)
+    title = RECEIVED_TITLE if facts.replaces_file else f"Komplettering den {format_day(day)}"
+    attach_files(session, actor, application, received, facts, title)
     if request := queries.find_open_completion_request(session, application.id):
         completions.close_with_answer(session, actor, request, "", received_on=str(day))
         request.read_at = clock.now()

@@ -14,7 +14,7 @@ from app.documents.files.domain import choose_annex_title
 from app.documents.files.queries import lock_versions_with
 from app.funding.agreements.queries.in_force import find_in_force
 from app.funding.applications import notifications, queries, services
-from app.funding.applications.domain import ApplicationEvent
+from app.funding.applications.domain import RECEIVED_TITLE, ApplicationEvent
 from app.funding.applications.domain.answers import list_personal_numbers
 from app.funding.applications.domain.refusals import AnswerError, AnswersRefused
 from app.funding.applications.models import Application
@@ -46,7 +46,7 @@ def register_file(
     application = _create_draft(session, actor, registration)
     save_answers(session, actor, application, registration)
     _open_case(session, actor, application, registration)
-    attach_files(session, actor, application, received, registration, submissions.RECEIVED_TITLE)
+    attach_files(session, actor, application, received, registration, RECEIVED_TITLE)
     submission = submissions.create_submission(session, actor=actor, application=application)
     log_text = f"diarieförde ansökan, som kom in {registration.received_on}"
     services.advance_application(

@@ -24,7 +24,6 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
 from app.meetings.minutes.queries.writing import list_paragraphs
-from tests.factories.applications import create_application
 from tests.factories.economy import create_financed_initiative
 from tests.factories.meetings import create_meeting, director
 from tests.factories.minutes import seed_minutes_opened
@@ -101,13 +100,10 @@ def test_corrected_name_leaves_the_position(office, db_session, placed):
     assert load_history(db_session, placed).is_plain
 
 
-def test_nothing_changes_once_the_meeting_has_begun(office, db_session, placed):
-    url = f"{PAGE}?rattar={placed.id}"
-    form = office.get(url).form()
+def test_no_completion_once_the_meeting_has_begun(office, db_session, placed):
     list_items_about_case(db_session, placed.case_id)[0].meeting.state = MeetingState.MINUTES_DRAFTING
     db_session.commit()
-    assert office.post(url, data={**form, "name": "Annat"}).location == f"/ansokningar/{placed.id}"
-    assert placed.name == "Steget vidare"
+    assert office.get(f"{PAGE}?kompletterar={placed.id}").location == f"/ansokningar/{placed.id}"
 
 
 def test_completion_reaches_the_register_and_the_board(office, db_session, placed):
@@ -151,7 +147,7 @@ def test_extension_can_be_corrected(office, db_session, world):
     assert (change.ends_on, change.applied_ore) == (date(2018, 8, 31), 0)
 
 
-def test_application_in_a_paragraph_is_corrected_until_that_has_a_ruling(client, sign_in, db_session, clock):
+def test_application_in_a_paragraph_is_completed_until_that_has_a_ruling(client, sign_in, db_session, clock):
     paragraphs = list_paragraphs(db_session, seed_minutes_opened(db_session).meeting.id)
     sign_in(client, Role.DIRECTOR)
     row = [row for row in paragraphs if row.kind == "decision" and not row.case_id][-1]
@@ -161,7 +157,7 @@ def test_application_in_a_paragraph_is_corrected_until_that_has_a_ruling(client,
     assert application.applied_ore == 60_000_00
     row.ruling = {"verdict": "adopt", "terms": {}, "clauses": ["bevilja ansökan"]}
     db_session.commit()
-    assert client.get(f"{PAGE}?rattar={application.id}").location == f"/ansokningar/{application.id}"
+    assert client.get(f"{PAGE}?kompletterar={application.id}").location == f"/ansokningar/{application.id}"
 
 
 @pytest.fixture
@@ -194,10 +190,11 @@ def add_item_about(session, world, application):
     return item
 
 
-def test_withdrawn_application_cannot_be_corrected(db_session, world):
-    application = create_application(db_session, state=ApplicationState.WITHDRAWN)
-    with refused(db_session, "registering.settled"):
-        amend_without_answers(db_session, world, application)
+def test_amount_of_a_withdrawn_application_cannot_be_corrected(office, db_session, registered):
+    registered.state = ApplicationState.WITHDRAWN
+    db_session.commit()
+    assert "Återuppta den först" in correct(office, registered, 422, ore_2017="1").words
+    assert registered.applied_ore == 150_000_00
 
 
 def test_extension_cannot_be_corrected_into_a_request_for_money(office, db_session, world):
@@ -230,14 +227,12 @@ def test_completion_that_came_today_is_answered_at_the_present_time(office, db_s
     assert (request.state, request.answered_at) == (CompletionState.ANSWERED, now())
 
 
-def test_correction_is_added_below_a_background_that_a_person_wrote(office, db_session, world, registered):
+def test_correction_leaves_and_marks_a_background_that_a_person_wrote(office, db_session, world, registered):
     item = add_item_about(db_session, world, registered)
 
     correct(office, registered, ore_2017="500 000")
 
-    assert " ".join(item.background.words.split()).startswith(
-        "Egen text. Uppgifterna har därefter ändrats. Älvsta folkhögskola ansöker om 550 000"
-    )
+    assert (item.background.words, registered.has_unchecked_background) == ("Egen text.", True)
 
 
 def test_correction_that_the_background_does_not_mention_leaves_it(office, db_session, world, registered):

@@ -1,0 +1,82 @@
+"""Correct an application's name, applicant and day of arrival, and the copies of them outside its agenda items."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import date, datetime, time
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import RecordFacts
+from app.association.register.services import cases, records
+from app.funding.applications import queries
+from app.funding.applications.models import Application
+from app.funding.applications.services import record_audit
+from app.funding.applying.queries import list_received_records
+from app.funding.applying.services.submissions import check_arrival_day
+from app.funding.initiatives.queries import find_initiative_for_application
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+
+
+@contextmanager
+def following_names(session: Session, actor: Actor | None, application: Application) -> Iterator[None]:
+    """Wrap a change of the name or the applicant. The case, its records and the initiative follow, unless reworded."""
+    old_heading, old_name, old_applicant = application.heading, application.name, application.organisation
+    yield
+    case = application.case
+    if case is None or (old_heading, old_applicant) == (application.heading, application.organisation):
+        return
+    cases.edit_case(
+        session,
+        actor=actor,
+        case_id=case.id,
+        version=case.version_id,
+        heading=application.heading if case.heading == old_heading else case.heading,
+        counterpart=application.organisation if case.counterpart == old_applicant else case.counterpart,
+        responsible_id=case.responsible_id,
+    )
+    for record in list_received_records(session, application):
+        counterpart = application.organisation if record.counterpart == old_applicant else record.counterpart
+        content = application.heading if record.content == old_heading else record.content
+        facts = RecordFacts(record.direction, record.dated, counterpart, content)
+        records.correct_record(session, actor=actor, case_id=case.id, serial=record.serial, facts=facts)
+    if initiative := find_initiative_for_application(session, application.id):
+        if initiative.name == old_name != application.name:
+            initiative.name, initiative.former_names = application.name, [*initiative.former_names, old_name]
+        if initiative.owner == old_applicant:
+            initiative.owner = application.organisation
+
+
+def correct_arrival_day(session: Session, actor: Actor | None, application: Application, day: date, field: str) -> None:
+    """Give the application, its case and its first record another day of arrival. Errors are on ``field``."""
+    former = clock.local_date(db.require(application.submitted_at))
+    if day == former:
+        return
+    if not application.on_paper:
+        raise DomainError("registering.sent_in_klubba", field=field, day=str(former))
+    check_arrival_day(day)
+    completed = [version.arrived_on for version in application.submissions[1:] if not version.is_correction]
+    if day > (latest := min([*completed, application.decided_on or day])):
+        raise DomainError("registering.arrived_later", field=field, day=str(latest))
+    case = db.require(application.case)
+    application.submitted_at, case.opened_on = datetime.combine(day, time(12), clock.STOCKHOLM), day
+    record_audit(session, actor, application, "redated", f"rättade ankomstdatumet från {former} till {day}")
+    for record in list_received_records(session, application):
+        if record.serial == 1:
+            facts = RecordFacts(record.direction, day, record.counterpart, record.content)
+            records.correct_record(session, actor=actor, case_id=case.id, serial=1, facts=facts)
+
+
+def on_record_redated(session: Session, actor: Actor | None, record: Record) -> None:
+    """Treat a new date on a case's first record as a correction of its application's day of arrival."""
+    application = queries.find_application_for_case(session, record.case_id)
+    if application and record.serial == 1:
+        correct_arrival_day(session, actor, application, record.dated, "dated")
