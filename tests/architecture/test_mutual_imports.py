@@ -42,6 +42,8 @@ REASONS = {
         "An agreement restates a decision, and revising a decision checks the agreement.",
     ("funding/applying", "funding/preparation"):
         "A submission or a completion notifies the group, and ending a preparation withdraws an open completion.",
+    ("funding/applying", "funding/rulings"):
+        "An applicant is told when the board will decide, and a revised decision corrects the application's applicant.",
     ("funding/approvers", "funding/payments"):
         "A payment needs confirmed approvers, and they are confirmed only once there are payments.",
     ("funding/casework", "funding/preparation"):

@@ -61,8 +61,16 @@ class ApplicationMatter(Matter):
 
     @property
     def names(self) -> tuple[str, ...]:
-        matter = queries.build_matter(self.application)
-        return matter.applicant, matter.name
+        """The initiative's names, also misspelt ones, and the applicant's unless a field of the ruling corrects it."""
+        versions = (version.content["sections"].get("initiative", {}) for version in self.application.submissions)
+        names = filter(None, [self.application.name, *(answers.get("name") for answers in versions)])
+        return (*names,) if self._revision_fields else (self.application.applicant, *names)
+
+    @property
+    def _revision_fields(self) -> tuple[TermField, ...]:
+        """An extension or a change has none, since it inherits the owner and the start."""
+        is_revisable = self.stage is MatterStage.DECIDED and self.application.extends_id is None
+        return terms.list_revision_fields(queries.build_matter(self.application)) if is_revisable else ()
 
     @property
     def stage(self) -> MatterStage:
@@ -115,7 +123,7 @@ class ApplicationMatter(Matter):
     @property
     def fields(self) -> tuple[TermField, ...]:
         lines = queries.list_applied_lines(self.session, self.application.id)
-        return terms.list_fields(queries.build_matter(self.application), lines)
+        return (*terms.list_fields(queries.build_matter(self.application), lines), *self._revision_fields)
 
     def is_decided_by(self, body_id: int) -> bool:
         return body_id == self.application.delegated_body_id or super().is_decided_by(body_id)
@@ -128,7 +136,15 @@ class ApplicationMatter(Matter):
         return proposals.to_matter_ruling(self.session, self.application, ruling)
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
-        return self._to_matter_ruling(self._to_application_ruling(MatterRuling(verdict, terms)))
+        """Leave out an unchanged applicant or start, unless the decision in effect states it."""
+        in_effect = queries.find_decision_in_effect(self.session, self.application.id)
+        unchanged = {
+            field.name
+            for field in self._revision_fields
+            if terms.get(field.name) == field.default and not getattr(in_effect, field.name)
+        }
+        stated = {name: value for name, value in terms.items() if name not in unchanged}
+        return self._to_matter_ruling(self._to_application_ruling(MatterRuling(verdict, stated)))
 
     def check_ruling(self, ruling: MatterRuling) -> None:
         """Raise if the ruling is invalid, outdated or not allowed as a revision."""
@@ -151,7 +167,10 @@ class ApplicationMatter(Matter):
 
     def list_cautions(self, ruling: MatterRuling) -> list[str]:
         lines = queries.list_applied_lines(self.session, self.application.id)
-        return list_ruling_cautions(self.session, self.application, self._to_application_ruling(ruling), lines)
+        cautions = list_ruling_cautions(self.session, self.application, self._to_application_ruling(ruling), lines)
+        if self.is_undecided and self.application.has_unchecked_background:
+            cautions.append("ansökan har rättats sedan rubriken eller bakgrunden skrevs om. Kontrollera texten.")
+        return cautions
 
     def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
         return list_frame_uses(self.session, self.application, self._to_application_ruling(ruling))

@@ -86,6 +86,8 @@ SENTENCES = {
         "Överenskommelsen om ändringen är undertecknad, så insatsens period och insatsägare kan "
         "inte ändras genom det här beslutet. Ansök om en ny ändring från insatsens sida."
     ),
+    "revision.start_too_late": "Ange en dag senast {last}. Insatsen måste ha börjat under det första år som får medel.",
+    "revision.start_reported": "Rapporterna utgår från startdatumet. Ansök om en ändring från insatsens sida.",
     "revision.revoked": ("De beviljade medlen är återkallade och insatsen är avslutad. Det behövs en ny ansökan."),
     "revision.change_under_way": (
         "Ändringen i ärende {number} utgår från det här beslutet. Ändra beloppen i det ärendet, "
@@ -103,7 +105,7 @@ SENTENCES = {
     "grant.no_refer_to": "Skriv till vem och för vad ärendet återremitteras.",
     "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
     "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
-    "grant.end_outside_period": "Ange en dag från {first} till {last}. Perioden kan kortas men inte förlängas.",
+    "grant.end_outside_period": "Ange en dag från {first} till {last}. Längre tid kräver en ansökan om förlängning.",
     "grant.after_shortened_end": "Medel beviljas för {year}, efter slutdatumet. Skriv 0 för året, eller ändra dagen.",
     "revision.period_agreed": (
         "Överenskommelsen är undertecknad och gäller till och med {day}, så perioden kan inte ändras genom det "
@@ -154,6 +156,8 @@ class Ruling:
     refer_to: str = ""
     table_to: date | None = None
     ends_on: date | None = None  # when it is another than was asked
+    organisation: str = ""  # this and the first day only when a rättelse or a new decision changes them
+    starts_on: date | None = None
 
     @property
     def total(self) -> int:
@@ -302,6 +306,8 @@ def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
         refer_to=ruling.refer_to.strip() if kind is DecisionKind.REFER_BACK else "",
         table_to=ruling.table_to if kind is DecisionKind.TABLE else None,
         ends_on=ruling.ends_on if kind in GRANTING else None,
+        organisation=ruling.organisation,
+        starts_on=ruling.starts_on if kind in GRANTING else None,
     )
 
 
@@ -408,7 +414,11 @@ def build_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] =
     has_reasons = ruling.reasons.strip() and ruling.kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
     reasons = [format_reasons_paragraph(ruling.reasons)] if has_reasons else []
     conditions = [format_labelled(CONDITION_LABEL, text) for text in ruling.conditions if ruling.kind in GRANTING]
-    return (*_build_att_clauses(ruling, matter, lines), *reasons, *conditions)
+    matter = replace(
+        matter, organisation=ruling.organisation or matter.organisation, starts_on=ruling.starts_on or matter.starts_on
+    )
+    start = [f"insatsen ska börja den {format_day(ruling.starts_on)}"] if ruling.starts_on else []
+    return (*_build_att_clauses(ruling, matter, lines), *start, *reasons, *conditions)
 
 
 def _build_att_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> tuple[str, ...]:

@@ -61,6 +61,15 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
     )
 
 
+def list_revision_fields(matter: Matter) -> tuple[TermField, ...]:
+    """List the fields that only a rättelse or a new decision has. Before that, the application is corrected."""
+    verdicts, first_day = (Verdict.ADOPT, Verdict.REJECT), _format_day(matter.starts_on)
+    return (
+        TermField("organisation", "Sökande", TermType.TEXT, verdicts, default=matter.organisation, is_change=True),
+        TermField("starts_on", "Startdatum", TermType.DATE, _GRANTS, default=first_day, is_change=True),
+    )
+
+
 def from_terms(verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[AppliedLine]) -> Ruling:
     """Build a ruling from a §'s terms; amounts other than those applied for grant in part."""
     if verdict is Verdict.TABLE:
@@ -77,6 +86,8 @@ def from_terms(verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[A
         conditions=tuple(str(terms.get("conditions") or "").splitlines()),
         reasons=str(terms.get("reasons") or ""),
         ends_on=None if ends_on == matter.asked_end else ends_on,
+        organisation=" ".join(str(terms.get("organisation") or "").split()),
+        starts_on=_parse_day(terms.get("starts_on")),
     )
     return domain.normalise_ruling(ruling, tuple(lines))
 
@@ -92,6 +103,8 @@ def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine
         }
         terms |= {"conditions": "\n".join(ruling.conditions)}
         terms |= {"ends_on": _format_day(ruling.ends_on or matter.new_end)}
+    revised = {"organisation": ruling.organisation, "starts_on": _format_day(ruling.starts_on)}
+    terms |= {name: value for name, value in revised.items() if value}
     return MatterRuling(verdict, terms, domain.build_clauses(ruling, matter, lines))
 
 

@@ -217,6 +217,8 @@ def read_ruling(row: ApplicationDecision) -> domain.Ruling:
         refer_to=row.refer_to,
         table_to=row.table_to,
         ends_on=row.ends_on,
+        organisation=row.organisation,
+        starts_on=row.starts_on,
     )
 
 

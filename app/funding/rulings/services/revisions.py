@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -13,12 +14,14 @@ from app.decisions.matters.queries.appeals import is_record_annulled
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.exchange import merge_answers
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as application_services
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, changes
 from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application
+from app.funding.applying.services.corrections import following_names
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.queries import granted as grant_queries
@@ -26,6 +29,7 @@ from app.funding.payments import queries as payment_queries
 from app.funding.payments.queries import debts
 from app.funding.payments.services import revising as payment_revising
 from app.funding.payments.services.waivers import lower_groundless_waivers
+from app.funding.reports.queries import has_begun_reporting
 from app.funding.rulings import queries
 from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, summarize_ruling
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
@@ -56,6 +60,7 @@ def check_revision(session: Session, application: Application, ruling: Ruling) -
         if ruling.kind in OUTCOMES:
             _check_still_postponed(session, application)
         return
+    _check_applicant_and_start(session, application, ruling)
     is_revoked = current.kind in GRANTING and ruling.kind not in GRANTING
     if _find_signed_agreement(session, application):
         _check_signed(session, application, current, ruling)
@@ -115,6 +120,7 @@ def revise_decision(
             session, actor, application, "decision_revised", log_text, clauses=list(clauses)
         )
         _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
+        _update_applicant_and_start(session, actor, decision, initiative)
     _update_next_round(session, decision)
     if initiative and signed_agreement:
         cuts = _get_agreed_amounts(session, application)
@@ -175,6 +181,37 @@ def _check_still_postponed(session: Session, application: Application) -> None:
     awaits_completion = application_queries.find_open_completion_request(session, application.id) is not None
     if application.state not in _POSTPONED_STATES or awaits_completion:
         raise DomainError("revision.moved_on")
+
+
+def _check_applicant_and_start(session: Session, application: Application, ruling: Ruling) -> None:
+    """Raise if a new applicant or start does not fit the ruling, or what has been built on the old one."""
+    new_start = ruling.starts_on if ruling.starts_on != application.starts_on else None
+    if new_start or ruling.organisation not in {"", application.organisation}:
+        _check_later_changes(session, application, is_revoked=True)  # any change has inherited them
+    if new_start is None:
+        return
+    ends_on = ruling.ends_on or queries.find_applied_end(application) or new_start
+    if new_start > (last := min([ends_on, *(date(year, 12, 31) for year in ruling.by_year)])):
+        raise DomainError("revision.start_too_late", field="starts_on", last=last)
+    initiative = _find_initiative(session, application)
+    if initiative and (new_start > initiative.ends_on or has_begun_reporting(session, initiative)):
+        raise DomainError("revision.start_reported", field="starts_on")
+
+
+def _update_applicant_and_start(
+    session: Session, actor: Actor | None, decision: ApplicationDecision, initiative: Initiative | None
+) -> None:
+    """Give the application, and what is built on it, the applicant and the start that a revision states."""
+    application = decision.application
+    if decision.organisation:
+        with following_names(session, actor, application):
+            application.organisation = decision.organisation
+            merge_answers(session, decision.written_by, application, "organisation", {"name": decision.organisation})
+    if decision.starts_on:
+        application.starts_on = decision.starts_on
+        merge_answers(session, decision.written_by, application, "initiative", {"starts_on": str(decision.starts_on)})
+        if initiative:
+            initiative.starts_on = decision.starts_on
 
 
 def _check_signed(session: Session, application: Application, current: ApplicationDecision, ruling: Ruling) -> None:
@@ -295,6 +332,8 @@ def _build_row(
         refer_to=ruling.refer_to,
         table_to=ruling.table_to,
         ends_on=ruling.ends_on,
+        organisation=ruling.organisation,
+        starts_on=ruling.starts_on,
         written_at=clock.now(),
         lines=_build_lines(session, application, ruling),
     )
