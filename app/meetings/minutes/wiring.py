@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.numbering import number_series, numbers_given
-from app.association.organisation.services.seats import seat_used
+from app.association.organisation.services.seats import seat_used, seats_changed
 from app.association.register.services.hooks import case_panels, decisions_read
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors
@@ -32,7 +32,16 @@ from app.meetings.minutes.routes import (  # they bring the others along
     ways_out,
 )
 from app.meetings.minutes.routes.immediate import build_immediate_links_panel
-from app.meetings.minutes.services import access, attestation, freezing, handover, leaving_out, returning, writing
+from app.meetings.minutes.services import (
+    access,
+    attestation,
+    freezing,
+    handover,
+    leaving_out,
+    returning,
+    roster,
+    writing,
+)
 
 
 def init_app(app: Flask) -> None:
@@ -59,5 +68,6 @@ def init_app(app: Flask) -> None:
     numbers_given.provide(writing_queries.list_numbered_series)
     number_series.subscribe(freezing.list_paragraph_series)
     seat_used.subscribe(writing_queries.was_on_roster_during_seat)
+    seats_changed.subscribe(roster.follow_seats)
     tasks.subscribe(panel.list_minutes_tasks)
     audit_chain.verifications.subscribe(attestation.verify_minutes)

@@ -407,8 +407,7 @@ def _restore_seat(session: Session, actor: Actor, change: Mapping[str, Any]) -> 
     if any(seat_services.seat_used(session, seat_until_yesterday)):
         raise DomainError("leaving.has_served", name=seat.person.name)
     _record_audit(session, actor, seat.person, "seat_taken_back", f"ångrade att {seat.person.name} blev ledamot")
-    session.delete(seat)
-    session.flush()
+    seat_services.delete_seat(session, seat)
 
 
 def _hand_back_row(

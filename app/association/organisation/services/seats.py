@@ -30,6 +30,9 @@ _record_audit = audit_log.Recorder("association")
 seat_used: Hook[[Session, models.Seat], bool] = Hook()
 """Subscribers return whether the holder was summoned to a meeting, or attended one, through this seat."""
 
+seats_changed: Hook[[Session, Actor | None], None] = Hook()
+"""Called before the commit, when all of the transaction's changes of seats in bodies have been made."""
+
 
 @dataclass(frozen=True, slots=True)
 class SeatValues:
@@ -55,6 +58,7 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> mo
     name = _validate_seat(session, values, seat_id=None)
     seat = models.Seat(**asdict(values))
     session.add(seat)
+    _announce_change(session, actor, seat)
     holder = "sig" if actor and actor.person_id == values.person_id else name
     sentence = f"registrerade {holder} som {_describe_seat(session, values)} från {values.valid_from}"
     _record_audit(session, actor, seat, "add_seat", sentence)
@@ -81,6 +85,7 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
     seat = queries.get_row(session, models.Seat, seat_id)
     name = _validate_seat(session, values, seat_id=seat_id)
     staffed_until = _find_last_staffed_day(session) if seat.role in OFFICE_ROLES else None
+    _announce_change(session, actor, seat)
     before = apply_changes(seat, asdict(values))
     session.flush()
     if staffed_until:
@@ -148,10 +153,19 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
 def delete_seat(session: Session, seat: models.Seat) -> None:
     """Delete a seat, unless nobody would be left at the office. The caller logs why."""
     staffed_until = _find_last_staffed_day(session) if seat.role in OFFICE_ROLES else None
+    _announce_change(session, None, seat)
     session.delete(seat)
     session.flush()
     if staffed_until:
         _require_office_staff(session, staffed_until)
+
+
+def _announce_change(session: Session, actor: Actor | None, seat: models.Seat) -> None:
+    def announce(session: Session) -> None:
+        seats_changed(session, actor)
+
+    if seat.body_id is not None:
+        db.before_commit(session, announce)
 
 
 def _describe_seat(session: Session, values: SeatValues) -> str:

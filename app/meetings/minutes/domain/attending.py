@@ -5,7 +5,7 @@ from collections.abc import Container, Iterator
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
 from app.meetings.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, has_recusal
 from app.meetings.minutes.domain.sentences import list_remote_attendees
-from app.meetings.minutes.domain.terms import BOARD, ChangeKind, FixLocation, Mode, Problem, Severity
+from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Mode, Problem, Severity
 
 _DUTIES = {
     ChangeKind.CHAIRING: ("leda", Presence.WHOLE),
@@ -29,22 +29,6 @@ def check_roster(facts: MinutesFacts) -> Iterator[Problem]:
         for change in person.changes:
             yield from _check_duty_while_away(facts, person, change)
             yield from _check_substitute_gets_seat(facts, person, change)
-
-
-def check_unseated_attendees(facts: MinutesFacts, seated_person_ids: Container[int]) -> Iterator[Problem]:
-    """Warn of attendees listed as members who have no seat on the meeting's day (rule F11)."""
-    for attendee in facts.attendees:
-        if (
-            attendee.capacity in BOARD
-            and attendee.person_id not in seated_person_ids
-            and facts.table.ever_present(attendee)
-        ):
-            sentence = (
-                f"{attendee.name} står som närvarande, men har inget uppdrag som gäller på "
-                "sammanträdesdagen. Rätta närvaron, eller uppdraget under Förbundet."
-            )
-            where = FixLocation.ATTENDANCE
-            yield Problem("freeze.unseated", None, sentence, where, Severity.WARNING, attendee.id)
 
 
 def is_link_unexplained(facts: MinutesFacts) -> bool:

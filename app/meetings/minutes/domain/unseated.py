@@ -14,8 +14,12 @@ from app.meetings.minutes.domain.terms import FixLocation, Problem
 from app.meetings.minutes.domain.wall import needs_quorum
 
 
+def is_valid_on(seat: SeatFacts, day: date) -> bool:
+    return seat.valid_from <= day <= (seat.valid_to or date.max)
+
+
 def collect_seated_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
-    return {seat.person_id for seat in seats if seat.valid_from <= day <= (seat.valid_to or date.max)}
+    return {seat.person_id for seat in seats if is_valid_on(seat, day)}
 
 
 def collect_former_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:

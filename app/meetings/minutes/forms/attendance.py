@@ -256,8 +256,12 @@ class DetailsForm(InlineConflictForm):
 
     @classmethod
     def of(cls, person: Attendee) -> DetailsForm:
-        """Return the form filled from the roster."""
+        """Return the form filled from the roster, without the fields that the person's seat decides."""
         form = cls(obj=person)
+        if person.capacity in terms.BOARD:
+            del form.title
+        if person.member_organisation_id:
+            del form.organisation
         allowed = NON_MEMBER_CAPACITIES if person.capacity in NON_MEMBER_CAPACITIES else {person.capacity}
         form.capacity.choices = {str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed}
         return form

@@ -17,7 +17,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, routes
-from app.meetings.minutes.domain.attending import check_roster, check_unseated_attendees
+from app.meetings.minutes.domain.attending import check_roster
 from app.meetings.minutes.domain.duties import are_duties_settled
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.movements import describe_presence, list_movements
@@ -91,7 +91,6 @@ def _render_roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.Roste
         ("Ersättare", [p for p in facts.attendees if p.substitute]),
         ("Övriga", [p for p in facts.attendees if not p.seated and not p.substitute]),
     )
-    seats = list_seats_on(db.session(), body_id=facts.body_id, day=facts.held_on)
     duties = (("Ordförande", facts.chair), ("Sekreterare", facts.secretary))
     return form.render(
         "meetings/minutes/attendance.html",
@@ -99,8 +98,8 @@ def _render_roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.Roste
         facts=facts,
         groups=[(name, [_build_roster_row(facts, form, p) for p in people]) for name, people in groups],
         quorum=list_quorum_runs(facts),
-        warnings=_list_roster_warnings(facts, {seat.person_id for seat in seats}),
-        other_seats=roster.seats_differ(seats, facts),
+        warnings=_list_roster_warnings(facts),
+        seat_changes=roster.list_seat_changes(db.session(), facts),
         vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
         remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in list_remote_attendees(table)],
         duties=[(duty_name, holder.name if holder else "") for duty_name, holder in duties],
@@ -120,15 +119,14 @@ def _build_roster_row(facts: MinutesFacts, form: forms.RosterForm, person: Atten
     }
 
 
-def _list_roster_warnings(facts: MinutesFacts, seated_person_ids: set[int]) -> list[str]:
+def _list_roster_warnings(facts: MinutesFacts) -> list[str]:
     """List warnings about the roster, such as a return to service or an empty seat (rule SUB)."""
     warnings = [
         f"{person.name} har lämnat sammanträdet och tjänstgör igen. Den som har avbrutit sin "
         "tjänstgöring av annat skäl än jäv ska normalt inte börja tjänstgöra på nytt."
         for person in list_returned_to_service(facts.table)
     ]
-    problems = (*check_unseated_attendees(facts, seated_person_ids), *check_roster(facts))
-    warnings += [problem.sentence for problem in problems]
+    warnings += [problem.sentence for problem in check_roster(facts)]
     return warnings + [text for person in facts.table.attendees if (text := _suggest_substitute(facts, person))]
 
 
@@ -284,8 +282,10 @@ def _build_exception_form(facts: MinutesFacts, person: Attendee) -> forms.Except
 def _render_person_page(
     meeting: Meeting, facts: MinutesFacts, person: Attendee, form: forms.ExceptionForm, details_form: forms.DetailsForm
 ) -> ViewResponse:
+    seats = list_seats_on(db.session(), body_id=facts.body_id, day=facts.held_on)
     page = render_template(
         "meetings/minutes/attendance_person.html",
+        seat_id=next((seat.id for seat in seats if seat.person_id == person.person_id), None),
         meeting=meeting,
         person=person,
         form=form,

@@ -92,7 +92,7 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     # The session caches a row only while it is referenced, so this spares the calls below from loading it again.
     _association = organisation.get_association(session)
     problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
-    problems += freezing.warn_of_unseated(session, facts)  # attendees whose seat has been ended since the opening
+    problems += freezing.warn_of_seats(session, facts)
     if isinstance(form, CloseAndFreezeForm):  # this form asks for the closing time, so that is not a problem
         problems = [problem for problem in problems if problem.place is not FixLocation.CLOSING]
     is_blocked = bool(filter_blocking(problems))

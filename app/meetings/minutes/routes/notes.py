@@ -55,6 +55,7 @@ _TITLES = {
     "freeze.empty": "Bara rubriken står kvar",
     "freeze.untouched": "Förslaget står som beslut",
     "freeze.item_left_out": "Ett ärende saknar paragraf",
+    "freeze.unseated": "Uppdragen har ändrats",
     "freeze.link_unused": "Deltog någon på distans?",
     "freeze.immediate_not_frozen": "Paragrafen är inte låst för sig",
     "freeze.proposition_missing": "Omröstningen saknar proposition",
@@ -89,7 +90,7 @@ def list_notes(
     hints_by_case = map_recusal_hints(session, case_ids)
     accepted_sentences = _collect_accepted_sentences(session, facts, editable)
     notes = list(_list_problem_notes(facts, problems))
-    if not is_confirmed(session, build_subject(facts), _ROLL_TAKEN, ""):
+    if not is_confirmed(session, build_subject(facts), _ROLL_TAKEN, _summarize_board(facts)):
         notes.append(_build_roster_note(facts))
     notes += _list_court_notes(facts)
     for paragraph in editable:
@@ -110,7 +111,12 @@ def confirm_roll(actor: Actor, facts: MinutesFacts) -> None:
     """Record that the office has taken the roll call, so that the lock page does not ask about the attendance."""
     if actor.may(CONFIRM):
         with db.transaction() as session:
-            confirm(session, actor=actor, subject=build_subject(facts), key=_ROLL_TAKEN, value="")
+            confirm(session, actor=actor, subject=build_subject(facts), key=_ROLL_TAKEN, value=_summarize_board(facts))
+
+
+def _summarize_board(facts: MinutesFacts) -> str:
+    """Return who could be called at the roll call. Somebody who is given a seat later has not been ticked off."""
+    return str([person.person_id for person in facts.attendees if person.seated or person.substitute])
 
 
 def confirm_left_out(session: Session, actor: Actor, facts: MinutesFacts, removed: ParagraphFacts) -> None:

@@ -14,7 +14,6 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
-from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
@@ -24,13 +23,13 @@ from app.documents.word import Rendered
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters, memo
+from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_log import HasIdentity
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import attending, freezing, sittings, unseated
+from app.meetings.minutes.domain import freezing, sittings, unseated
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, list_signers
 from app.meetings.minutes.domain.immediate import (
@@ -40,12 +39,12 @@ from app.meetings.minutes.domain.immediate import (
     list_paragraph_signers,
 )
 from app.meetings.minutes.domain.stand_ins import check_stand_ins
-from app.meetings.minutes.domain.terms import Problem, counter_name, format_label, series_of
+from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, counter_name, format_label, series_of
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import list_items_left_out, list_unnumbered_paragraphs, list_versions
 from app.meetings.minutes.queries.references import warn_of_references
-from app.meetings.minutes.services import access, attestation, rulings
+from app.meetings.minutes.services import access, attestation, roster, rulings
 from app.meetings.minutes.services.between_warnings import warn_of_changed_proposal, warn_of_decisions_between
 from app.meetings.minutes.services.cases import warn_of_named_cases
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
@@ -92,12 +91,8 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
     ]
 
 
-def _list_seats(session: Session, body_id: int) -> list[seat_queries.SeatRow]:
-    return memo.memoize(session, f"seats:{body_id}", lambda: seat_queries.list_body_seats(session, body_id=body_id))
-
-
 def _check_seats(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
-    seats = _list_seats(session, facts.body_id)
+    seats = roster.list_body_seats(session, facts.body_id)
     seated = {each.resumes_on: unseated.collect_seated_ids(seats, each.resumes_on) for each in facts.day_breaks}
     return [*unseated.check_quorum(facts, paragraphs, seats), *sittings.check_seats(facts, seated)]
 
@@ -123,10 +118,11 @@ def warn_of_earlier_meetings(session: Session, facts: MinutesFacts) -> list[Prob
     return freezing.check_earlier_meetings(earlier)
 
 
-def warn_of_unseated(session: Session, facts: MinutesFacts) -> list[Problem]:
-    """Return warnings for attendees whose seat has been ended since the opening (rule F11)."""
-    seated_ids = unseated.collect_seated_ids(_list_seats(session, facts.body_id), facts.held_on)
-    return list(attending.check_unseated_attendees(facts, seated_ids))
+def warn_of_seats(session: Session, facts: MinutesFacts) -> list[Problem]:
+    """Warn of the changes of seats that the roster could not follow by itself (rule F11)."""
+    sentences = " ".join(change.sentence for change in roster.list_seat_changes(session, facts))
+    text = f"{sentences} Uppdatera närvarolistan, eller rätta uppdraget under Förbundet."
+    return [Problem("freeze.unseated", None, text, FixLocation.ATTENDANCE, Severity.WARNING)] if sentences else []
 
 
 def compute_fingerprint(session: Session, facts: MinutesFacts) -> str:
@@ -342,6 +338,8 @@ def unlock_minutes(session: Session, *, actor: Actor | None, meeting: HasIdentit
         note_text=reason.strip(),
     )
     access.unlocked(session, actor, current)
+    session.flush()
+    roster.follow_seats(session, actor)  # they may have been corrected meanwhile
     return current
 
 

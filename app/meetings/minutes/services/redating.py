@@ -72,7 +72,7 @@ def correct_day(
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
     if has_default_roster:  # nobody has edited the attendance list, so nothing is lost
         roster.rebuild_roster(session, meeting)
-    elif roster.seats_differ(_list_seats(session, facts, held_on), facts):
+    else:
         roster.sync_roster_with_seats(session, actor=actor, meeting=meeting)
 
 
@@ -89,10 +89,6 @@ def _compute_hours(facts: MinutesFacts, meeting: Meeting, held_on: date, ends_on
     return Hours.of(held_on, meeting.starts_at, meeting.ends_at, ends_on)
 
 
-def _list_seats(session: Session, facts: MinutesFacts, day: date) -> list[seat_queries.SeatRow]:
-    return list(seat_queries.list_seats_on(session, body_id=facts.body_id, day=day))
-
-
 def _validate_day(session: Session, facts: MinutesFacts, held_on: date) -> None:
     if held_on > clock.today():
         raise DomainError("redating.ahead", field="held_on")
@@ -100,5 +96,5 @@ def _validate_day(session: Session, facts: MinutesFacts, held_on: date) -> None:
         raise DomainError("redating.other_year", field="held_on", year=facts.held_on.year)
     if facts.attestation_on and facts.attestation_on < held_on:
         raise DomainError("redating.after_attestation", field="held_on", day=facts.attestation_on.isoformat())
-    if not _list_seats(session, facts, held_on):
+    if not seat_queries.list_seats_on(session, body_id=facts.body_id, day=held_on):
         raise DomainError("meeting.no_members_that_day", field="held_on", day=held_on.isoformat())

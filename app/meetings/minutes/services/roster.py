@@ -6,6 +6,7 @@ The roster is created when the meeting is opened. A person's ``Capacity`` is her
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -14,10 +15,12 @@ from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
+from app.kernel.database import memo
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.queries.meetings import list_meetings_in_states
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.elections import read_elections
-from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts
+from app.meetings.minutes.domain import seating, unseated
+from app.meetings.minutes.domain.facts import NO_DELIBERATION, WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.terms import Capacity, Mode
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import writing
@@ -27,13 +30,6 @@ from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, pref
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_CAPACITIES = {
-    Role.CHAIR: Capacity.CHAIR,
-    Role.VICE_CHAIR: Capacity.VICE_CHAIR,
-    Role.REGULAR: Capacity.REGULAR,
-    Role.MEMBER: Capacity.REGULAR,
-    Role.SUBSTITUTE: Capacity.SUBSTITUTE,
-}
 _CHAIRING_CAPACITIES = (Capacity.CHAIR, Capacity.VICE_CHAIR)
 
 
@@ -107,7 +103,7 @@ def rebuild_roster(session: Session, meeting: Meeting) -> None:
 
 
 def _build_member_attendance(seat: seat_queries.SeatRow) -> Attendance:
-    capacity = _CAPACITIES[seat.role]
+    capacity = seating.CAPACITIES[seat.role]
     return Attendance(
         person_id=seat.person_id,
         capacity=capacity,
@@ -116,71 +112,87 @@ def _build_member_attendance(seat: seat_queries.SeatRow) -> Attendance:
     )
 
 
-def seats_differ(seats: Sequence[seat_queries.SeatRow], facts: MinutesFacts) -> bool:
-    """Return whether the roster's members differ from the seats of the meeting's day."""
-    # Reversed, so that a person with two seats gets the first, which ranks highest.
-    capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
-    capacities_by_person |= _map_kept_capacities(seats, facts)
-    return capacities_by_person != {
-        p.person_id: p.capacity for p in facts.attendees if p.capacity not in NON_MEMBER_CAPACITIES
-    }
+def list_body_seats(session: Session, body_id: int) -> list[seat_queries.SeatRow]:
+    return memo.memoize(session, f"seats:{body_id}", lambda: seat_queries.list_body_seats(session, body_id=body_id))
 
 
-def _map_kept_capacities(seats: Sequence[seat_queries.SeatRow], facts: MinutesFacts) -> dict[int, Capacity]:
-    """Map the ledamöter to their present capacities in the roster, if this meeting has a signed election; else {}.
+def list_seat_changes(session: Session, facts: MinutesFacts) -> list[seating.SeatChange]:
+    """List how the roster differs from the seats. A register without any seat on the day is taken as incomplete."""
+    seats = [seat for seat in list_body_seats(session, facts.body_id) if unseated.is_valid_on(seat, facts.held_on)]
+    return seating.list_seat_changes(facts, seats) if seats else []
 
-    An election of chair or vice chair that is attested immediately can change the seats on the meeting's own day. The
-    roster must still show the capacities that people had at the opening.
+
+def follow_seats(session: Session, actor: Actor | None) -> None:
+    """Let the rosters of unlocked minutes follow the seats, where that changes nobody's service.
+
+    The changes are tried together, since a leaver and her successor offset each other, and then one by one. One that
+    is refused, or would alter who serves or the quorum, is left for a person: see :func:`sync_roster_with_seats`.
     """
-    signed_clauses = [
-        clause for paragraph in facts.paragraphs if paragraph.immediate_version for clause in paragraph.clauses
-    ]
-    if not any(any(read_elections(clause)) for clause in signed_clauses):
-        return {}
-    regular_ids = {seat.person_id for seat in seats if _CAPACITIES[seat.role] is not Capacity.SUBSTITUTE}
-    return {
-        person.person_id: person.capacity
-        for person in facts.attendees
-        if person.seated and person.person_id in regular_ids
-    }
+    for meeting in list_meetings_in_states(session, WRITING_STATES):
+        agenda_queries.lock_meeting(session, meeting.id)
+        changes = list_seat_changes(session, queries.load_minutes(session, meeting.id))
+        if changes and not _try_changes(session, actor, meeting, changes):
+            for change in changes:
+                _try_changes(session, actor, meeting, [change])
+
+
+def _try_changes(
+    session: Session, actor: Actor | None, meeting: Meeting, changes: Sequence[seating.SeatChange]
+) -> bool:
+    service = seating.summarize_service(queries.load_minutes(session, meeting.id))
+    with suppress(DomainError), session.begin_nested():  # a refusal undoes the block's writes
+        _apply_changes(session, meeting, changes)
+        if seating.summarize_service(queries.load_minutes(session, meeting.id)) != service:
+            raise DomainError("attendance.still_serves", name=changes[0].after.name)
+        _audit_changes(session, actor, meeting, changes)
+        return True
+    return False
 
 
 def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
-    """Update the roster to match seats that have changed since the opening (rule F11).
-
-    A person who has gained a seat starts as absent; one who has lost it stays as a guest.
+    """Update the roster to match the seats, also where that changes who serves (rule F11).
 
     Raises:
-        DomainError: ``attendance.still_serves``; ``minutes.not_open``.
+        DomainError: ``attendance.still_serves``, ``immediate.would_change``; ``minutes.not_open``.
     """
     require_writable(session, meeting)
-    seats = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
-    seated_by_person = {seat.person_id: _build_member_attendance(seat) for seat in reversed(seats)}
-    for person_id, capacity in _map_kept_capacities(seats, queries.load_minutes(session, meeting.id)).items():
-        seated_by_person[person_id].capacity = capacity
-    rows = writing.list_attendances(session, meeting.id)
-    changes = writing.list_attendance_changes(session, meeting.id)
-    substitutions = [(row.id, row.replaces_id) for row in rows]
-    substitutions += [(change.attendance_id, change.replaces_id) for change in changes]
-    # The rows on either side of a substitution, whose capacities must not change.
+    if changes := list_seat_changes(session, queries.load_minutes(session, meeting.id)):
+        _apply_changes(session, meeting, changes)
+        _audit_changes(session, actor, meeting, changes)
+
+
+def _apply_changes(session: Session, meeting: Meeting, changes: Sequence[seating.SeatChange]) -> None:
+    """Store the changes. A person who has gained a seat starts as absent; one who has lost it stays as a guest."""
+    require_writable(session, meeting)
+    rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
+    substitutions = [(row.id, row.replaces_id) for row in rows.values()]
+    substitutions += [
+        (each.attendance_id, each.replaces_id) for each in writing.list_attendance_changes(session, meeting.id)
+    ]
+    # The rows on either side of a substitution, which must stay a substitute and a ledamot.
     substitution_ids = {
         attendance_id for substitute, regular in substitutions if regular for attendance_id in (substitute, regular)
     }
-    for row in rows:
-        fallback_capacity = row.capacity if row.capacity in NON_MEMBER_CAPACITIES else Capacity.GUEST
-        expected = seated_by_person.pop(row.person_id, None) or Attendance(capacity=fallback_capacity)
-        if expected.capacity is row.capacity:
-            continue
-        if row.id in substitution_ids or (expected.capacity in NON_MEMBER_CAPACITIES and (row.chairs or row.attests)):
-            raise DomainError("attendance.still_serves", name=row.person.name)
-        row.capacity = expected.capacity
-        row.member_organisation_id = expected.member_organisation_id
-    # The people who remain in ``seated_by_person`` have gained a seat, and have no row yet.
-    next_position = max(row.position for row in rows) + 1
-    for position, row in enumerate(reversed(seated_by_person.values()), start=next_position):
-        row.meeting_id, row.position, row.present = meeting.id, position, False
+    next_position = max((row.position for row in rows.values()), default=0) + 1
+    for position, (before, after) in enumerate(changes, start=next_position):
+        if before is None:
+            row = Attendance(meeting_id=meeting.id, person_id=after.person_id, position=position, present=False)
+        else:
+            row = rows[before.id]
+            changes_side = (before.seated, before.substitute) != (after.seated, after.substitute)
+            loses_duty = after.capacity in NON_MEMBER_CAPACITIES and (row.chairs or row.attests)
+            if loses_duty or (changes_side and row.id in substitution_ids):
+                raise DomainError("attendance.still_serves", name=after.name)
+        row.capacity, row.member_organisation_id = after.capacity, after.member_organisation_id
         session.add(row)
-    audit_roster_change(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
+    session.flush()
+
+
+def _audit_changes(
+    session: Session, actor: Actor | None, meeting: Meeting, changes: Sequence[seating.SeatChange]
+) -> None:
+    sentence = f"rättade närvarolistan efter uppdragen: {'; '.join(change.log_text for change in changes)}"
+    audit_roster_change(session, actor, meeting, "attendance", sentence)
 
 
 def _build_official_attendance(seat: seat_queries.SeatRow) -> Attendance:

@@ -31,7 +31,7 @@ from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.services import changes, freezing
 from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.roster import seats_differ
+from app.meetings.minutes.services.roster import list_seat_changes
 from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle, immediately
 from tests.factories.decisions import countersign_correction
@@ -188,8 +188,7 @@ def test_a_paragraph_signed_at_once_is_offered_and_its_meeting_keeps_its_roles(d
     press(browser, AFTER, only="election")
 
     assert list_seats(db_session, world, MIA)[-1] == (HELD, END, Role.CHAIR)
-    seats = seat_queries.list_seats_on(db_session, body_id=world.board.id, day=HELD)
-    assert not seats_differ(seats, cycle.load_minutes_facts(db_session, meeting))
+    assert list_seat_changes(db_session, cycle.load_minutes_facts(db_session, meeting)) == []
     whole = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     assert whole.signers[0].name == CHAIR
 

@@ -263,7 +263,7 @@ def test_rule_f11_attendee_whose_seat_has_ended_is_flagged(client, sign_in, open
 
     for page in ("narvaro", "las"):
         words = client.get(f"/sammantraden/2016-11-18/{page}").words
-        assert words.count("står som närvarande, men har inget uppdrag") == 1
+        assert words.count("men har inget uppdrag på sammanträdesdagen") == 1
 
 
 def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(client, sign_in, opened):

@@ -203,6 +203,7 @@ FIRST = [
     Visit(OFFICE, meeting("in_session", f"{IN_SESSION}/omrostning?slag=val"), values={"candidates-0-votes": "5"}),
     Visit(OFFICE, meeting("in_session", "/narvaro/distans"), values={"people-0-mode": "audio"}),
     Visit(OFFICE, ATTENDANCE, values={"mode": "audio"}),
+    Visit(OFFICE, ATTENDANCE.replace("regular", "official")),
     Visit(OFFICE, ATTENDANCE, values={"kind": "aside"}),
     Visit(OFFICE, meeting("minutes_drafting", "/protokoll/skriv?oppen=7")),
     Visit(CHAIR, meeting("minutes_drafting", "/granskning/utkast")),
