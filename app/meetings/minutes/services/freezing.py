@@ -29,6 +29,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
+from app.meetings.minutes.documents import build_minutes_context
 from app.meetings.minutes.domain import freezing, sittings, unseated
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, list_signers
@@ -123,6 +124,14 @@ def warn_of_seats(session: Session, facts: MinutesFacts) -> list[Problem]:
     sentences = " ".join(change.sentence for change in roster.list_seat_changes(session, facts))
     text = f"{sentences} Uppdatera närvarolistan, eller rätta uppdraget under Förbundet."
     return [Problem("freeze.unseated", None, text, FixLocation.ATTENDANCE, Severity.WARNING)] if sentences else []
+
+
+def build_context_for_comparing(session: Session, facts: MinutesFacts, version: MinutesVersion) -> Mapping[str, Any]:
+    """Return the data that a locked version would get if it were unlocked and locked again."""
+    if version.paragraph_id is None:
+        return access.build_current_context(session, facts)
+    context = build_minutes_context(facts, organisation.get_association(session))
+    return build_immediate_context(facts, facts.by_id(version.paragraph_id), context)
 
 
 def compute_fingerprint(session: Session, facts: MinutesFacts) -> str:

@@ -35,7 +35,7 @@ from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
 from app.meetings.signing.forms import ApproveForm, FirstApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
 from app.meetings.signing.routes import new_app
-from app.meetings.signing.routes.notes import list_signer_notes
+from app.meetings.signing.routes.notes import compare_with_sources, list_signer_notes
 from app.meetings.signing.services import methods
 
 if TYPE_CHECKING:
@@ -163,6 +163,7 @@ def render_signing_page(
         again=UnlockForm.submitted_or_blank(refused, "las-upp-") if may_register and is_whole_minutes else None,
         document=document,
         sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
+        outdated=compare_with_sources(session, version) if may_register or version.waits_for(actor.person_id) else (),
         invalid_form=invalid_form,
         unsaved=unsaved,
         voided=minutes.list_voided_versions(session, meeting.id) if is_office and is_whole_minutes else [],

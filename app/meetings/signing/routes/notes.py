@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from flask import url_for
@@ -19,7 +20,9 @@ from sqlalchemy.orm import Session
 from app.kernel.core.actor import Actor
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.meetings.minutes.domain.terms import label_to_anchor
+from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.treatments import list_confirmations
+from app.meetings.minutes.services import freezing, roster
 from app.meetings.review import domain as review
 from app.meetings.review import queries as review_queries
 from app.meetings.review.routes import find_version_read_before
@@ -27,6 +30,19 @@ from app.meetings.review.routes import find_version_read_before
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion, UnsavedText
     from app.meetings.review.models import ReviewComment
+
+
+def compare_with_sources(session: Session, version: MinutesVersion) -> tuple[list[str], list[review.Difference]]:
+    """Return what has been corrected elsewhere since a version was locked: sentences on seats, and parts of the text."""
+    facts = load_minutes(session, version.meeting_id)
+    locked = review.map_parts_by_place(version.data)
+    current = review.map_parts_by_place(freezing.build_context_for_comparing(session, facts, version))
+    differences = [
+        replace(difference, label=f"{label}: {difference.label}")
+        for place, label in review.map_labels_by_place(version.data).items()
+        for difference in review.diff_part(place, locked[place], current[place])
+    ]
+    return [change.sentence for change in roster.list_seat_changes(session, facts)], differences
 
 
 def list_signer_notes(
