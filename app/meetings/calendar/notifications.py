@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING
 
@@ -17,11 +17,13 @@ from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import Adjournment
+    from app.meetings.minutes.queries.held import TimeAndPlace
 
 
 def build_feed(
     meetings: Iterable[Meeting],
     *,
+    shown: Mapping[int, TimeAndPlace],
     name: str,
     charter: Charter | None,
     private: bool,
@@ -38,7 +40,7 @@ def build_feed(
     calendar.add("x-wr-calname", name)
     for meeting in meetings:
         for event in _build_sitting_events(
-            meeting, [row for row in adjournments if row.meeting_id == meeting.id], private=private
+            meeting, shown[meeting.id], [row for row in adjournments if row.meeting_id == meeting.id], private=private
         ):
             calendar.add_component(event)
         if charter is not None and meeting.state is not MeetingState.CANCELLED:
@@ -53,24 +55,34 @@ def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
     is_off = meeting.state is MeetingState.CANCELLED
     prefix = f"{describe_state(meeting.state, meeting.not_held_cause)}: " if is_off else ""
     event = build_calendar_event(meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix))
-    if meeting.is_remote:
-        event.pop("location", None)
-        event.add("location", "På distans")
     if private and meeting.digital_link:
         event.add("description", meeting.digital_link)
     return event
 
 
-def _build_sitting_events(meeting: Meeting, adjournments: Sequence[Adjournment], *, private: bool) -> list[Event]:
+def _build_sitting_events(
+    meeting: Meeting, shown: TimeAndPlace, adjournments: Sequence[Adjournment], *, private: bool
+) -> list[Event]:
     """Build the meeting's event, and one more for each day that it is adjourned to."""
     events = [_build_meeting_event(meeting, private=private)]
     for number, row in enumerate(adjournments, start=2):
-        events[-1].pop("dtend", None)
-        events[-1].add("dtend", datetime.combine(row.starts_on or meeting.held_on, row.starts_at, clock.STOCKHOLM))
+        _replace(
+            events[-1], "dtend", datetime.combine(row.starts_on or meeting.held_on, row.starts_at, clock.STOCKHOLM)
+        )
         resumed = datetime.combine(row.resumes_on or meeting.held_on, row.ends_at, clock.STOCKHOLM)
         is_off = meeting.state is MeetingState.CANCELLED
         events.append(build_resumed_event(meeting, number, resumed, cancelled=is_off, private=private))
+    _replace(events[0], "dtstart", shown.hours.begins)
+    if shown.hours.ends != meeting.hours.ends:
+        _replace(events[-1], "dtend", shown.hours.ends)
+    for event in events:
+        _replace(event, "location", "På distans" if meeting.is_remote else shown.place)
     return events
+
+
+def _replace(event: Event, name: str, value: datetime | str) -> None:
+    event.pop(name, None)
+    event.add(name, value)
 
 
 def _build_deadline_events(meeting: Meeting, charter: Charter) -> Iterable[Event]:

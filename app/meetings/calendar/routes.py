@@ -30,6 +30,7 @@ from app.meetings.calendar import documents, domain, notifications, queries, ser
 from app.meetings.calendar.domain import Duty, DutyOccurrence, PlanState, compute_deadlines
 from app.meetings.calendar.forms import DayForm, DutyForm
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
+from app.meetings.minutes.queries.held import TimeAndPlace, map_time_and_place
 from app.meetings.minutes.queries.writing import list_day_adjournments
 
 if TYPE_CHECKING:
@@ -83,6 +84,7 @@ def year(year: int) -> ViewResponse:
     plan = _find_board_plan(session, year)
     board_id = organisation.get_board(session).id
     days = queries.list_year_days(session, plan, body_id=board_id, year=year)
+    shown = map_time_and_place(session, (day.meeting for day in days if day.meeting))
     year_duties = queries.list_duties(session, year)
     own_duties = queries.list_own_duties(session, year)
     planned_days = [day.held_on for day in days if not day.cancelled]
@@ -92,7 +94,7 @@ def year(year: int) -> ViewResponse:
         years=year_tabs((year - 1, year, year + 1), year, "planning.year"),
         plan=plan,
         word=domain.PLAN_WORDS[plan.state] if plan else "",
-        rows=[_build_day_row(day, charter, today) for day in days],
+        rows=[_build_day_row(day, shown, charter, today) for day in days],
         plan_warnings=domain.check_meeting_plan(planned_days, year, today) if plan else [],
         duties=[_build_duty_row(duty, today) for duty in year_duties],
         wheel=domain.build_wheel(year, _iter_wheel_marks(days, charter, [*year_duties, *own_duties]), today),
@@ -107,15 +109,18 @@ def year(year: int) -> ViewResponse:
     )
 
 
-def _build_day_row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
+def _build_day_row(
+    day: PlannedMeeting, shown: dict[int, TimeAndPlace], charter: Charter, today: date
+) -> dict[str, Any]:
     meeting = day.meeting
+    hours, place = shown[meeting.id] if meeting else (day.hours, day.place)
     held_on = meeting.day if meeting else day.held_on
     return {
         "id": day.id,
         "day": documents.format_short_day(held_on, weekday=True),
         "held_on": held_on,
-        "hours": day.hours.text,
-        "place": meeting.place if meeting else day.place,
+        "hours": hours.text,
+        "place": place,
         "href": url_for("meetings.workspace", day=held_on) if meeting else "",
         "state": describe_state(meeting.state, meeting.not_held_cause) if meeting else "I planen",
         "mark": domain.choose_day_mark(held_on, today, cancelled=day.cancelled, has_meeting=meeting is not None),
@@ -349,7 +354,13 @@ def _make_calendar_response(
     meetings = list(meetings)
     adjournments = list_day_adjournments(db.session(), [meeting.id for meeting in meetings if meeting.ends_on])
     content = notifications.build_feed(
-        meetings, adjournments=adjournments, name=name, charter=charter, private=private, others=others
+        meetings,
+        shown=map_time_and_place(db.session(), meetings),
+        adjournments=adjournments,
+        name=name,
+        charter=charter,
+        private=private,
+        others=others,
     )
     response = Response(content, content_type="text/calendar; charset=utf-8")
     response.headers["X-Robots-Tag"] = "noindex"

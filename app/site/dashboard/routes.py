@@ -39,6 +39,7 @@ from app.meetings.agenda.domain import STATE_WORDS, UNSENT, journey, replying
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries.replies import list_upcoming_replies
 from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.queries.held import TimeAndPlace, map_time_and_place
 from app.meetings.reader import queries as reader
 from app.site.dashboard import domain, queries
 from app.site.dashboard.domain import effects
@@ -62,12 +63,13 @@ def index() -> ViewResponse:
     session, actor, day = db.session(), require_actor(), clock.today()
     uses_meetings = Feature.MEETINGS not in organisation.get_hidden_features(session)
     meetings = queries.list_upcoming_meetings(session, actor, day) if uses_meetings else []
+    shown = map_time_and_place(session, meetings)
     todays_meetings = [meeting for meeting in meetings if meeting.hours.get_next_day(day) <= day]
     meetings = meetings[len(todays_meetings) :]
     next_meeting_on = (meetings[0].hours.get_resumption_day(day) or meetings[0].day) if meetings else None
     all_tasks = _list_actor_tasks()
     everything = queries.is_office_or_auditor(actor)
-    cards = _build_meeting_cards(session, actor, meetings if everything else [*todays_meetings, *meetings], day)
+    cards = _build_meeting_cards(session, actor, meetings if everything else [*todays_meetings, *meetings], shown, day)
     cards += _build_group_cards(session, actor, day)
     cards.sort(key=lambda card: (card.day, card.starts_at))
     featured_tasks = [task for task in all_tasks if task.act][:_MAX_FEATURED_TASKS]
@@ -99,6 +101,7 @@ def index() -> ViewResponse:
         first=list(zip(task_rows, featured_tasks, strict=False)),
         date=day,
         mid_sentence=format_mid_sentence,
+        shown=shown,
         today=todays_meetings if everything else [],
         meetings=cards if everything else [],
         may_open_meetings=require_actor().may(PLAN_MEETINGS),
@@ -195,7 +198,9 @@ class MeetingCard(NamedTuple):
     papers_url: str = ""  # Empty until the meeting is summoned
 
 
-def _build_meeting_cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[MeetingCard]:
+def _build_meeting_cards(
+    session: Session, actor: Actor, meetings: Sequence[Meeting], shown: dict[int, TimeAndPlace], day: date
+) -> list[MeetingCard]:
     """Build a card per meeting. A member's has her reply, reading status and right to lead."""
     is_member = not queries.is_office_or_auditor(actor)
     replies = list_upcoming_replies(session, day) if is_member else []
@@ -212,7 +217,7 @@ def _build_meeting_cards(session: Session, actor: Actor, meetings: Sequence[Meet
             starts_at=meeting.starts_at,
             name=meeting.body.name,
             href=url_for("meetings.workspace", day=meeting.day),
-            note=f"{meeting.hours.describe_next(day)}, {meeting.place}",
+            note=f"{shown[meeting.id].hours.describe_next(day)}, {shown[meeting.id].place}",
             status=STATE_WORDS[meeting.state],
             meeting_day=meeting.day,
             answer=answers_by_meeting_id.get(meeting.id),

@@ -19,6 +19,7 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
 from app.meetings.agenda.services.revising import plan_revision
+from app.meetings.minutes.queries.held import TimeAndPlace
 
 # Prefixes of the audit actions that make the sent summons out of date.
 AGENDA_CHANGE_ACTIONS = ("agenda.", "agenda_item.", "meeting.edited", "meeting.invitees", "meeting.put_back")
@@ -139,13 +140,13 @@ STATE_MARKS = {
 }
 
 
-def to_calendar_entry(row: MeetingRow, today: date) -> CalendarEntry:
+def to_calendar_entry(row: MeetingRow, shown: TimeAndPlace, today: date) -> CalendarEntry:
     return CalendarEntry(
         day=row.held_on,
-        starts_at=row.starts_at,
+        starts_at=shown.hours.starts_at,
         name=row.body_name,
         href=url_for("meetings.workspace", day=row.held_on),
-        note=f"{row.hours.text}, {row.place}",
+        note=f"{shown.hours.text}, {shown.place}",
         tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
         is_coming=row.state in domain.NOT_OVER and row.hours.last_day >= today,
         is_finished=row.state in domain.FINISHED,

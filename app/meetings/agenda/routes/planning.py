@@ -59,6 +59,7 @@ from app.meetings.agenda.services import (
 )
 from app.meetings.agenda.services.reporting import take_up_records
 from app.meetings.legacy_minutes import routes as legacy_routes
+from app.meetings.minutes.queries.held import map_time_and_place
 
 _MEETING_PATH = "/<day:day>"
 
@@ -75,7 +76,8 @@ def index() -> ViewResponse:
     may_read = partial(require_actor().may, READ_MEETINGS)
     rows, upcoming = list_year_with_next_meeting(session, year, today)
     upcoming = upcoming if upcoming and year == today.year and may_read(upcoming) else None
-    entries = [to_calendar_entry(row, today) for row in rows if row != upcoming and may_read(row)]
+    shown = map_time_and_place(session, [*rows, *filter(None, [upcoming])])
+    entries = [to_calendar_entry(row, shown[row.id], today) for row in rows if row != upcoming and may_read(row)]
     imported_links = legacy_routes.list_meeting_links(session, require_actor())
     other_years = {today.year, *dict(imported_links)} if imported_links else set()
     hidden_features = organisation_queries.get_hidden_features(session)
@@ -90,7 +92,8 @@ def index() -> ViewResponse:
         years=tuple(sorted({*list_meeting_years(session), *other_years}, reverse=True)),
         earlier=tuple(link for link_year, link in imported_links if link_year == year),
         upcoming=upcoming,
-        upcoming_tag=to_calendar_entry(upcoming, today).tag if upcoming else None,
+        upcoming_tag=to_calendar_entry(upcoming, shown[upcoming.id], today).tag if upcoming else None,
+        shown=shown,
         is_today=upcoming is not None and upcoming.hours.get_next_day(today) <= today,
         today=today,
         groups=group_entries(entries),

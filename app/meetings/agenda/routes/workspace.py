@@ -38,6 +38,7 @@ from app.meetings.agenda.queries.notice_recipients import (
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
 from app.meetings.agenda.routes.summons import record_opened
 from app.meetings.agenda.services import by_link, carrying
+from app.meetings.minutes.queries.held import map_time_and_place
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -89,6 +90,7 @@ def workspace(day: date) -> ViewResponse:
         "meetings/agenda/workspace.html",
         meeting=meeting,
         whole=whole,
+        held=map_time_and_place(session, [meeting])[meeting.id] if meeting.state in domain.OPENED else None,
         office=may_plan,
         reads=may_read_agenda,
         open=meeting.state in domain.AGENDA_OPEN,

@@ -25,6 +25,7 @@ from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import Adjournment, DecisionClause, Minutes, Paragraph
 from app.meetings.minutes.queries import frozen, writing
+from app.meetings.minutes.queries.held import map_time_and_place
 from app.meetings.minutes.services import sub_items
 from app.meetings.minutes.services.access import record_audit, require_writable
 from app.meetings.minutes.services.leaving_out import note_items_taken_off
@@ -271,10 +272,15 @@ def set_times(
     after = (opened_at or minutes.opened_at, closing_time, closing_day, place.strip())
     if before == after:
         return
+    old = map_time_and_place(session, [meeting])[meeting.id]
     with rewriting_closing(session, meeting):
         minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
+    new = map_time_and_place(session, [meeting])[meeting.id]
     sentence = "ändrade sammanträdets tid eller plats i protokollet"
-    record_audit(session, actor, meeting, "set_times", sentence)
+    if new.hours != old.hours:
+        sentence += f": från {old.hours.text} till {new.hours.text}"
+    replaced = [("Plats", old.place)] if new.place != old.place else []
+    record_audit(session, actor, meeting, "set_times", sentence, replaced=replaced)
 
 
 def end_at_adjournment(session: Session, meeting: Meeting, adjournment: Adjournment) -> None:

@@ -23,6 +23,7 @@ from app.meetings.calendar.notifications import build_feed
 from app.meetings.minutes import documents, exchange
 from app.meetings.minutes.domain.outcomes import NEVER_REACHED_SENTENCE, course_sentences
 from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.queries.held import map_time_and_place
 from app.meetings.minutes.queries.writing import list_day_adjournments, list_unannounced_resumptions
 from app.meetings.minutes.services import adjourning, freezing, not_held, outcomes, redating, taking_back
 from app.meetings.minutes.services.adjournments import remove_adjournment
@@ -111,7 +112,10 @@ def test_the_new_day_is_added_moved_and_cancelled_in_a_calendar(sitting, world, 
 
     for day in (RESUMED, RESUMED + timedelta(days=1)):
         row = act(sitting, adjourning.adjourn_to_day, **build_values(sitting, resumes_on=day, tell=True))
-        feed = build_feed([sitting.meeting], adjournments=[row], name="Förbundet", charter=None, private=True)
+        shown = map_time_and_place(sitting.session, [sitting.meeting])
+        feed = build_feed(
+            [sitting.meeting], shown=shown, adjournments=[row], name="Förbundet", charter=None, private=True
+        )
         assert list(read_calendar()) == [event.uid.value for event in vobject.readOne(feed.decode()).vevent_list]
         assert [start.date() for start in read_calendar().values()] == [cycle.HELD, day]
 
@@ -122,7 +126,8 @@ def test_the_new_day_is_added_moved_and_cancelled_in_a_calendar(sitting, world, 
 
 def test_feed_has_an_event_for_each_day(sitting) -> None:
     row = act(sitting, adjourning.adjourn_to_day, **build_values(sitting))
-    feed = build_feed([sitting.meeting], adjournments=[row], name="Förbundet", charter=None, private=False)
+    shown = map_time_and_place(sitting.session, [sitting.meeting])
+    feed = build_feed([sitting.meeting], shown=shown, adjournments=[row], name="Förbundet", charter=None, private=False)
     events = Calendar.from_ical(feed).walk("VEVENT")
     spans = [f"{event['dtstart'].dt:%F %H}–{event['dtend'].dt:%F %H}" for event in events]
     assert spans == [f"{cycle.HELD} 09–{cycle.HELD} 12", f"{RESUMED} 12–{RESUMED} 14"]
