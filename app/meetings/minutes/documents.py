@@ -263,7 +263,11 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
             *parse_prose_lines(paragraph.notes),
         ],
         "bilagor": [
-            {"nr": str(annex.number), "titel": annex.title, "text": f"Bilaga {annex.number}, {annex.title}"}
+            {
+                "nr": str(annex.number),
+                "titel": annex.printed_title,
+                "text": f"Bilaga {annex.number}, {annex.printed_title}",
+            }
             for annex in paragraph.annexes
         ],
         "expedieras": split_nonblank_lines(paragraph.dispatch_to),

@@ -182,6 +182,10 @@ SENTENCES = {
     "meeting.same_day": ("Det finns redan ett sammanträde den dagen. Välj en annan dag eller andra klockslag."),
     "meeting.no_items": "Dagordningen är tom. Lägg till minst ett ärende.",
     "meeting.no_recipients": "Ingen är sammankallad. Lägg in ledamöter under Förbundet.",
+    "meeting.annexes_closed": (
+        "Sammanträdet har börjat. Välj Rätta bilagorna vid paragrafen i protokollet, och lås först upp det om det är "
+        "låst. Efter justeringen kan en bilaga bara återkallas, under Utskickade bilagor."
+    ),
     "meeting.agenda_closed": "Sammanträdet har börjat. Nya ärenden läggs till i protokollet.",
     "meeting.was_not_held": "Sammanträdet kunde inte hållas. Välj Ångra registreringen på sammanträdets sida.",
     "meeting.no_place": "Fyll i var sammanträdet hålls.",

@@ -142,6 +142,7 @@ class ItemFacts:
     has_annex: bool = False
     has_references: bool = False
     remarks: Sequence[Remark] = ()  # on the annex numbers in the text
+    namesakes: Sequence[tuple[int, int]] = ()  # the numbers of two annexes with the same filename
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,8 +279,16 @@ def _check_time_and_place(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
-    """Yield a finding for each item whose text has a doubtful annex number, or mentions an annex that it lacks."""
+    """Yield a finding for each item whose text has a doubtful annex number, or mentions an annex that it lacks.
+
+    Two annexes with the same filename give one too.
+    """
     for item in facts.items:
+        for number, later in item.namesakes:
+            text = (
+                f"Bilaga {number} och {later} i ärende {item.label} har samma filnamn. Ska den nya ersätta den förra?"
+            )
+            yield Lack(text, f"item:{item.id}", topic=f"namesake-{number}")
         if doubts := map_doubtful_references(item.id, item.label, item.remarks):
             yield from doubts
         elif not (item.has_annex or item.has_references) and _NAMES_AN_ANNEX.search(item.text):

@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time
-from itertools import chain, count
+from itertools import chain, combinations, count
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, func, or_, select
@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
-from app.documents.files.domain import format_size
+from app.documents.files.domain import choose_annex_title, format_size
 from app.documents.word import parse_prose
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
@@ -103,6 +103,15 @@ class ItemRow(NamedTuple):
     settled: str = ""  # of an item in a summons: the decision or withdrawal that has taken it off the agenda since
     is_withdrawn: bool = False
     is_taken_off: bool = False  # an application that is neither withdrawn nor settled
+
+    @property
+    def newer_annexes(self) -> dict[int, AnnexRow]:
+        """Map an annex's number to a later one with the same filename and no title of its own: a likely new version."""
+        return {
+            annex.number: later
+            for annex, later in combinations(self.annexes, 2)
+            if later.filename == annex.filename and later.title in {annex.title, choose_annex_title("", later.filename)}
+        }
 
     @property
     def is_close(self) -> bool:

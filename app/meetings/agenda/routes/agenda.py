@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from datetime import date
+from functools import partial
 from typing import Any
 
 from flask import flash, jsonify, render_template, request, url_for
@@ -358,7 +359,7 @@ def edit_annex(day: date, number: int) -> ViewResponse:
 @routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def remove_annex(day: date, number: int) -> ViewResponse:
-    """Confirm, then remove an annex."""
+    """Confirm, then remove an annex. With ``ny``, the id of a newer annex, its file is replaced by that one's."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     annex_row = _get_annex_or_404(meeting, number)
     form = VersionForm(version=annex_row.id)
@@ -366,17 +367,25 @@ def remove_annex(day: date, number: int) -> ViewResponse:
         return web.redirect_to("meetings.agenda", day=day)
     stored_annex = item_queries.get_annex(db.session(), meeting_id=meeting.id, number=number)
     exposures = withdrawing.list_removal_exposures(db.session(), meeting, stored_annex)
+    items = item_queries.load_agenda(db.session(), meeting.id)
+    newer = next((item.newer_annexes.get(number) for item in items if item.id == annex_row.item_id), None)
+    if "ny" not in request.args:
+        newer = None
+    elif newer is None or newer.id != request.args.get("ny", type=int):  # from a page that is out of date
+        return web.redirect_to("meetings.agenda", day=day)
     if request.method == "POST":
+        service = partial(annexes.replace_annex, by_number=newer.number) if newer else annexes.remove_annex
+        outcome = "utbytt" if newer else "borttagen"
         with db.transaction() as session:
-            annexes.remove_annex(session, actor=require_actor(), meeting=meeting, number=number)
-            outcome = "borttagen och återkallad" if _withdraw_ticked(session, exposures) else "borttagen"
+            service(session, actor=require_actor(), meeting=meeting, number=number)
+            if _withdraw_ticked(session, exposures):
+                outcome += ", och den förra filen är återkallad" if newer else " och återkallad"
         flash(f"Bilagan ”{annex_row.title}” är {outcome}.", "success")
         return sheet.redirect_to_item(day, annex_row.item_id)
     back_url = parts.item_url(day, annex_row.item_id)
-    items = item_queries.load_agenda(db.session(), meeting.id)
     quotes = [quote for item in items for quote in item.citing_text.quote_references(annex_row.id)]
     context = {"meeting": meeting, "annex": annex_row, "quotes": quotes, "exposures": exposures, "back": back_url}
-    return form.render("meetings/agenda/remove_annex.html", **context)
+    return form.render("meetings/agenda/remove_annex.html", newer=newer, **context)
 
 
 @routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)

@@ -81,6 +81,7 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
         has_annex=bool(item.annexes),
         has_references=bool(item.references),
         remarks=item.remarks,
+        namesakes=[(number, later.number) for number, later in item.newer_annexes.items()],
     )
 
 

@@ -8,9 +8,11 @@ from app.documents.files import services as files
 from app.documents.files.domain import choose_annex_title, strip_annex_number
 from app.documents.files.queries import get_file_version
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
+from app.meetings.agenda.domain import OPENED, MeetingState
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import changing_annexes, ensure_agenda_open, next_annex_number
@@ -173,9 +175,10 @@ def edit_annex(
 ) -> None:
     """Set an annex's title and the secrecy provision that may apply to it.
 
-    An empty title changes nothing; an empty provision takes the mark away.
+    An empty title changes nothing; an empty provision takes the mark away. Both can be corrected until the lock.
     """
-    ensure_agenda_open(session, actor, meeting)
+    if meeting.state not in {MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING}:
+        _require_annexes_open(session, actor, meeting)
     annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
     if strip_annex_number(title) not in {"", annex.title}:
         annex.title = strip_annex_number(title)
@@ -186,9 +189,28 @@ def edit_annex(
         _audit_annex(session, actor, meeting, annex, "annex_marked", verb)
 
 
+def _require_annexes_open(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    if meeting.state in OPENED:
+        raise DomainError("meeting.annexes_closed")
+    ensure_agenda_open(session, actor, meeting)
+
+
+def replace_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int, by_number: int) -> None:
+    """Give an annex the file of a later one, which is removed. It keeps its number, its title and the references."""
+    _require_annexes_open(session, actor, meeting)
+    annex, later = (agenda.get_annex(session, meeting_id=meeting.id, number=each) for each in (number, by_number))
+    annex_leaving(session, annex)
+    former_file_id = annex.file_version_id
+    renew_annex(session, actor=actor, meeting=meeting, annex=annex, file_version_id=later.file_version_id)
+    annex.secrecy = annex.secrecy or later.secrecy
+    session.flush()
+    remove_annex(session, actor=actor, meeting=meeting, number=by_number)
+    files.files_detached(session, actor, [former_file_id])
+
+
 def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int) -> None:
     """Remove an annex from the meeting; its file is kept only if it has been sent."""
-    ensure_agenda_open(session, actor, meeting)
+    _require_annexes_open(session, actor, meeting)
     annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
     annex_leaving(session, annex)
     keep_annex_mark(session, annex)

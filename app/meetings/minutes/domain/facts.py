@@ -208,6 +208,11 @@ class AnnexFacts:
     filename: str = ""
     ruling_digest: str | None = None  # of the ruling that it shows, if not the proposed one
     paragraph_id: int | None = None  # if it was uploaded in the minutes
+    is_withdrawn: bool = False
+
+    @property
+    def printed_title(self) -> str:
+        return f"{self.title} (återkallad)" if self.is_withdrawn else self.title
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,6 +22,7 @@ from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import ItemKind, MeetingEvent
 from app.meetings.agenda.domain.agenda import compute_item_labels
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
+from app.meetings.agenda.queries.withdrawn import is_withdrawn
 from app.meetings.minutes import models
 from app.meetings.minutes.domain import facts
 from app.meetings.minutes.domain.drafts import Draft
@@ -499,7 +500,7 @@ def _load_clause_texts(session: Session, meeting_id: int) -> list[dict[int | Non
 @prepared
 def _select_annexes(*, meeting_id: int) -> Statement:
     return (
-        select(Annex, FileVersion.filename)
+        select(Annex, FileVersion.filename, is_withdrawn(Annex.meeting_id, Annex.file_version_id))
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
         .where(Annex.meeting_id == meeting_id)
         .order_by(Annex.number)
@@ -514,8 +515,11 @@ def _load_annexes(session: Session, meeting_id: int) -> dict[tuple[str, int | No
     """Group the annexes by their agenda item, or by their § if that has none."""
     rows = execute(session, _select_annexes(meeting_id=meeting_id))
     return _group_pairs(
-        (_build_annex_key(row.agenda_item_id, row.paragraph_id), db.from_row(facts.AnnexFacts, row, filename=filename))
-        for row, filename in rows
+        (
+            _build_annex_key(row.agenda_item_id, row.paragraph_id),
+            db.from_row(facts.AnnexFacts, row, filename=filename, is_withdrawn=withdrawn),
+        )
+        for row, filename, withdrawn in rows
     )
 
 

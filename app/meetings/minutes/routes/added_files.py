@@ -2,8 +2,13 @@
 
 from datetime import date
 
-from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import GET_POST, ViewResponse
+from flask import flash, request
+
+from app.kernel.database import db
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.services.withdrawing import set_withdrawn
 from app.meetings.minutes import routes
 from app.meetings.minutes.forms.added_files import AddedFileForm
 from app.meetings.minutes.policies import WRITE_MINUTES
@@ -20,13 +25,20 @@ def add_file(day: date, place: int) -> ViewResponse:
     """Add a file to a § as an annex of the minutes."""
     here = load_paragraph_context(day, place)
     form = AddedFileForm(paragraph=here.paragraph.id)
-    if form.validate_on_submit() and form.run_service(
-        added_files.add_file,
-        actor=require_actor(),
-        meeting=here.meeting,
-        paragraph_id=here.paragraph.id,
-        **form.service_kwargs,
+    if form.validate_on_submit() and (
+        added := form.run_for_result(
+            added_files.add_file,
+            actor=require_actor(),
+            meeting=here.meeting,
+            paragraph_id=here.paragraph.id,
+            **form.service_kwargs,
+        )
     ):
+        for annex in here.paragraph.annexes:
+            if annex.filename == added.file_version.filename and annex.id != added.id and not annex.is_withdrawn:
+                advice = "Återkalla eller ta bort den här nedan, om den nya filen ersätter den."
+                flash(f"Filen är tillagd. Bilaga {annex.number} har samma filnamn. {advice}", "warning")
+                return redirect_to("minutes.add_file", day=day, place=here.paragraph.place, **routes.get_origin_args())
         return routes.redirect_to_paragraph("Filen är tillagd som bilaga.", day, here.paragraph.place)
     return render_in_paragraph(
         "meetings/minutes/add_file.html",
@@ -41,7 +53,12 @@ def add_file(day: date, place: int) -> ViewResponse:
 @routes.pages.post(f"{_FILES}/<int:annex_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_file(day: date, place: int, annex_id: int) -> ViewResponse:
-    """Remove a file that was added to a §."""
+    """Remove a file that was added to a §, or withdraw one that came with the summons (``do=withdraw``)."""
     here = load_paragraph_context(day, place)
+    if request.form.get("do") == "withdraw":
+        authorize(PLAN_MEETINGS, here.meeting)
+        annex = db.or_404(next((annex for annex in here.paragraph.annexes if annex.id == annex_id), None))
+        routes.run_in_transaction(set_withdrawn, here.meeting, file_id=annex.file_version_id, withdrawn=True)
+        return routes.redirect_to_paragraph("Bilagan är återkallad.", day, here.paragraph.place)
     routes.run_in_transaction(added_files.remove_file, here.meeting, paragraph_id=here.paragraph.id, annex_id=annex_id)
     return routes.redirect_to_paragraph("Bilagan är borttagen.", day, here.paragraph.place)

@@ -94,6 +94,8 @@ def _build_context_with_differences(
         for name in ("forslag", "beslut"):  # the office's lead-ins, or the default ones, may have changed since
             if signed[name] == current[name]:
                 signed_fields[f"{name}_inledning"] = signed[f"{name}_inledning"]
+        if [annex["nr"] for annex in signed["bilagor"]] == [annex["nr"] for annex in current["bilagor"]]:
+            signed_fields["bilagor"] = signed["bilagor"]  # one may have been withdrawn or retitled since
         current |= signed_fields
         if list_changes_since_frozen(version.data, context, paragraph.place):
             facts_with_old_names = with_attendee_names(facts, map_former_names(session, version.frozen_at))

@@ -188,3 +188,19 @@ def test_a_received_file_with_macros_is_kept_but_not_handed_on(db_session, direc
         with pytest.raises(DomainError) as refusal:
             way()
         assert refusal.value.code == "documents.macros_handed_on"
+
+
+def test_a_file_with_the_same_name_replaces_an_annex_only_when_asked(add, as_user, world, db_session):
+    old, _, new = add("Prognos.pdf", make.PDF), add("Karta.pdf", make.PDF + b" "), add("Prognos.pdf", make.PDF + b"\n")
+    office, url = as_user(world.director), f"{DAY}/bilaga/1/ta-bort?ny={new.id}"
+    assert url in office.get(f"{DAY}/dagordning").text
+    assert "Bilaga 1 och 3" in office.get(f"{DAY}/kallelse").words
+    data = office.get(url).form()
+
+    office.post(f"{DAY}/bilaga/1/ta-bort?ny={old.id}", data=data)
+    assert office.get(f"{DAY}/bilaga/1").data == make.PDF
+    for _ in range(2):
+        office.post(url, data=data)
+
+    assert [office.get(f"{DAY}/bilaga/{number}").data for number in (1, 2)] == [make.PDF + b"\n", make.PDF + b" "]
+    assert office.get(f"{DAY}/bilaga/3").status_code == 404

@@ -133,11 +133,10 @@ def test_annexes_cannot_change_after_the_meeting_has_begun(db_session, world, di
     make.send_summons(db_session, world, meeting)
     services.transition_meeting(db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade")
 
-    for act in (
-        lambda: attach(items[0]),
-        lambda: annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1),
-        lambda: annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title="X"),
+    for act, code in (
+        (lambda: attach(items[0]), "meeting.agenda_closed"),
+        (lambda: annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1), "meeting.annexes_closed"),
     ):
         with pytest.raises(DomainError) as refusal:
             act()
-        assert refusal.value.code == "meeting.agenda_closed"
+        assert refusal.value.code == code
