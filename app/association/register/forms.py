@@ -111,6 +111,11 @@ class RecordFactsForm(Form):
 class CorrectRecordForm(RecordFactsForm, ConfirmForm):
     """A record's current facts; rejected if somebody else has changed them meanwhile."""
 
+    approves_title = BooleanField(
+        "Den rättade beskrivningen får visas för alla",
+        description="Annars anges bara handlingens nummer i det publika diariet, i kallelser och i protokoll.",
+    )
+
     @classmethod
     def for_record(cls, record: Record) -> Self:
         facts = (record.direction, record.dated, record.counterpart, record.content)

@@ -6,7 +6,7 @@ from app.association.organisation.services.duties import duties
 from app.association.organisation.services.numbering import number_series
 from app.association.register import domain, exchange, routes
 from app.association.register.routes import moving
-from app.association.register.services import cases, handover
+from app.association.register.services import cases, followers, handover
 from app.kernel.core import errors
 
 
@@ -15,4 +15,5 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(exchange.SENTENCES)
     number_series.subscribe(cases.list_case_series)
+    followers.record_corrected.subscribe(cases.follow_first_record)
     app.register_blueprint(routes.pages)

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register.services import hooks as register_hooks
-from app.association.register.services.followers import record_redated
+from app.association.register.services.followers import record_corrected
 from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.services import follow_ups
@@ -24,7 +24,7 @@ from app.funding.applying.routes import (
     submissions,
 )
 from app.funding.applying.services import attachments, board_day, completions_by_mail, declines, detaching, handover
-from app.funding.applying.services.corrections import on_record_redated
+from app.funding.applying.services.corrections import on_record_corrected
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
@@ -48,7 +48,7 @@ def init_app(app: Flask) -> None:
     others_notified.subscribe(board_day.on_change_notice)
     withdrawn_cases.provide(queries.map_withdrawn_cases)
     resumption_changed.subscribe(board_day.on_resumption)
-    record_redated.subscribe(on_record_redated)
+    record_corrected.subscribe(on_record_corrected)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

@@ -5,6 +5,7 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.numbering import number_series, numbers_given
 from app.association.organisation.services.seats import seat_used, seats_changed
+from app.association.register.services.followers import record_changed
 from app.association.register.services.hooks import case_panels, decisions_read
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors
@@ -38,6 +39,7 @@ from app.meetings.minutes.services import (
     freezing,
     handover,
     leaving_out,
+    reported,
     returning,
     roster,
     writing,
@@ -69,5 +71,6 @@ def init_app(app: Flask) -> None:
     number_series.subscribe(freezing.list_paragraph_series)
     seat_used.subscribe(writing_queries.was_on_roster_during_seat)
     seats_changed.subscribe(roster.follow_seats)
+    record_changed.subscribe(reported.on_record_changed)  # after the agenda, which follows a move
     tasks.subscribe(panel.list_minutes_tasks)
     audit_chain.verifications.subscribe(attestation.verify_minutes)

@@ -18,6 +18,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.cleaning import fold_for_search
+from app.kernel.text.sensitive import list_numbers_and_masks
 from app.kernel.text.table_writer import to_csv
 
 
@@ -250,6 +251,11 @@ class RecordFacts:
     dated: date
     counterpart: str
     content: str
+
+
+def propose_heading(facts: RecordFacts) -> str:
+    """Propose a new case's heading: the subject, unless it has a personnummer and so may name a private person."""
+    return f"E-post {facts.dated.isoformat()}" if list_numbers_and_masks(facts.content) else facts.content
 
 
 @dataclass(frozen=True, slots=True)

@@ -266,7 +266,12 @@ def correct_record(case_id: int, serial: int) -> ViewResponse:
         raise NotFound
     form = CorrectRecordForm.for_record(record)
     if form.validate_on_submit() and form.run_service(
-        register_records.correct_record, actor=require_actor(), case_id=case_id, serial=serial, facts=form.to_facts()
+        register_records.correct_record,
+        actor=require_actor(),
+        case_id=case_id,
+        serial=serial,
+        facts=form.to_facts(),
+        approves_title=form.approves_title.data,
     ):
         message = f"Handling {record.number} är sparad."
         return flash_and_redirect(message, "registry.case", case_id=case_id)

@@ -12,13 +12,13 @@ from app.association.accounts import queries as accounts
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register import domain, queries
-from app.association.register.models import Case
+from app.association.register.models import Case, Record
 from app.association.register.services.followers import records_ended
 from app.association.register.services.records import add_record, build_record_counter_name
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters, editing
+from app.kernel.database import audit_log, counters, db, editing, secrecy
 
 _record_audit = audit_log.Recorder("registry")
 _transition = audit_log.Transitioner(domain.CASE_MACHINE)
@@ -188,6 +188,27 @@ def edit_case(
     _record_audit(session, actor, case, "edit_case", sentence, changes=changed, replaced=replaced)
     session.expire(case, ["responsible"])
     return case
+
+
+def follow_first_record(session: Session, actor: Actor | None, record: Record, former: domain.RecordFacts) -> None:
+    """Let a case's heading and counterpart follow its corrected first record, each unless somebody has changed it."""
+    case = record.case
+    if record.serial != 1 or (secrecy.list_grounds(session, record) and not secrecy.list_grounds(session, case)):
+        return  # a secret record's words must not reach an open case
+    heading, counterpart = case.heading, case.counterpart
+    if heading in {former.content, domain.propose_heading(former)}:
+        heading = domain.propose_heading(db.from_row(domain.RecordFacts, record))
+    if counterpart == former.counterpart:
+        counterpart = record.counterpart
+    edit_case(
+        session,
+        actor=actor,
+        case_id=case.id,
+        version=case.version_id,
+        heading=heading,
+        counterpart=counterpart,
+        responsible_id=case.responsible_id,
+    )
 
 
 def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
+from app.association.register.domain import RecordFacts
 from app.association.register.models import Record
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook, QuestionHook
@@ -23,8 +24,8 @@ class FormerRecord(NamedTuple):  # a record's values before the change
 record_changed: Hook[[Session, Actor | None, Record, FormerRecord], None] = Hook()
 """Called with a record that has been moved or reworded, and with what it was."""
 
-record_redated: Hook[[Session, Actor | None, Record], None] = Hook()
-"""Called with a record whose date has been corrected. A subscriber refuses with a DomainError."""
+record_corrected: Hook[[Session, Actor | None, Record, RecordFacts], None] = Hook()
+"""Called with a record whose facts have been corrected, and with the former ones. It may raise DomainError."""
 
 records_ended: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 """Called with the ids of records that have been voided or erased."""

@@ -14,13 +14,13 @@ from sqlalchemy.orm import Session
 
 from app.association.register import domain, queries
 from app.association.register.models import Case, Record, RecordFile
-from app.association.register.services.followers import FormerRecord, record_changed, record_redated
+from app.association.register.services.followers import FormerRecord, record_changed, record_corrected
 from app.documents.files import services as files
 from app.documents.word.marks import Mark
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters
+from app.kernel.database import audit_log, counters, db
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -140,9 +140,15 @@ def add_file(record: Record, file: FileVersion) -> None:
 
 
 def correct_record(
-    session: Session, *, actor: Actor | None, case_id: int, serial: int, facts: domain.RecordFacts
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    serial: int,
+    facts: domain.RecordFacts,
+    approves_title: bool = False,
 ) -> None:
-    """Change a record's facts. New content retitles its files, and is not public until it has been reviewed again.
+    """Change a record's facts. New content retitles its files, and stays public only with ``approves_title``.
 
     The audit log names the changed fields, but keeps earlier values only of the direction and the date.
 
@@ -154,7 +160,7 @@ def correct_record(
     if record.erased_at is not None:
         raise DomainError("registry.record_erased")
     domain.check_record(facts, today=clock.today())
-    values = asdict(facts)
+    former, values = db.from_row(domain.RecordFacts, record), asdict(facts)
     before = {name: str(getattr(record, name)) for name in values}
     changes = domain.diff_fields(before, {name: str(value) for name, value in values.items()})
     if not changes:
@@ -162,15 +168,14 @@ def correct_record(
     for name, value in values.items():
         setattr(record, name, value)
     if "content" in changes:
-        record.is_public = False
+        record.is_public = record.is_public and approves_title
         retitle_files(record, before["content"], facts.content)
         record_changed(session, actor, record, FormerRecord(record.id, record.number, before["content"]))
-    if "dated" in changes:
-        record_redated(session, actor, record)
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"
     _record_audit(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
+    record_corrected(session, actor, record, former)
 
 
 def set_record_public(session: Session, actor: Actor | None, record: Record, *, is_public: bool) -> None:

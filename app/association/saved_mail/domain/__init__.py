@@ -2,9 +2,6 @@
 
 from dataclasses import dataclass
 
-from app.association.register.domain import RecordFacts
-from app.kernel.text.sensitive import list_numbers_and_masks
-
 SENTENCES = {
     "saved_mail.one_file": "Välj ett e-postmeddelande (.eml eller .msg), ett i taget.",
     "saved_mail.unreadable": "{reason} Du kan ändå diarieföra filen: öppna ärendet och välj Registrera en handling.",
@@ -14,11 +11,6 @@ SENTENCES = {
     "saved_mail.no_deed": "Svaret kan inte längre registreras som du valde. Kontrollera alternativen och försök igen.",
     "saved_mail.marked": "Handlingen har sekretessmarkering. Filen kan därför inte läggas i ansökan, som sökanden ser.",
 }
-
-
-def propose_heading(facts: RecordFacts) -> str:
-    """Propose a new case's heading: the subject, unless it has a personnummer and so may name a private person."""
-    return f"E-post {facts.dated.isoformat()}" if list_numbers_and_masks(facts.content) else facts.content
 
 
 @dataclass(frozen=True, slots=True)

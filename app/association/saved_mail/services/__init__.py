@@ -13,7 +13,7 @@ from app.association.bounces import services as bounces
 from app.association.organisation import queries as organisation
 from app.association.personal_links.services import replace_returned_links
 from app.association.register import queries as register_queries
-from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record
+from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record, propose_heading
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
@@ -123,7 +123,7 @@ def register_facts(
     if case_id is None:
         counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
         responsible_id = actor.person_id if actor else None
-        heading = domain.propose_heading(facts)
+        heading = propose_heading(facts)
         case = register_cases.open_case(
             session, actor=actor, heading=heading, counterpart=counterpart, responsible_id=responsible_id
         )

@@ -75,8 +75,8 @@ def correct_arrival_day(session: Session, actor: Actor | None, application: Appl
             records.correct_record(session, actor=actor, case_id=case.id, serial=1, facts=facts)
 
 
-def on_record_redated(session: Session, actor: Actor | None, record: Record) -> None:
+def on_record_corrected(session: Session, actor: Actor | None, record: Record, former: RecordFacts) -> None:
     """Treat a new date on a case's first record as a correction of its application's day of arrival."""
     application = queries.find_application_for_case(session, record.case_id)
-    if application and record.serial == 1:
+    if application and record.serial == 1 and record.dated != former.dated:
         correct_arrival_day(session, actor, application, record.dated, "dated")

@@ -12,6 +12,7 @@ from app.kernel.text.swedish import format_day
 
 HEADING = "Meddelanden"
 OTHER_HEADING = "Anmälda handlingar"  # used when the office has written its own item with HEADING
+UNQUOTED = "läses hos kansliet"  # in place of a title that may not be shown
 CLAUSES = ("lägga meddelandena till handlingarna",)
 
 SENTENCES = {
@@ -40,8 +41,8 @@ def is_citation(title: str) -> bool:
 
 def format_bullet(number: str, content: str, *, is_secret: bool, is_approved: bool) -> str:
     if is_secret:
-        return f"{name_record(number)}: har sekretessmarkering och läses hos kansliet"
-    return f"{name_record(number)}: {content if is_approved else 'läses hos kansliet'}"
+        return f"{name_record(number)}: har sekretessmarkering och {UNQUOTED}"
+    return f"{name_record(number)}: {content if is_approved else UNQUOTED}"
 
 
 def is_bullet_of(text: object, name: str) -> bool:

@@ -128,11 +128,7 @@ def reword_record(
 ) -> None:
     """Update the item with a record's new number and title. Titles that the office has typed keep their words."""
     record = db.require(matter.record)
-    for position, annex in enumerate(list_own_annexes(session, item, matter), start=1):
-        if annex.title.startswith(f"{former.content} (") or reported.is_citation(annex.title):
-            annex.title = _choose_title(session, record, annex.file_version, position)  # Klubba wrote the old one
-        else:
-            annex.title = annex.title.replace(f"({former.number})", f"({record.number})")
+    retitle_annexes(session, item, matter, former)
     # The old bullet is found by ``matter.heading``, so remove it before that changes.
     had_bullet = _strike_bullet(session, actor, item, matter)
     matter.heading = reported.name_record(record.number)
@@ -140,12 +136,30 @@ def reword_record(
         _add_bullet(session, actor, item, matter)
 
 
-def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
+def retitle_annexes(session: Session, item: AgendaItem, matter: WaitingMatter, former: FormerRecord) -> None:
     record = db.require(matter.record)
-    is_secret = bool(secrecy.list_grounds(session, record))
-    bullet = reported.format_bullet(record.number, record.content, is_secret=is_secret, is_approved=record.is_public)
+    for position, annex in enumerate(list_own_annexes(session, item, matter), start=1):
+        if annex.title.startswith(f"{former.content} (") or reported.is_citation(annex.title):
+            annex.title = _choose_title(session, record, annex.file_version, position)  # Klubba wrote the old one
+        else:
+            annex.title = annex.title.replace(f"({former.number})", f"({record.number})")
+
+
+def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
+    bullet = format_bullet(session, db.require(matter.record))
     _write_background(session, actor, item, item.background.append({"punkt": bullet}))
-    if record.is_public and not is_secret:  # the bullet quotes the title, so link the item to any later secrecy mark
+    link_quotation(session, item, matter)
+
+
+def format_bullet(session: Session, record: Record) -> str:
+    is_secret = bool(secrecy.list_grounds(session, record))
+    return reported.format_bullet(record.number, record.content, is_secret=is_secret, is_approved=record.is_public)
+
+
+def link_quotation(session: Session, item: AgendaItem, matter: WaitingMatter) -> None:
+    """If the record's bullet quotes its title, link the item to any later secrecy mark."""
+    record = db.require(matter.record)
+    if record.is_public and not secrecy.list_grounds(session, record):
         session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
 
 

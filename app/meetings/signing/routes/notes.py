@@ -22,7 +22,7 @@ from app.kernel.text.notes import Answer, Note, NoteKind
 from app.meetings.minutes.domain.terms import label_to_anchor
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.treatments import list_confirmations
-from app.meetings.minutes.services import freezing, roster
+from app.meetings.minutes.services import freezing, reported, roster
 from app.meetings.review import domain as review
 from app.meetings.review import queries as review_queries
 from app.meetings.review.routes import find_version_read_before
@@ -33,16 +33,22 @@ if TYPE_CHECKING:
 
 
 def compare_with_sources(session: Session, version: MinutesVersion) -> tuple[list[str], list[review.Difference]]:
-    """Return what has been corrected elsewhere since a version was locked: sentences on seats, and parts of the text."""
+    """Return what has been corrected elsewhere since a version was locked: as sentences, and parts of the text."""
     facts = load_minutes(session, version.meeting_id)
     locked = review.map_parts_by_place(version.data)
-    current = review.map_parts_by_place(freezing.build_context_for_comparing(session, facts, version))
+    context = freezing.build_context_for_comparing(session, facts, version)
+    current = review.map_parts_by_place(context)
     differences = [
         replace(difference, label=f"{label}: {difference.label}")
         for place, label in review.map_labels_by_place(version.data).items()
         for difference in review.diff_part(place, locked[place], current[place])
     ]
-    return [change.sentence for change in roster.list_seat_changes(session, facts)], differences
+    sentences = [change.sentence for change in roster.list_seat_changes(session, facts)]
+    sentences += [problem.sentence for problem in reported.warn_of_bullets(session, facts)]
+    for old, new in zip(version.data["deltagande"]["personer"], context["deltagande"]["personer"], strict=False):
+        if old["namn"] == new["namn"] and old["organisation"] != new["organisation"]:  # the parts leave it out
+            sentences.append(f"{old['organisation']} heter nu {new['organisation']}.")
+    return list(dict.fromkeys(sentences)), differences
 
 
 def list_signer_notes(
