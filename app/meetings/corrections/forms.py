@@ -1,15 +1,18 @@
 """Forms that write a rättelse, and sign it."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from wtforms import BooleanField, HiddenField, SelectField
+from wtforms import BooleanField, Field, HiddenField, SelectField
 
 from app.kernel.core.errors import DomainError
 from app.kernel.http.forms import Form, LongTextField, ReauthForm, TextField, TimeField
 from app.meetings.corrections.domain import MAX_TEXT_LENGTH, CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange, PersonChange
 from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.domain.terms import BOARD, CAPACITY_WORDS
 from app.meetings.minutes.forms.rulings import RulingFields
 
 PAGE_PREFIX = "page_"
@@ -19,7 +22,7 @@ _PRESENT, _ABSENT = "present", "absent"
 class FirstPageFields:
     """The fields for a rättelse of the first page, filled with what it says now."""
 
-    def __init__(self, facts: MinutesFacts) -> None:
+    def __init__(self, facts: MinutesFacts, members: Sequence[str]) -> None:
         self.facts = facts
         self.data: dict[str, Any] = {
             "page_place": facts.place,
@@ -42,9 +45,8 @@ class FirstPageFields:
             choices = {"": "Som i protokollet", _ABSENT: "Frånvarande", _PRESENT: "Närvarande"}
             if person.substitute:
                 choices |= {_PRESENT: "Närvarande utan att tjänstgöra", **seats}
-            self.data[f"page_{index}_name"] = person.name
+            self._add_details(f"page_{index}", person, members)
             self.fields |= {
-                f"page_{index}_name": TextField("Namn", "Ange namnet."),
                 f"page_{index}_presence": SelectField("Närvaro", choices=choices, default=""),
                 f"page_{index}_first": SelectField("Felet gäller från och med", choices=places, coerce=int, default=1),
                 f"page_{index}_last": SelectField(
@@ -52,10 +54,26 @@ class FirstPageFields:
                 ),
             }
 
+    def _add_details(self, prefix: str, person: Attendee, members: Sequence[str]) -> None:
+        """Add a person's name, role and organisation. A seat's role and member are chosen, and the others typed."""
+        role: Field = TextField("Titel", limit=100)
+        organisation: Field = TextField("Organisation", limit=200)
+        if person.capacity in BOARD:
+            role = SelectField("Roll", choices={str(key): word for key, word in CAPACITY_WORDS.items() if key in BOARD})
+        if person.member_organisation:
+            organisation = SelectField("Medlem", choices={name: name for name in (*members, person.where)})
+        details = {
+            "name": (TextField("Namn", "Ange namnet."), person.name),
+            "role": (role, str(person.capacity) if person.capacity in BOARD else person.role),
+            "organisation": (organisation, person.where),
+        }
+        for name, (field, value) in details.items():
+            self.fields[f"{prefix}_{name}"], self.data[f"{prefix}_{name}"] = field, value
+
     def read(self, form: Form) -> FirstPageChange:
         people = [self._read_person(form, index) for index in range(len(self.facts.attendees))]
         return FirstPageChange(
-            people=tuple(person for person in people if person.name or person.is_present is not None),
+            people=tuple(person for person in people if person != PersonChange(person.index, last=person.last)),
             guest_name=self._read_changed(form, "page_guest_name"),
             guest_title=self._read_changed(form, "page_guest_title"),
             place=self._read_changed(form, "page_place"),
@@ -73,8 +91,15 @@ class FirstPageFields:
         has_range_only = not presence and (first, last) != (1, self.facts.table.places)
         if has_range_only or any(field.errors for field in fields):
             raise DomainError("correction.no_presence", field=f"page_{index}_presence")
+        role, is_in_board = (
+            self._read_changed(form, f"page_{index}_role"),
+            self.facts.attendees[index].capacity in BOARD,
+        )
         return PersonChange(
             index,
+            capacity=role if is_in_board else "",
+            title="" if is_in_board else role,
+            organisation=self._read_changed(form, f"page_{index}_organisation"),
             name=self._read_changed(form, f"page_{index}_name"),
             is_present=presence != _ABSENT if presence else None,
             first=first,

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
+from app.association.organisation.queries import list_members
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
@@ -289,7 +290,8 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwargs: Any) -> F:
     """Return a form, with the fields of the first page, or of the §'s ruling if that is in effect."""
     if number == FIRST_PAGE:
-        page = FirstPageFields(services.load_first_page(db.session(), meeting.id))
+        members = [member.name for member in list_members(db.session(), meeting.held_on)]
+        page = FirstPageFields(services.load_first_page(db.session(), meeting.id), members)
         return form_class.with_fields(page.fields, data=page.data, **form_kwargs)
     paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
     matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
@@ -310,7 +312,7 @@ def _get_correctable_meeting(day: date, number: int) -> Meeting:
 def _render_form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
     if form.first_page:
         form.reason.description = "Till exempel: Närvarolistan från sammanträdet visar något annat."
-        lines = first_page.list_lines(form.first_page.facts)
+        lines = first_page.list_lines(form.first_page.facts, {person.id for person in form.first_page.facts.attendees})
         return form.render("meetings/corrections/first_page.html", meeting=meeting, number=number, lines=lines)
     paragraph, version, row = services.get_attested_paragraph(db.session(), meeting, number)
     form.was.flags.optional = form.should_be.flags.optional = False  # unless the ruling is corrected

@@ -76,6 +76,9 @@ SENTENCES = {
         "{name} kan inte tjänstgöra för {regular}, eftersom någon annan står som beslutande på den platsen. "
         "Rätta också den personens närvaro."
     ),
+    "correction.too_many_seats": (
+        "Rättelsen ger fler ledamöter än det fanns platser. Rätta också rollen för den som felaktigt står som ledamot."
+    ),
     "correction.not_waiting": "Rättelsen väntar inte på underskrifter längre.",
     "correction.overtaken": "Beslutet har ändrats sedan rättelsen skrevs. Avbryt den, och skriv en ny om det behövs.",
     "correction.not_yours": "Rättelsen väntar inte på din underskrift.",
