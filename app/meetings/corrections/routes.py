@@ -29,7 +29,6 @@ from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import (
-    CORRECTOR_WORDS,
     FIRST_PAGE,
     FIRST_PAGE_LABEL,
     describe_awaited,
@@ -268,7 +267,7 @@ def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -
         d=services.build_unsigned_context(session, meeting, number, wording),
         difference=diff_words(proposal.was, proposal.should_be),
         quorum_warning=services.warn_of_quorum(session, meeting, wording),
-        role_words=CORRECTOR_WORDS,
+        titles=[services.describe_signer(session, version, signature) for signature in proposal.signatures],
         awaited=describe_awaited(services.list_awaited_roles(proposal)),
         may_sign=services.find_awaited_role(session, actor, meeting, proposal) is not None,
         may_call_off=services.may_call_off(session, actor, meeting, proposal),

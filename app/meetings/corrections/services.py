@@ -45,6 +45,7 @@ from app.meetings.corrections.domain import (
     CORRECTOR_WORDS,
     FIRST_PAGE,
     FIRST_PAGE_LABEL,
+    STAND_IN_WORDS,
     CorrectionRequest,
     build_ruling_correction,
     describe_correction,
@@ -194,16 +195,14 @@ def _list_recused_ids(session: Session, meeting: Meeting, paragraph: Paragraph) 
 def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[seat_queries.SeatRow, CorrectorRole]:
     """Map those who may sign a rättelse of a §'s decision to their roles.
 
-    They are the body's chair and the chairs and justerare of the minutes, if they still have a
-    seat in the body and were not recused.
+    They are the body's chair and the chairs and justerare of the minutes, if they still have a seat in the body and
+    were not recused. If that leaves no chair, the highest-ranking other ledamot stands in. If it leaves no justerare,
+    any other ledamot may.
     """
     paragraph, version, _ = get_attested_paragraph(session, meeting, number)
-    signer_roles = {signer.person_id: signer.role for signer in version.signers}
-    if any(signer.replaced_name for signer in version.signers):  # one who could not sign then may be back
-        appointed = list_appointed_signers(minutes.load_minutes(session, meeting.id))
-        signer_roles = {signer.person_id: signer.role for signer in appointed} | signer_roles
+    signer_roles = _map_signer_roles(session, version)
     recused_ids = set() if number == FIRST_PAGE else _list_recused_ids(session, meeting, paragraph)
-    correctors = {}
+    correctors, others = {}, []
     for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
         signed_as = signer_roles.get(seat.person_id)
         if seat.person_id in recused_ids:
@@ -212,7 +211,32 @@ def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[seat
             correctors[seat] = CorrectorRole.ATTESTER
         elif signed_as is SignerRole.CHAIR or seat.role is Role.CHAIR:
             correctors[seat] = CorrectorRole.CHAIR
+        elif seat.role is not Role.SUBSTITUTE:
+            others.append(seat)
+    if others and CorrectorRole.CHAIR not in correctors.values():
+        correctors[others.pop(0)] = CorrectorRole.CHAIR
+    if CorrectorRole.ATTESTER not in correctors.values():
+        correctors |= dict.fromkeys(others, CorrectorRole.ATTESTER)
     return correctors
+
+
+def _map_signer_roles(session: Session, version: MinutesVersion) -> dict[int, SignerRole]:
+    roles = {signer.person_id: signer.role for signer in version.signers}
+    if any(signer.replaced_name for signer in version.signers):  # one who could not sign then may be back
+        appointed = list_appointed_signers(minutes.load_minutes(session, version.meeting_id))
+        return {signer.person_id: signer.role for signer in appointed} | roles
+    return roles
+
+
+def describe_signer(session: Session, version: MinutesVersion, signature: CorrectionSignature) -> str:
+    """Return the role that a signature is printed with. A ledamot who stands in is not given the other's title."""
+    role, day = signature.role, clock.local_date(signature.signed_at)
+    seats = seat_queries.list_seats_on(session, body_id=version.meeting.body_id, day=day)
+    is_chair = any(seat.person_id == signature.person_id and seat.role is Role.CHAIR for seat in seats)
+    signed_as = _map_signer_roles(session, version).get(signature.person_id)
+    if role in STAND_IN_WORDS and not is_chair and signed_as not in {SignerRole.CHAIR, SignerRole.ATTESTER}:
+        return STAND_IN_WORDS[role]
+    return _name_roles(version, [(signature.name, role)])[0][1]
 
 
 def _get_own_role(actor: Actor, meeting: Meeting) -> CorrectorRole:
@@ -229,7 +253,9 @@ def prepare_correction(
         raise DomainError("correction.recused")
     request, needs = _validate_correction(session, request, paragraph, row)
     if not needs:
-        return _render(session, meeting, number, request, [(actor.name, _get_own_role(actor, meeting))])
+        return _render(
+            session, meeting, number, request, _name_roles(version, [(actor.name, _get_own_role(actor, meeting))])
+        )
     if not set(needs) <= set(map_correctors(session, meeting, number).values()):
         raise DomainError("correction.nobody_signs")
     context = build_unsigned_context(session, meeting, number, request)
@@ -247,17 +273,11 @@ def build_unsigned_context(
 
 
 def _render(
-    session: Session,
-    meeting: Meeting,
-    number: int,
-    request: CorrectionRequest,
-    signers: Sequence[tuple[str, CorrectorRole]],
+    session: Session, meeting: Meeting, number: int, request: CorrectionRequest, signers: Sequence[tuple[str, str]]
 ) -> PreparedCorrection:
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
     today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
-    context = build_correction_context(
-        version, row, request, number=next_number, made_on=today, signers=_name_roles(version, signers)
-    )
+    context = build_correction_context(version, row, request, number=next_number, made_on=today, signers=signers)
     properties = build_correction_properties(context, today)
     rendered = files.render_document(session, kinds.RATTELSE, context, properties, mark=files.mark_version(context, 1))
     return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
@@ -348,7 +368,9 @@ def _add_signature(
         )
     )
     session.flush()
-    sentence = f"undertecknade en rättelse av {format_target(proposal.target)} som {CORRECTOR_WORDS[role]}"
+    version = get_attested_paragraph(session, meeting, proposal.target)[1]
+    title = describe_signer(session, version, proposal.signatures[-1])
+    sentence = f"undertecknade en rättelse av {format_target(proposal.target)} som {title}"
     _record_audit(session, actor, meeting, "signed", sentence, sha256=proposal.sha256, assurance=assurance)
 
 
@@ -399,10 +421,12 @@ def countersign_correction(
     if list_awaited_roles(proposal):
         return proposal
     by_role = {signature.role: signature for signature in proposal.signatures}
-    signers = [(by_role[needed].name, needed) for needed in prepared.needs if needed in by_role]
+    signers = [
+        (by_role[needed].name, describe_signer(session, prepared.version, by_role[needed])) for needed in prepared.needs
+    ]
     rendered = _render(session, meeting, number, prepared.request, signers)
     authority = SignedCorrection([(signature.person_id, signature.role) for signature in proposal.signatures])
-    made_by = format_signers(_name_roles(rendered.version, signers))
+    made_by = format_signers(signers)
     correction = _make_correction(session, actor, meeting, rendered, made_by, assurance, authority)
     proposal.closed_at, proposal.correction_id = clock.now(), correction.id
     agenda_services.enqueue_matter(

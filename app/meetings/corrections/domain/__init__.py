@@ -28,6 +28,10 @@ CORRECTOR_WORDS = {
     CorrectorRole.CHAIR: "ordförande",
     CorrectorRole.ATTESTER: "justerare",
 }
+STAND_IN_WORDS = {
+    CorrectorRole.CHAIR: "ledamot i ordförandens ställe",
+    CorrectorRole.ATTESTER: "ledamot i justerarens ställe",
+}
 # The parts of a § in the frozen data that say what was put to the meeting, and what it decided.
 _DECIDING_PARTS = ("forslag", "yrkanden", "propositionsordning", "omrostningar", "beslut_inledning", "beslut")
 _AWAITED_WORDS = {CorrectorRole.CHAIR: "ordföranden", CorrectorRole.ATTESTER: "en justerare"}
@@ -83,8 +87,9 @@ SENTENCES = {
     "correction.overtaken": "Beslutet har ändrats sedan rättelsen skrevs. Avbryt den, och skriv en ny om det behövs.",
     "correction.not_yours": "Rättelsen väntar inte på din underskrift.",
     "correction.nobody_signs": (
-        "Rättelsen ska undertecknas av ordföranden och en justerare av paragrafen, men någon av dem har lämnat "
-        "sitt uppdrag eller var jävig. Sätt upp ärendet på dagordningen till ett sammanträde för ett nytt beslut."
+        "Rättelsen ska undertecknas av ordföranden och en justerare, eller av ledamöter i deras ställe. Det finns inte "
+        "två som har uppdrag i dag och inte var jäviga. Registrera ledamöterna under Förbundet, eller ta upp felet "
+        "på nästa sammanträde."
     ),
     "correction.changed": "Rättelsen har fått en annan lydelse sedan du läste den. Läs igenom den "
     "en gång till och underteckna sedan.",
