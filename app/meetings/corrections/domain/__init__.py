@@ -44,6 +44,10 @@ SENTENCES = {
     "ordföranden eller förbundschefen.",
     "correction.no_was": "Skriv av det som är fel, så som det står i paragrafen.",
     "correction.not_said": "Texten finns inte i {label}. Skriv av texten ordagrant ur paragrafen här ovanför.",
+    "correction.of_case": (
+        "En justerad paragraf kan inte flyttas till ett annat ärende. Lägg till en hänvisning mellan ärendena i "
+        "diariet. Ska beslutet gälla det andra ärendet behövs ett nytt beslut."
+    ),
     "correction.no_should_be": "Skriv vad det ska stå i stället.",
     "correction.same": "Den nya lydelsen är samma som den nuvarande. Ange den rätta lydelsen.",
     "correction.too_long": "Det är för långt för ett skrivfel. Skriv högst {most} tecken, bara det "
@@ -119,8 +123,8 @@ def validate_text_correction(correction: CorrectionRequest, row: Mapping[str, An
     ``row`` is the § in the frozen data of the attested version.
 
     Raises:
-        DomainError: ``correction.no_was``, ``correction.too_long`` or ``correction.not_said`` on
-            ``was``; ``correction.no_should_be``, ``correction.same`` or ``correction.too_long`` on
+        DomainError: ``correction.no_was``, ``correction.too_long``, ``correction.not_said`` or ``correction.of_case``
+            on ``was``; ``correction.no_should_be``, ``correction.same`` or ``correction.too_long`` on
             ``should_be``; ``correction.no_reason`` on ``reason``.
     """
     if not correction.was:
@@ -132,6 +136,8 @@ def validate_text_correction(correction: CorrectionRequest, row: Mapping[str, An
             raise DomainError("correction.too_long", field=field, most=MAX_TEXT_LENGTH)
     if not any(correction.was in text for text in list_paragraph_texts(row)):
         raise DomainError("correction.not_said", field="was", label=row["nummer"])
+    if not any(correction.was in text for text in list_paragraph_texts({**row, "dnr": ""})):
+        raise DomainError("correction.of_case", field="was")
     if correction.was == correction.should_be:
         raise DomainError("correction.same", field="should_be")
     if not correction.reason:

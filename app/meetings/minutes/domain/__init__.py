@@ -22,6 +22,10 @@ SENTENCES = {
         "En paragraf är låst för omedelbar justering med den här dagen, så bara sista dagen kan ändras. "
         "Lås upp paragrafen om den inte är justerad. Annars antecknas rätt dag i protokollet."
     ),
+    "redating.attested": (
+        "Protokollet är justerat, och dagen kan inte ändras, inte heller med en rättelse. "
+        "Ta upp felet på nästa sammanträde, så att rätt dag antecknas i det protokollet."
+    ),
     "redating.ahead": "Dagen har inte kommit än. Ångra öppnandet om sammanträdet ska hållas senare.",
     "redating.other_year": (
         "Paragraferna har fått nummer i serien för {year}, så dagen kan bara ändras inom det året. "

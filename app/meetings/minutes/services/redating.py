@@ -18,6 +18,7 @@ from app.meetings.agenda.domain import Hours
 from app.meetings.agenda.services import planning
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import access, roster, taking_back
 from app.meetings.minutes.services import session as sitting
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 
 def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     """Return why the day cannot be corrected: the minutes are not being written, or a § is locked on its own."""
+    if meeting.state in ATTESTED:
+        return DomainError("redating.attested")
     if obstacle := taking_back.find_state_obstacle(meeting):
         return obstacle
     return DomainError("redating.immediate") if queries.list_immediate_versions(session, meeting.id) else None

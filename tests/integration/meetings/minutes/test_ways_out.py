@@ -121,7 +121,7 @@ def test_numbered_paragraphs_stop_taking_back_but_not_a_new_day_in_their_year(he
     act(held_meeting, redating.correct_day, held_on=earlier)
     version = cycle.freeze_and_sign(held_meeting.session, held_meeting.world, held_meeting.meeting)
     assert (version.data["datum"], version.data["paragrafer"][0]["tal"]) == (earlier.isoformat(), 1)
-    assert refusal(held_meeting, redating.correct_day, held_on=cycle.HELD) == "opening.attested"
+    assert refusal(held_meeting, redating.correct_day, held_on=cycle.HELD) == "redating.attested"
 
 
 def test_corrected_day_takes_case_roster_series_and_next_agenda_along(db_session, world, clock) -> None:
@@ -161,7 +161,8 @@ def test_edit_and_cancel_lead_to_the_ways_out(held_meeting, db_session, browser)
 def test_signed_meeting_points_to_a_correction(held_meeting, db_session, browser, address) -> None:
     held_meeting.attested()
     db_session.commit()
-    assert "Ett skrivfel rättas med en rättelse" in browser.get(f"{DAY}/{address}", follow_redirects=True).text
+    advice = "Ta upp felet på nästa sammanträde" if address == "andra" else "Ett skrivfel rättas med en rättelse"
+    assert advice in browser.get(f"{DAY}/{address}", follow_redirects=True).text
 
 
 @pytest.mark.parametrize("step", [None, cycle.open_with_duties, cycle.hold])
