@@ -13,6 +13,7 @@ from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, item_id
 
 WORKSPACE = 13
+OPENED = 14  # reads also the time and place of the minutes
 ATTESTED = 16  # asks also what is left to send and to publish, and whether the notice is shown
 LIST = 7  # one of them for the groups' meetings
 
@@ -124,4 +125,4 @@ def test_the_workspace_keeps_within_its_statements_through_the_meetings_life(
 
     executed = record_statements(office, counting, f"/sammantraden/{cycle.HELD}")
 
-    assert len(executed) <= (ATTESTED if create_meeting is cycle.STAGES[-1] else WORKSPACE), "\n\n".join(executed)
+    assert len(executed) <= (ATTESTED if create_meeting is cycle.STAGES[-1] else OPENED), "\n\n".join(executed)
