@@ -23,7 +23,7 @@ from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.services.waiting import take_up_matter
 from app.meetings.corrections import queries, services
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain import CorrectionRequest, validate_text_correction
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -344,13 +344,13 @@ def countersign_as_attester(session, world, meeting, sha256):
     )
 
 
-def test_rule_unl_no_rattelse_is_begun_of_a_ruling_that_is_not_there_or_without_a_justerare(db_session, world):
+def test_rule_unl_no_rattelse_is_begun_of_a_ruling_that_is_not_there_or_without_two_signers(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
 
     with pytest.raises(DomainError, match=r"decision\.no_matter"):
         prepare_correction(db_session, world, meeting, CorrectionRequest("", "", "Fel belopp.", grant(400)))
 
-    for seat in db_session.scalars(select(Seat).filter_by(person_id=cycle.signers(world)[2].person_id)):
+    for seat in db_session.scalars(select(Seat).where(Seat.body_id == meeting.body_id, Seat.role != "chair")):
         seat.valid_to = cycle.HELD
     with pytest.raises(DomainError, match=r"correction\.nobody_signs"):
         prepare_correction(db_session, world, meeting, OF_DECISION)
@@ -408,3 +408,10 @@ def test_rule_o3_the_agenda_names_a_secret_rattelse_by_its_paragraph_alone(db_se
     assert item.background.blocks == [
         {"punkt": f"Rättelse av § {proposal.paragraph.number} den 2016-11-18, som läses efter inloggning"}
     ]
+
+
+def test_rule_unl_a_rattelse_does_not_move_a_paragraph_to_another_case():
+    row = {"nummer": "§ 5", "rubrik": "Inköp", "dnr": "2016-14"}
+
+    with pytest.raises(DomainError, match=r"correction\.of_case"):
+        validate_text_correction(CorrectionRequest("2016-14", "2016-15", "Fel ärende."), row)

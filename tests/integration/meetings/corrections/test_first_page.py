@@ -1,9 +1,12 @@
 """A rättelse of the first page, and what follows from it (rules UNL, F13)."""
 
 import json
+from datetime import timedelta
 
 import pytest
+from sqlalchemy import select
 
+from app.association.organisation.models import Seat
 from app.decisions.matters.services import audit
 from app.kernel.core.errors import DomainError
 from app.kernel.database.exchange.transfer import ImportRefused
@@ -185,3 +188,61 @@ def test_a_correction_of_the_first_page_needs_a_reason(db_session, world, meetin
 
     with pytest.raises(DomainError, match=r"correction\.no_reason"):
         services.prepare_correction(db_session, actor=cycle.office(world), meeting=meeting, number=0, request=request)
+
+
+def test_a_role_and_a_member_are_corrected(db_session, meeting, people, regulars, correct):
+    index = next(index for index in regulars if people[index].capacity == "vice_chair")
+    person = people[index]
+    member = next(each.where for each in people if each.seated and each.where != person.where)
+
+    correct({f"page_{index}_role": "regular", f"page_{index}_organisation": member})
+
+    (row,) = queries.list_meeting_corrections(db_session, meeting.id)
+    assert row.was == f"Beslutande: {person.name}, vice ordförande, {person.where}"
+    assert row.should_be == f"Beslutande: {person.name}, ledamot, {member}"
+    assert [map_fees(db_session, meeting, column)[person.name] for column in ("Roll", "Medlem")] == ["ledamot", member]
+
+
+def test_a_corrected_role_makes_no_more_seats(world, people, as_user):
+    substitute = next(index for index, person in enumerate(people) if person.substitute)
+
+    refused = review(as_user(world.chair), {f"page_{substitute}_role": "regular"})
+
+    assert (refused.status_code, "fler ledamöter än det fanns platser" in refused.words) == (422, True)
+
+
+def test_the_meeting_is_shown_with_the_corrected_place_and_time(db_session, world, meeting, correct, as_user):
+    correct({"page_place": "Rättsalen", "page_opened_at": "08.10", "page_closed_at": "16.45"})
+
+    office = as_user(world.director)
+    for url in (DAY, "/sammantraden?ar=2016"):
+        assert "08.10–16.45, Rättsalen" in office.get(url).words
+    assert "LOCATION:Rättsalen" in office.get("/kalender/sammantraden.ics").text
+
+
+@pytest.mark.parametrize("has_chair_left", [False, True])
+def test_rule_unl_a_ledamot_signs_for_one_who_has_left(db_session, world, meeting, as_user, has_chair_left):
+    def sign(user, action):
+        client = as_user(user)
+        if action == waiting:
+            token = client.get("/kalender").form()["csrf_token"]
+            (proposal,) = queries.list_open_proposals(db_session)
+            data = {"csrf_token": token, "sha256": proposal.sha256}
+        else:
+            data = review(client, {"page_place": "Rättsalen"}).form(action)
+        credentials = build_signing_credentials(db_session, user, PASSWORD)
+        db_session.commit()
+        return client.post(action, data=data | credentials).status_code
+
+    leavers = [cycle.signers(world)[-1], *([world.chair] if has_chair_left else [])]
+    for seat in db_session.scalars(select(Seat).where(Seat.person_id.in_([user.person_id for user in leavers]))):
+        seat.valid_to = cycle.HELD - timedelta(days=1)
+    first = world.vice_chair if has_chair_left else world.chair
+    stand_in, substitute, waiting = world.board_users[3], world.board_users[8], f"{URL}/vantar"
+    assert sign(world.director, f"{URL}/underteckna") == 303
+
+    assert [sign(user, waiting) for user in (first, first, substitute, stand_in)] == [303, 422, 422, 303]
+
+    (row,) = queries.list_meeting_corrections(db_session, meeting.id)
+    title = "ledamot i ordförandens ställe" if has_chair_left else "ordförande"
+    assert row.made_by == f"{first.person.name}, {title}, och {stand_in.person.name}, ledamot i justerarens ställe"
