@@ -188,11 +188,7 @@ def is_replaceable(session: Session, decision: DelegatedDecision) -> bool:
 def _retire_decision(session: Session, actor: Actor | None, old: DelegatedDecision, new: DelegatedDecision) -> None:
     """Let the case's heading, unless it has been edited, and the notification follow a correction."""
     _record_audit(session, actor, old, "replaced", f"rättade {old.label} genom {new.label}")
-    if (case := old.case).heading == old.heading:
-        kept: dict[str, Any] = {"counterpart": case.counterpart, "responsible_id": case.responsible_id}
-        register_cases.edit_case(
-            session, actor=actor, case_id=case.id, version=case.version_id, heading=new.heading, **kept
-        )
+    register_cases.follow_source(session, actor, old.case, heading=(old.heading, new.heading))
     replace_notification(session, actor, Origin(delegated_decision_id=old.id), Origin(delegated_decision_id=new.id))
 
 

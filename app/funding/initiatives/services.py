@@ -344,16 +344,9 @@ def _require_free_name(session: Session, name: str, among: ColumnElement[bool]) 
 def _rename_own_project(session: Session, actor: Actor, project: Initiative, name: str) -> None:
     """Rename a project and, unless the office has reworded it, its case. Budgets tell rows apart by name."""
     _require_free_name(session, name, Initiative.id != project.id)
-    if (case := project.case) and case.heading == _CASE_HEADING.format(project.name):
-        register_cases.edit_case(
-            session,
-            actor=actor,
-            case_id=case.id,
-            version=case.version_id,
-            heading=_CASE_HEADING.format(name),
-            counterpart=case.counterpart,
-            responsible_id=case.responsible_id,
-        )
+    if project.case:
+        headings = (_CASE_HEADING.format(project.name), _CASE_HEADING.format(name))
+        register_cases.follow_source(session, actor, project.case, heading=headings)
     log_text = f"bytte namn på projektet från {project.name} till {name}"
     project.name, project.former_names = name, list(dict.fromkeys([*project.former_names, project.name]))
     _record_audit(session, actor, project, "renamed", log_text)

@@ -190,25 +190,34 @@ def edit_case(
     return case
 
 
-def follow_first_record(session: Session, actor: Actor | None, record: Record, former: domain.RecordFacts) -> None:
-    """Let a case's heading and counterpart follow its corrected first record, each unless somebody has changed it."""
-    case = record.case
-    if record.serial != 1 or (secrecy.list_grounds(session, record) and not secrecy.list_grounds(session, case)):
-        return  # a secret record's words must not reach an open case
-    heading, counterpart = case.heading, case.counterpart
-    if heading in {former.content, domain.propose_heading(former)}:
-        heading = domain.propose_heading(db.from_row(domain.RecordFacts, record))
-    if counterpart == former.counterpart:
-        counterpart = record.counterpart
+def follow_source(
+    session: Session,
+    actor: Actor | None,
+    case: Case,
+    *,
+    heading: tuple[str, str],
+    counterpart: tuple[str, str] = ("", ""),
+) -> None:
+    """Let a case follow what it was named after. Each pair is (old, new); a part that somebody has edited stays."""
     edit_case(
         session,
         actor=actor,
         case_id=case.id,
         version=case.version_id,
-        heading=heading,
-        counterpart=counterpart,
+        heading=heading[1] if case.heading == heading[0] else case.heading,
+        counterpart=counterpart[1] if case.counterpart == counterpart[0] else case.counterpart,
         responsible_id=case.responsible_id,
     )
+
+
+def follow_first_record(session: Session, actor: Actor | None, record: Record, former: domain.RecordFacts) -> None:
+    """Let a case's heading and counterpart follow its corrected first record, each unless somebody has changed it."""
+    case = record.case
+    if record.serial != 1 or (secrecy.list_grounds(session, record) and not secrecy.list_grounds(session, case)):
+        return  # a secret record's words must not reach an open case
+    old = former.content if case.heading == former.content else domain.propose_heading(former)
+    new = domain.propose_heading(db.from_row(domain.RecordFacts, record))
+    follow_source(session, actor, case, heading=(old, new), counterpart=(former.counterpart, record.counterpart))
 
 
 def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:

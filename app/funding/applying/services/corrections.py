@@ -34,15 +34,8 @@ def following_names(session: Session, actor: Actor | None, application: Applicat
     case = application.case
     if case is None or (old_heading, old_applicant) == (application.heading, application.organisation):
         return
-    cases.edit_case(
-        session,
-        actor=actor,
-        case_id=case.id,
-        version=case.version_id,
-        heading=application.heading if case.heading == old_heading else case.heading,
-        counterpart=application.organisation if case.counterpart == old_applicant else case.counterpart,
-        responsible_id=case.responsible_id,
-    )
+    applicants = (old_applicant, application.organisation)
+    cases.follow_source(session, actor, case, heading=(old_heading, application.heading), counterpart=applicants)
     for record in list_received_records(session, application):
         counterpart = application.organisation if record.counterpart == old_applicant else record.counterpart
         content = application.heading if record.content == old_heading else record.content

@@ -254,16 +254,9 @@ def _build_case_heading(meeting: GroupMeeting, day: date) -> str:
 
 def redate_case(session: Session, actor: Actor, meeting: GroupMeeting, earlier_day: date) -> None:
     """Put a moved meeting's day in its case's heading, unless the office has reworded it."""
-    if (case := meeting.case) and case.heading == _build_case_heading(meeting, earlier_day):
-        register_cases.edit_case(
-            session,
-            actor=actor,
-            case_id=case.id,
-            version=case.version_id,
-            heading=_build_case_heading(meeting, meeting.held_on),
-            counterpart=case.counterpart,
-            responsible_id=case.responsible_id,
-        )
+    if meeting.case:
+        headings = (_build_case_heading(meeting, earlier_day), _build_case_heading(meeting, meeting.held_on))
+        register_cases.follow_source(session, actor, meeting.case, heading=headings)
 
 
 def _register(session: Session, actor: Actor, meeting: GroupMeeting, title: str, file: FileVersion) -> None:

@@ -217,18 +217,8 @@ def set_days_of_opened(session: Session, *, actor: Actor | None, meeting: Meetin
 
 def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
     """Put the meeting's new day in its case's heading, unless somebody has renamed the case."""
-    case, name = meeting.case, meeting.body.name
-    if case.heading != _format_case_heading(name, meeting.day):
-        return
-    register_cases.edit_case(
-        session,
-        actor=actor,
-        case_id=case.id,
-        version=case.version_id,
-        heading=_format_case_heading(name, day),
-        counterpart=case.counterpart,
-        responsible_id=case.responsible_id,
-    )
+    headings = (_format_case_heading(meeting.body.name, meeting.day), _format_case_heading(meeting.body.name, day))
+    register_cases.follow_source(session, actor, meeting.case, heading=headings)
 
 
 def set_invitees(
