@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from flask import flash
+
 from app.funding.applications import routes
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
@@ -14,7 +16,7 @@ from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, find_sent_brief, make_brief
 from app.funding.preparation.services.opinions import can_see_round_opinions, is_recused_in_any
 from app.funding.preparation.services.sheet import load_sheet
-from app.kernel.core.errors import NotFound
+from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
@@ -59,8 +61,11 @@ def preparation_skip(application_id: int) -> ViewResponse:
 def correct_position(application: Application, _: Access) -> ViewResponse:
     """Correct a position that has gone on to the board. The application stays on its agenda."""
     round_ = db.or_404(queries.find_latest_round(db.session(), application.id))
-    if not round_.awaits_board or round_.meeting is None:
+    if round_.open or round_.meeting is None:
         return routes.redirect_to_page("applications.position", application.id)
+    if services.is_position_final(db.session(), round_):
+        flash(format_error(DomainError("preparation.position_final")), "warning")
+        return routes.redirect_to_page("applications.workspace", application.id)
     columns = load_sheet(db.session(), round_.meeting, require_actor()).columns
     form = PositionForm.for_column(next(column for column in columns if column.round is round_))
     if Form().validate_on_submit() and form.is_posted and form.validate() and form.run_service(form.save):

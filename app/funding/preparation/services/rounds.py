@@ -294,10 +294,15 @@ def lock_round_for_position(session: Session, application_id: int, *, is_correct
     if not is_correction:
         return opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     round_ = db.or_404(rows.find_latest_round_for_update(session, application_id))
-    placement = find_placement(session, round_.application)
-    if not round_.awaits_board or (placement and placement.item.meeting.state not in AGENDA_OPEN):
+    if is_position_final(session, round_):
         raise DomainError("preparation.position_final")
     return round_
+
+
+def is_position_final(session: Session, round_: Preparation) -> bool:
+    """Return whether a closed round's position is past correcting, since the board has begun to deal with it."""
+    placement = find_placement(session, round_.application)
+    return not round_.awaits_board or (placement is not None and placement.item.meeting.state not in AGENDA_OPEN)
 
 
 def _format_years(share: Share) -> str:
