@@ -182,6 +182,12 @@ class Application(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
+    def former_names(self) -> list[str]:
+        """The other names that submitted versions have given the initiative."""
+        names = (version.content["sections"].get("initiative", {}).get("name") for version in self.submissions)
+        return [name for name in dict.fromkeys(names) if name and name != self.name]
+
+    @property
     def form(self) -> tailoring.TailoredForm:
         """The tailored form whose questions this application answers."""
         return tailoring.deserialize_form(self.form_version, self.own_form)

@@ -33,6 +33,7 @@ from app.funding.preparation.services.handover import attach_report, list_outdat
 from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
+from app.funding.preparation.services.refreshing import follow_names_after_unlocking
 from app.kernel.core import errors
 from app.meetings.agenda.services import (
     annex_offers,
@@ -42,6 +43,7 @@ from app.meetings.agenda.services import (
     summons_leaving,
 )
 from app.meetings.calendar.services import feed_events
+from app.meetings.minutes.services import unlocked
 
 
 def init_app(app: Flask) -> None:
@@ -64,6 +66,7 @@ def init_app(app: Flask) -> None:
     outdated_annexes.provide(list_outdated_annexes)
     summons_leaving.subscribe(renew_briefs)
     summons_leaving.subscribe(renew_reports)
+    unlocked.subscribe(follow_names_after_unlocking)
     outgoing_files.subscribe(select_attached_file_ids)
     outgoing_files.subscribe(summons_queries.select_point_file_ids)
     app.register_blueprint(meeting_link.pages)

@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import date
-from typing import Any
 
 from sqlalchemy.orm import Session
 
@@ -20,6 +19,7 @@ from app.funding.agreements.queries import in_force, report_plans
 from app.funding.agreements.queries import signatory as signatory_queries
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import GRANTED, budget
+from app.funding.applications.domain.answers import read_signatory
 from app.funding.applications.domain.changes import Change, Line, Topic, sum_by_year
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
@@ -161,9 +161,7 @@ def sum_granted_by_year(session: Session, application: Application) -> dict[int,
 def build_default_terms(session: Session, application: Application) -> Terms:
     """Build a new agreement's initial terms from the decision and the application."""
     by_year, form = sum_granted_by_year(session, application), application.form
-    contacts = application_queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
-    signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
-    signatory_text = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
+    signatory_text = read_signatory(application_queries.get_answers(session, application.id))
     if form.change:
         changed = _build_changed_terms(session, application, form.change)
         return replace(changed, owner_signatory=signatory_text or changed.owner_signatory)

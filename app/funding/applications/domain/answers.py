@@ -436,3 +436,10 @@ def _iter_personal_numbers(value: Any) -> Iterator[str]:
     elif isinstance(value, list):
         for inner in value:
             yield from _iter_personal_numbers(inner)
+
+
+def read_signatory(answers: Mapping[str, Answers]) -> str:
+    """Return the name and title of the person who signs for the applicant, as an application's answers give them."""
+    contacts = answers.get("contacts", {}).get("people") or ()
+    signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
+    return ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))

@@ -62,9 +62,8 @@ class ApplicationMatter(Matter):
     @property
     def names(self) -> tuple[str, ...]:
         """The initiative's names, also misspelt ones, and the applicant's unless a field of the ruling corrects it."""
-        versions = (version.content["sections"].get("initiative", {}) for version in self.application.submissions)
-        names = filter(None, [self.application.name, *(answers.get("name") for answers in versions)])
-        return (*names,) if self._revision_fields else (self.application.applicant, *names)
+        names = tuple(filter(None, [self.application.name, *self.application.former_names]))
+        return names if self._revision_fields else (self.application.applicant, *names)
 
     @property
     def _revision_fields(self) -> tuple[TermField, ...]:

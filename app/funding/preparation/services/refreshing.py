@@ -8,13 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications.models import Application
+from app.funding.applications.queries import find_application_for_case, get_case_id
 from app.funding.preparation.services import briefs
 from app.funding.preparation.services.agenda import build_default_background, list_application_papers
 from app.funding.rulings import queries
@@ -31,13 +32,13 @@ from app.meetings.agenda.queries import list_items_about_case
 from app.meetings.agenda.queries.agenda import list_item_annexes
 from app.meetings.agenda.services import annexes, edit_item
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.queries import list_open_treatments
+from app.meetings.minutes.queries import list_open_treatments, list_paragraphs
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, reload_paragraph_facts
 from app.meetings.minutes.services.rewording import reword_rulings
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
-    from app.meetings.minutes.models import Paragraph
+    from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,13 +72,7 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
     new = _read_source(session, application)
     if (new.matter, new.lines) != (old.matter, old.lines):
         _refresh_proposal(session, actor, application)
-        for treatment in list_open_treatments(session, application.case_id):
-            row = treatment.paragraph
-            is_writable = treatment.meeting.state in WRITING_STATES
-            if row and is_writable and reload_paragraph_facts(session, row)[1].immediate_version is None:
-                row, _, facts = lock_decision_for_edit(session, treatment.meeting, row.id)
-                row.heading, row.background = _follow_texts(application, row, old, new)
-                reword_rulings(session, row, facts.draft, lambda ruling: _reword(ruling, old, new))
+        _follow_in_minutes(session, application, old, new)
     for item in list_items_about_case(session, application.case_id):
         if item.meeting.state not in AGENDA_OPEN:
             continue
@@ -94,6 +89,30 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
             )
         _follow_papers(session, actor, item, old, new)
         briefs.renew_attached_brief(session, actor, application, item)
+
+
+def _follow_in_minutes(session: Session, application: Application, old: _Source, new: _Source) -> None:
+    for treatment in list_open_treatments(session, get_case_id(application)):
+        row = treatment.paragraph
+        is_writable = treatment.meeting.state in WRITING_STATES
+        if row and is_writable and reload_paragraph_facts(session, row)[1].immediate_version is None:
+            row, _, facts = lock_decision_for_edit(session, treatment.meeting, row.id)
+            row.heading, row.background = _follow_texts(application, row, old, new)
+            reword_rulings(session, row, facts.draft, lambda ruling: _reword(ruling, old, new))
+
+
+def follow_names_after_unlocking(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
+    """Give the §§ of unlocked minutes the names that were corrected while they were locked."""
+    session.flush()
+    for row in list_paragraphs(session, version.meeting_id):
+        application = find_application_for_case(session, row.case_id) if row.case_id else None
+        if application is None or not application.former_names:
+            continue
+        new = _read_source(session, application)
+        for name in application.former_names:
+            heading, background = (text.replace(application.name, name) for text in (new.heading, new.background))
+            old = replace(new, heading=heading, background=background, matter=replace(new.matter, name=name))
+            _follow_in_minutes(session, application, old, new)
 
 
 def _follow_texts(application: Application, row: AgendaItem | Paragraph, old: _Source, new: _Source) -> tuple[str, str]:
