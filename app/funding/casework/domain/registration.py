@@ -54,7 +54,7 @@ SENTENCES = {
         "En förlängning kan inte bli en ansökan om ytterligare medel, eller tvärtom. "
         "Avskriv ansökan och registrera den på nytt."
     ),
-    "registering.group_saw": "Ansökan har redan beretts. Ange vilket belopp gruppen utgick från.",
+    "registering.group_saw": "Ansökan har redan beretts. Ange vad gruppen utgick från.",
     "registering.proposal": "Förslaget till beslut stämmer inte med de nya uppgifterna. Ändra förslaget först. {fault}",
     "registering.same_group": "Gruppen har redan tagit ställning. Välj en annan grupp, eller välj dagordningen.",
 }
@@ -73,7 +73,7 @@ class Registration:
     provision: str = ""  # the legal ground, if the case is to be marked as confidential
     what_number: str = ""  # explains a number that only looks like a personnummer
     sends_receipt: bool = False
-    corrects_arrival: bool = False  # in a correction: whether ``received_on`` is the application's own day
+    is_correction: bool = False  # ``received_on`` is then the application's own day, and a file replaces its file
     replaces_file: bool = False  # in a completion: whether its first file becomes the application
     is_known_to_groups: bool | None = None  # in a correction: whether the groups had the right amount, if asked
 

@@ -46,11 +46,11 @@ class RegistrationForm(NumbersForm):
     provision = TextField("Sekretessbestämmelse", description="Fyller du i en bestämmelse markeras hela ärendet.")
     sends_receipt = BooleanField("Skicka kvitto till sökanden med e-post")
     replaces_file = BooleanField("Filen ersätter den som är ansökan", description="Den tidigare finns kvar i diariet.")
-    corrects_arrival = BooleanField()  # a page from an earlier release posts today's date with every correction
-    # Asked when a mistyped amount is corrected after a group has met: which amount did the group go by?
+    is_correction = BooleanField()  # a page from an earlier release posts today's date with every correction
+    # Asked when an amount or the file is corrected after a group has met: which did the group go by?
     group_saw = SelectField(
-        "Belopp som gruppen utgick från",
-        choices={"": "Välj belopp", "right": "Det rätta, som står i filen", "wrong": "Det felregistrerade"},
+        "Gruppen utgick från",
+        choices={"": "Välj", "right": "Det som är rätt", "wrong": "Det som var felregistrerat"},
         default="",
     )
     version = forms.VersionField()  # the number of the submission that is amended
@@ -158,7 +158,7 @@ class RegistrationForm(NumbersForm):
             provision=self.provision.data or "",
             what_number=self.what_number.data or "",  # explains a number that only looks like a personnummer
             sends_receipt=self.sends_receipt.data,
-            corrects_arrival=self.corrects_arrival.data,
+            is_correction=self.is_correction.data,
             replaces_file=self.replaces_file.data,
             is_known_to_groups={"right": True, "wrong": False}.get(self.group_saw.data),
         )

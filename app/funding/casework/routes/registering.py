@@ -3,7 +3,7 @@
 Its URL holds all state, so a refused form keeps the file: ``fil`` (stored files) or ``meddelande`` (in Inkommet),
 ``punkt`` or ``paragraf`` (where it is decided), and ``insats`` (the granted application that it continues).
 With ``rattar`` or ``kompletterar`` (an application), the page corrects or completes one that is already registered;
-``ersatter`` proposes that the completion replaces its file.
+with ``ersatter`` too, the file corrects one that the office chose by mistake.
 An ``Origin`` is the agenda item or § that ``punkt`` or ``paragraf`` names.
 """
 
@@ -163,7 +163,8 @@ def _amend(application: Application, received: Received) -> ViewResponse:
     form.offer(received, calls={}, groups={}, meetings={})  # an amendment does not choose where the application goes
     if not form.is_submitted():
         form.version.data = before.number
-        form.replaces_file.data = bool(_get_id("ersatter"))
+        if _get_id("ersatter"):
+            form.received_on.data = clock.local_date(db.require(application.submitted_at))
     if not form.validate_on_submit() or not form.run_for_result(
         amending.amend,
         actor=require_actor(),
@@ -173,8 +174,10 @@ def _amend(application: Application, received: Received) -> ViewResponse:
         facts=form.to_registration(),
     ):
         return _render_form(form, received, None, application)
-    message = "Kompletteringen är registrerad." if received.files else "Uppgifterna är rättade."
-    message += f" Ansökan gäller {describe_applied_amount(application.applied_ore)}."
+    is_completion = bool(received.files) and not form.is_correction.data
+    message = "Kompletteringen är registrerad." if is_completion else "Uppgifterna är rättade."
+    if is_completion or application.applied_ore != before.applied_ore:
+        message += f" Ansökan gäller {describe_applied_amount(application.applied_ore)}."
     if application.applied_ore != before.applied_ore and find_proposal(db.session(), application.id):
         return redirect_to_page("applications.proposal", application.id, f"{message} Kontrollera förslaget.")
     return redirect_to_page("applications.workspace", application.id, message)

@@ -5,6 +5,7 @@ typing. Either becomes a new version of the application. Once the decision is lo
 rest on can be corrected.
 """
 
+from dataclasses import replace
 from datetime import datetime, time
 
 from sqlalchemy import select
@@ -50,7 +51,7 @@ def find_file_obstacle(session: Session, application: Application) -> DomainErro
 def amend(
     session: Session, *, actor: Actor, application_id: int, version: int, received: Received, facts: Registration
 ) -> Application:
-    """Store the facts as the version after ``version``: a completion if files were received, or else a correction."""
+    """Store the facts as the version after ``version``: a completion of received files, or a correction."""
     application = queries.get_application_for_update(session, application_id)
     if received.files and (obstacle := find_file_obstacle(session, application)):
         raise obstacle
@@ -61,10 +62,10 @@ def amend(
         raise DomainError("registering.other_topic")
     old_name, old_contacts = application.name, list_contacts(session, application)[:1]
     with refreshing_agendas(session, actor, application), corrections.following_names(session, actor, application):
-        if received.files:
+        if received.files and not facts.is_correction:
             _add_completion(session, actor, application, received, facts)
         else:
-            _correct(session, actor, application, facts)
+            _correct(session, actor, application, received, facts)
     _rename_changes(session, actor, application, old_name)
     for contact in old_contacts:
         successor = next(iter(list_contacts(session, application)), None)
@@ -108,9 +109,9 @@ def _require_same_decided_facts(session: Session, application: Application, type
             raise DomainError(code, field=name)
 
 
-def _correct(session: Session, actor: Actor, application: Application, facts: Registration) -> None:
-    """Correct the day of arrival and the answers. Only changed answers make a new version."""
-    is_redated = facts.corrects_arrival and facts.received_on != clock.local_date(db.require(application.submitted_at))
+def _correct(session: Session, actor: Actor, application: Application, received: Received, facts: Registration) -> None:
+    """Correct the day of arrival, the answers and the file. A new day alone makes no new version."""
+    is_redated = facts.is_correction and facts.received_on != clock.local_date(db.require(application.submitted_at))
     if is_redated:
         corrections.correct_arrival_day(session, actor, application, facts.received_on, "received_on")
     request = queries.find_open_completion_request(session, application.id)
@@ -126,21 +127,29 @@ def _correct(session: Session, actor: Actor, application: Application, facts: Re
             granted_end = application.ends_on
             save_answers(session, actor, application, facts)
             application.ends_on = granted_end  # the decision may have given another than the answers have
-    if queries.get_answers(session, application.id) != old_answers:
-        _submit_correction(session, actor, application, facts, request)
+    if received.files:
+        _attach(session, actor, application, received, replace(facts, replaces_file=True))
+    if received.files or queries.get_answers(session, application.id) != old_answers:
+        _submit_correction(session, actor, application, facts, request, has_new_file=bool(received.files))
     elif not is_redated:
         raise DomainError("registering.unchanged")
 
 
 def _submit_correction(
-    session: Session, actor: Actor, application: Application, facts: Registration, request: CompletionRequest | None
+    session: Session,
+    actor: Actor,
+    application: Application,
+    facts: Registration,
+    request: CompletionRequest | None,
+    *,
+    has_new_file: bool,
 ) -> None:
     before = application.submissions[-1]
     years = map_applied_years(session, [application.id])[application.id]
     groups_knew_amount = facts.is_known_to_groups
-    if before.applied_years == {year: ore for year, ore in years.items() if ore}:  # no amount is corrected
+    if not has_new_file and before.applied_years == {year: ore for year, ore in years.items() if ore}:
         groups_knew_amount = True
-    # A group that has met saw the right amount in the file and the wrong one in Klubba. Ask the office which it used.
+    # A group that has met may have had both the right amount or file and the wrong one. Ask the office which it used.
     for round_ in list_rounds(session, application.id):
         has_met = round_.position or (round_.meets_on and round_.meets_on < clock.today())
         # ``earlier_version`` is set if the group saw an older version, and so not the one that is corrected.
@@ -152,8 +161,20 @@ def _submit_correction(
         request.before_number = after.number  # the applicant's answer will be compared with the corrected version
     pages = compare_answers(application.form, before.content["sections"], after.content["sections"])
     replaced = [(row.label, f"{row.before or '–'} → {row.after or '–'}") for page in pages for row in page.fields]
-    log_text = f"rättade uppgifterna, version {after.number}"
+    log_text = f"rättade {'filen' if has_new_file else 'uppgifterna'}, version {after.number}"
     record_audit(session, actor, application, "corrected", log_text, replaced=replaced, **correction)
+
+
+def _attach(session: Session, actor: Actor, application: Application, received: Received, facts: Registration) -> None:
+    """Attach received files. With ``replaces_file`` the first one becomes the application."""
+    attachments = queries.list_attachments(session, application.id)
+    if {attachment.file_version for attachment in attachments}.intersection(received.stored):
+        raise DomainError("registering.done", number=application.case_number)
+    for attachment in attachments:
+        if facts.replaces_file and attachment.title == RECEIVED_TITLE:
+            detaching.set_detached(session, actor, application_id=application.id, file_id=attachment.id, detached=True)
+    title = RECEIVED_TITLE if facts.replaces_file else f"Komplettering den {format_day(facts.received_on)}"
+    attach_files(session, actor, application, received, facts, title)
 
 
 def _add_completion(
@@ -163,15 +184,8 @@ def _add_completion(
     submissions.check_arrival_day(day)
     if day < (applied_on := clock.local_date(db.require(application.submitted_at))):
         raise DomainError("registering.before_application", field="received_on", day=str(applied_on))
-    attached_files = {attachment.file_version for attachment in queries.list_attachments(session, application.id)}
-    if attached_files.intersection(received.stored):  # these uploads are already registered
-        raise DomainError("registering.done", number=application.case_number)
     save_answers(session, actor, application, facts)
-    for attachment in queries.list_attachments(session, application.id):
-        if facts.replaces_file and attachment.title == RECEIVED_TITLE:
-            detaching.set_detached(session, actor, application_id=application.id, file_id=attachment.id, detached=True)
-    title = RECEIVED_TITLE if facts.replaces_file else f"Komplettering den {format_day(day)}"
-    attach_files(session, actor, application, received, facts, title)
+    _attach(session, actor, application, received, facts)
     if request := queries.find_open_completion_request(session, application.id):
         completions.close_with_answer(session, actor, request, "", received_on=str(day))
         request.read_at = clock.now()

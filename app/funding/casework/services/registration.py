@@ -121,9 +121,7 @@ def attach_files(
     main_title: str,
 ) -> None:
     """Register the chosen files and attach them to the application. The first one gets ``main_title``."""
-    chosen = register_received(
-        session, actor, application, received, registration.file_numbers, registration.received_on
-    )
+    chosen = register_received(session, actor, application, received, registration)
     texts = {"files": [file.filename for file in chosen], "text": registration.answers}
     # If the office has explained the numbers that look like personnummer, approve them in the file names and texts too.
     for place in (drafts.get_attachment_names_place(application.id), notifications.get_screening_place(application)):

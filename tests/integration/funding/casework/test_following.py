@@ -178,9 +178,16 @@ def test_report_is_made_anew_for_the_summons(office, db_session, world, meeting,
     assert "Steget vidare" not in str(annex.file_version.data)
 
 
-def test_file_is_replaced_on_the_agenda(office, db_session, placed, item):
-    submit(office, drop(office, BUDGET, query=f"?kompletterar={placed.id}&ersatter=1"), {"received_on": "2017-02-10"})
+@pytest.mark.parametrize(
+    ("query", "values"), [("&ersatter=1", {"group_saw": "right"}), ("", {"received_on": "2017-02-10", "replaces_file": "y"})]
+)
+def test_file_is_replaced_on_the_agenda(office, db_session, placed, item, query, values):
+    arrived_at = placed.submitted_at
 
+    submit(office, drop(office, BUDGET, query=f"?kompletterar={placed.id}{query}"), values)
+
+    # Only what the applicant has sent anew is a completion.
+    assert (placed.submissions[-1].is_correction, placed.submitted_at) == (bool(query), arrived_at)
     annexes, attachments = list_item_annexes(db_session, item)[1:], list_attachments(db_session, placed.id)
     for rows in (annexes, attachments):
         assert ([row.title for row in rows], read_all(rows)) == ([RECEIVED_TITLE], [BUDGET])
@@ -217,7 +224,7 @@ def test_there_is_one_day_of_arrival(office, db_session, placed, is_in_register)
 
 
 def test_page_from_an_earlier_release_keeps_the_day_of_arrival(office, placed):
-    correct(office, placed, name="Nästa steg", received_on="2017-02-15", corrects_arrival="")
+    correct(office, placed, name="Nästa steg", received_on="2017-02-15", is_correction="")
     assert placed.submitted_at.date() == date(2017, 2, 1)
 
 
