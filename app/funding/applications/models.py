@@ -26,6 +26,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import calls, changes, opinions, tailoring
+from app.funding.applications.domain.answers import read_signatory
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM
@@ -180,6 +181,11 @@ class Application(Base):
     submissions: Mapped[list[Submission]] = relationship(order_by="Submission.number", viewonly=True)
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    def follow_signatory(self, named: str) -> str:
+        """Return the applicant's signatory for an agreement that names this one. A copy of an answer follows it."""
+        stated = [read_signatory(version.content["sections"]) for version in self.submissions]
+        return stated[-1] if named in stated else named
 
     @property
     def former_names(self) -> list[str]:

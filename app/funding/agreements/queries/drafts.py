@@ -76,6 +76,7 @@ def get_draft_terms(session: Session, application: Application, agreement: Agree
         terms,
         reports=report_plans.follow_setting(session, application, terms),
         terms=remove_copy(terms.terms, get_conditions(session, application)),
+        owner_signatory=application.follow_signatory(terms.owner_signatory),
         our_signatory=terms.our_signatory or signatory_queries.propose_signatory(session, application),
     )
 

@@ -14,8 +14,6 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.applications import queries as applications
-from app.funding.applications.domain.answers import read_signatory
-from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
@@ -75,7 +73,7 @@ def load_payee(session: Session, initiative: Initiative, name: str = "") -> Paye
             stated_giros = [f"{kind} {answers[kind.lower()]}" for kind in GIROS if answers.get(kind.lower())]
             giros += stated_giros
             trusted += stated_giros
-            agreed_signatories.append(_get_signatory(grant.application, grant.agreement.owner_signatory))
+            agreed_signatories.append(grant.application.follow_signatory(grant.agreement.owner_signatory))
             organisation_numbers.append(answers.get("organisation_number") or "")
     has_one_account = len(set(giros)) == 1
     proposed = _get_first(giros if has_one_account else trusted)
@@ -104,9 +102,3 @@ def list_doubtful_accounts(session: Session) -> Sequence[PaymentRequest]:
     for request in session.scalars(select(PaymentRequest).where(is_doubtful).order_by(PaymentRequest.id)):
         first_by_account.setdefault((request.initiative_id, request.giro), request)
     return list(first_by_account.values())
-
-
-def _get_signatory(application: Application, agreed: str) -> str:
-    """Return the agreement's signatory. One that was taken from the application follows a correction there."""
-    stated = [read_signatory(version.content["sections"]) for version in application.submissions]
-    return stated[-1] if agreed in stated else agreed
