@@ -223,7 +223,11 @@ SENTENCES = {
     "payment.other_owner": ("Insatsen har bytt insatsägare till {owner}. Ändra rekvisitionen innan den skickas in."),
     "payment.owners_words": "Insatsägaren har skrivit rekvisitionen. Välj Be insatsägaren ändra något.",
     "payment.approved": (
-        "En attesterad rekvisition kan inte rättas. Är den inte betald väljer du Stoppa och registrerar en ny. "
+        "En attesterad rekvisition kan inte rättas. Välj Stoppa, skriv i skälet att felet är förbundets och "
+        "registrera en ny."
+    ),
+    "payment.already_paid": (
+        "En utbetald rekvisition kan inte rättas. "
         "Har för lite betalats registrerar du en ny rekvisition på resten, och har för mycket betalats väljer du "
         "Återkräv medel. Betalade banken ett annat belopp än det attesterade väljer du Registrera som obetald, Stoppa "
         "och Registrera en tidigare utbetalning. Skriv då i skälet att felet är förbundets."

@@ -192,7 +192,8 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
         participants = queries.load_participants(session, row, actor.person_id)
         refusals = domain.REQUEST_MACHINE.blocking_reasons(row.state, _E.CORRECT, participants)
     else:
-        refusals = ["payment.approved" if row.payment else "payment.changed"]
+        codes = {domain.RequestState.APPROVED: "payment.approved", domain.RequestState.PAID: "payment.already_paid"}
+        refusals = [codes.get(row.state, "payment.changed")]
     if refusals:
         flash(format_error(DomainError(refusals[0])), "info")
         return redirect_to(".show", initiative_id=initiative_id, number=number)

@@ -87,6 +87,7 @@ SENTENCES = {
         "inte ändras genom det här beslutet. Ansök om en ny ändring från insatsens sida."
     ),
     "revision.start_too_late": "Ange en dag senast {last}. Insatsen måste ha börjat under det första år som får medel.",
+    "revision.request_waits": "Rekvisition {number} ska betalas till {payee}. Betala, återta eller stoppa den först.",
     "revision.start_reported": "Rapporterna utgår från startdatumet. Ansök om en ändring från insatsens sida.",
     "revision.revoked": ("De beviljade medlen är återkallade och insatsen är avslutad. Det behövs en ny ansökan."),
     "revision.change_under_way": (

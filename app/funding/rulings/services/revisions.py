@@ -26,6 +26,7 @@ from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payment_queries
+from app.funding.payments.domain import WITH_ASSOCIATION, RequestState
 from app.funding.payments.queries import debts
 from app.funding.payments.services import revising as payment_revising
 from app.funding.payments.services.waivers import lower_groundless_waivers
@@ -186,14 +187,20 @@ def _check_still_postponed(session: Session, application: Application) -> None:
 def _check_applicant_and_start(session: Session, application: Application, ruling: Ruling) -> None:
     """Raise if a new applicant or start does not fit the ruling, or what has been built on the old one."""
     new_start = ruling.starts_on if ruling.starts_on != application.starts_on else None
-    if new_start or ruling.organisation not in {"", application.organisation}:
+    has_new_applicant = ruling.organisation not in {"", application.organisation}
+    if new_start or has_new_applicant:
         _check_later_changes(session, application, is_revoked=True)  # any change has inherited them
+    initiative = _find_initiative(session, application)
+    for request in payment_queries.list_requests(session, initiative) if initiative and has_new_applicant else ():
+        if request.state in {*WITH_ASSOCIATION, RequestState.APPROVED} and request.payee == application.organisation:
+            raise DomainError(
+                "revision.request_waits", field="organisation", number=request.number, payee=request.payee
+            )
     if new_start is None:
         return
     ends_on = ruling.ends_on or queries.find_applied_end(application) or new_start
     if new_start > (last := min([ends_on, *(date(year, 12, 31) for year in ruling.by_year)])):
         raise DomainError("revision.start_too_late", field="starts_on", last=last)
-    initiative = _find_initiative(session, application)
     if initiative and (new_start > initiative.ends_on or has_begun_reporting(session, initiative)):
         raise DomainError("revision.start_reported", field="starts_on")
 
