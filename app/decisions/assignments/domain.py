@@ -89,7 +89,7 @@ class CommissionRow:
             return CommissionState.REPORTED
         if not self.stands:
             return CommissionState.WAITING
-        is_late = self.due_on is not None and self.due_on < today
+        is_late = self.due_on is not None and self.due_on < today and not self.pending_correction
         return CommissionState.LATE if is_late else CommissionState.OPEN
 
     @property
