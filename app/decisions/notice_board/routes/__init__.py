@@ -263,7 +263,8 @@ def closing_file(day: date, posting_id: int) -> ViewResponse:
 def _render_proof(day: date, posting_id: int, attribute: str) -> ViewResponse:
     meeting, posting, file = _get_proof_or_404(day, posting_id, attribute)
     context = {"meeting": meeting, "posting": posting, "d": file.data, "closing": attribute != "proof"}
-    return render_template("decisions/notice_board/proof.html", **context)
+    appeal_until = proving.find_appeal_deadline(db.session(), posting)
+    return render_template("decisions/notice_board/proof.html", appeal_until=appeal_until, **context)
 
 
 def _get_proof_or_404(day: date, posting_id: int, attribute: str) -> tuple[Meeting, Posting, FileVersion]:

@@ -18,6 +18,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, get_extension
 from app.funding.applications.models import Application
 from app.funding.applications.services import register_in_case
+from app.funding.casework.domain.registration import Registration
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -128,14 +129,16 @@ def _read_message(session: Session, message: emails.Message, arrived_at: datetim
 
 
 def register_received(
-    session: Session, actor: Actor, application: Application, received: Received, numbers: Sequence[int], day: date
+    session: Session, actor: Actor, application: Application, received: Received, registration: Registration
 ) -> list[FileVersion]:
-    """Register the arrival as one record, and return the chosen files. An e-mail is registered whole.
-
-    ``numbers`` are the positions of the chosen files in ``received.files``, from 1.
-    """
-    case = db.require(application.case)
-    heading = "Komplettering av ansökan" if application.submissions else case.heading
+    """Register the arrival as one record, and return the chosen files. An e-mail is registered whole."""
+    case, day = db.require(application.case), registration.received_on
+    numbers = registration.file_numbers  # the positions of the chosen files in ``received.files``, from 1
+    heading = case.heading
+    if application.submissions:
+        heading = (
+            "Ansökan, som ersätter en felregistrerad fil" if registration.is_correction else "Komplettering av ansökan"
+        )
     checksums = received.checksums
     chosen = list(dict.fromkeys(checksums[number - 1] for number in numbers))
     if received.message is None:

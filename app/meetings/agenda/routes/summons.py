@@ -63,6 +63,7 @@ def _build_recipient_rows(meeting: Meeting, sent_summons_row: Summons) -> list[d
     answers = {row.person_id: row.answer for row in queries.list_replies(session, meeting.id)}
     return [
         {
+            "person_id": row.person_id,
             "name": row.name,
             "letter": _describe_delivery(row),
             "refused": row.message_id if row.letter.state in statuses.UNDELIVERED_STATES else None,
