@@ -179,7 +179,8 @@ def test_report_is_made_anew_for_the_summons(office, db_session, world, meeting,
 
 
 @pytest.mark.parametrize(
-    ("query", "values"), [("&ersatter=1", {"group_saw": "right"}), ("", {"received_on": "2017-02-10", "replaces_file": "y"})]
+    ("query", "values"),
+    [("&ersatter=1", {"group_saw": "right"}), ("", {"received_on": "2017-02-10", "replaces_file": "y"})],
 )
 def test_file_is_replaced_on_the_agenda(office, db_session, placed, item, query, values):
     arrived_at = placed.submitted_at
