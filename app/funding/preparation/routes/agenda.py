@@ -46,12 +46,14 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     )
     placed_meeting_ids = {placement.meeting_id for placement in placements}
     on_agenda = application.state is ApplicationState.ON_AGENDA
-    form.set_meeting_choices(
-        [meeting for meeting in upcoming_meetings if meeting.meeting_id in placed_meeting_ids]
-        if on_agenda
-        else upcoming_meetings
-    )
-    if form.validate_on_submit() and form.run_service(_put_on_agenda_with_papers, form, application):
+    placed = [meeting for meeting in upcoming_meetings if meeting.meeting_id in placed_meeting_ids]
+    # On an agenda, it can be moved to another meeting of the same body.
+    body_ids = {meeting.body_id for meeting in (placed if on_agenda else upcoming_meetings)}
+    form.set_meeting_choices(meeting for meeting in upcoming_meetings if meeting.body_id in body_ids)
+    if on_agenda and placed and not form.is_submitted():
+        form.meeting_id.data = max(placed, key=lambda meeting: meeting.is_board).meeting_id
+    is_moved = on_agenda and form.meeting_id.data not in placed_meeting_ids
+    if form.validate_on_submit() and form.run_service(_put_on_agenda_with_papers, form, application, is_moved=is_moved):
         message = "Ärendet står på dagordningen med förslaget."
         if application.state is not ApplicationState.ON_AGENDA:
             message = "Ärendet står på dagordningen för beredning. Lägg det också på styrelsens."
@@ -83,7 +85,9 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     )
 
 
-def _put_on_agenda_with_papers(session: Session, form: AgendaForm, application: Application) -> None:
+def _put_on_agenda_with_papers(session: Session, form: AgendaForm, application: Application, *, is_moved: bool) -> None:
+    if is_moved:
+        agenda.take_off_agenda(session, actor=require_actor(), application_id=application.id)
     papers = [agenda.make_brief_paper(session, require_actor(), application)] if form.with_brief.data else []
     if form.with_application.data:
         papers += agenda.list_application_papers(session, application)

@@ -1,7 +1,7 @@
 """A correction of an application reaches what is neither sent nor signed, and never changes a decision."""
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from sqlalchemy import func, select
@@ -140,8 +140,19 @@ def test_corrected_position_needs_a_stance_and_its_reasons(office, round_, amoun
 
 
 def test_position_is_final_once_the_meeting_has_begun(office, sitting, round_):
-    page = set_position(office, round_, "0", "0", "Nej.", 422)
+    values = {f"round{round_.id}-{name}": "0" for name in ("ore_2017", "ore_2018", "text")}
+    page = office.post(f"/ansokningar/{round_.application_id}/beredning/ratta", data=values, follow_redirects=True)
     assert (round_.position, "Anteckna det rätta i paragrafen" in page.words) == ("grant", True)
+
+
+def test_item_is_moved_to_another_meeting(office, db_session, world, meeting, placed):
+    other = create_meeting(db_session, world, held_on=meeting.held_on + timedelta(days=30))
+    url = f"/ansokningar/{placed.id}/dagordning"
+    assert office.get(url).value("meeting_id") == str(meeting.id)
+
+    submit(office, url, {"meeting_id": other.id})
+
+    assert [item.meeting_id for item in list_items_about_case(db_session, placed.case_id)] == [other.id]
 
 
 def test_supported_whole_amount_follows(office, placed, round_):
