@@ -37,6 +37,7 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
     excused = {
         # The same rows are found by another column, or the log tells who did it.
         ("attendance", "replaces_id"),
+        ("commission", "named_person_id"),
         ("per_capsulam_voter", "replaces_id"),
         ("dispatch", "recipient"),
         ("entry_link", "email"),

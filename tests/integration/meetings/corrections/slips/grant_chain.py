@@ -109,12 +109,15 @@ class GrantChain(Visitor):
         for who in (OFFICE, CHAIR, MEMBER):
             self.submit(self.open(f"{MEETING}/justering", who), "Justera protokollet")
 
-    def agreed(self):
+    def send_agreement(self):
         self.go_to("2017-03-20T10:00")
         for answer in ("Varje halvår i efterskott", "15 januari och 15 augusti", "Villkoren stämmer", "Det stämmer"):
             self.submit(self.open(f"{MEETING}/efter"), answer)
         page = self.open(f"{MEETING}/efter")
         self.submit(page, "Skicka och registrera", tick_all(page, "row"))
+
+    def agreed(self):
+        self.send_agreement()
         self.submit(self.open(f"{MEETING}/publicering"), "Publicera")
         page = self.open(f"{self.application}/overenskommelse/underskrift")
         self.submit(page, "Registrera", signed_on="2017-03-20", file=upload(scan("Underskrifter"), "Avtal.pdf"))

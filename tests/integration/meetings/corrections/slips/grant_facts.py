@@ -262,6 +262,17 @@ FACTS = [
         },
     ),
     Fact(
+        "the payee",
+        "7 (171|272) kr till Felby",
+        "Rättbolaget",
+        "page:payments.show_list",
+        "",
+        {
+            "requested": lambda c: correct_request(c, {"payee": "Rättbolaget AB"}),
+            "paid..reported": Refused(open_request_correction, "Återkräv medel"),
+        },
+    ),
+    Fact(
         "a payment's day",
         day("2017-07-11"),
         day("2017-07-07"),

@@ -12,6 +12,7 @@ from tests.factories.office_files import word
 from tests.integration.meetings.corrections.slips.visitor import (
     AUDITOR,
     CHAIR,
+    COLLEAGUE,
     MEMBER,
     OFFICE,
     PUBLIC,
@@ -87,6 +88,12 @@ class MeetingChain(Visitor):
             in get_text(page.tree.xpath("//input[@name=$n]/ancestor::*[self::tr or self::li][1]", n=name)[0])
         )
         self.submit(page, "Spara närvaron", {name: ["y"] if is_present else []})
+
+    def set_secretary(self, who: str):
+        page = self.open_meeting("/narvaro/uppdrag")
+        answer = dict.fromkeys(list_names(page, "change"), "slip")  # or else somebody has taken over
+        self.submit(page, "Spara", answer, secretary=find_choice(page, "secretary", self.users[who].person.name))
+        self.signers[0] = who
 
     # The stages
 
@@ -175,6 +182,8 @@ class MeetingChain(Visitor):
         page = self.open_meeting("/protokoll/skriv")
         self.place = re.findall(r"\d+", page.tree.xpath("//li[contains(., 'rubrik om möbler')]/@id")[0])[0]
         self.set_present(self.world.board_users[5], is_present=True)
+        self.set_present(self.world.administrator, is_present=True)
+        self.set_secretary(COLLEAGUE)
         self.save_paragraph(dispatch_to="Norrsele kommun\nRegion Älvlandet\nStädbolaget AB")
         page = self.follow(self.open_paragraph(), "Ge ett uppdrag")
         self.submit(page, "Skriv in", person=self.owner.person_id, what="ta in felanbud", due_on="2017-05-09")

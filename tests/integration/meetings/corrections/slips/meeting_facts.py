@@ -5,7 +5,7 @@ from __future__ import annotations
 from tests.factories.office_files import word
 from tests.integration.meetings.corrections.slips.meeting_chain import ADDRESSES
 from tests.integration.meetings.corrections.slips.table import SIGNED_MINUTES, Fact, Refused, day
-from tests.integration.meetings.corrections.slips.visitor import find_choice, list_names, upload
+from tests.integration.meetings.corrections.slips.visitor import OFFICE, find_choice, list_names, upload
 
 # The places that show what has been sent or signed by the end of a stage. A marker may remain there.
 FROZEN = {
@@ -167,6 +167,7 @@ FACTS = [
         "recipient:extract",
         "dispatch.send:*-address",
         {"sent": correct_typed_address},
+        is_outside_minutes=True,
     ),
     Fact(
         "a ledamot's name",
@@ -240,7 +241,7 @@ FACTS = [
         "08[.:]17|T0[78]1700",
         "08[.:]43|T0[78]4300",
         "file:protokoll page:meetings.workspace page:planning.public_feed",
-        "meetings.new:starts_at minutes.open_meeting:opened_at",
+        "meetings.new:starts_at minutes.open_meeting:opened_at minutes.duties:opened_at",
         {
             "entered..summoned": lambda c: change_meeting(c, starts_at="08.43"),
             "opened..locked": lambda c: change_duties(c, opened_at="08.43"),
@@ -253,7 +254,7 @@ FACTS = [
         "Felsalen",
         "Rättsalen",
         "file:protokoll page:meetings.workspace page:planning.public_feed",
-        "meetings.new:place",
+        "meetings.new:place minutes.duties:place",
         {
             "entered..summoned": lambda c: change_meeting(c, place="Rättsalen"),
             "opened..locked": lambda c: change_duties(c, place="Rättsalen"),
@@ -315,9 +316,20 @@ FACTS = [
         "(utse|justera) Ann Edvall",
         "(utse|justera) Mia Brolin",
         "file:protokoll",
-        "minutes.choose_attesters:attester",
+        "minutes.choose_attesters:attester minutes.duties:attesters",
         {
             "opened..locked": change_attester,
+            "signed..sent": Refused(lambda c: c.open_meeting("/ratta-dag"), "rättelse"),
+        },
+    ),
+    Fact(
+        "the secretary",
+        "Inga Stolt,? administratör, sekreterare",
+        "Maj Lindell,? förbundschef, sekreterare",
+        "file:protokoll",
+        "minutes.duties:secretary",
+        {
+            "opened..locked": lambda c: c.set_secretary(OFFICE),
             "signed..sent": Refused(lambda c: c.open_meeting("/ratta-dag"), "rättelse"),
         },
     ),

@@ -154,3 +154,17 @@ def test_a_fact_has_a_row_for_every_stage_from_the_one_that_enters_it(name):
     for fact in table.FACTS:
         stages = fact.map_stages(chain.STAGES)
         assert set(stages) == set(chain.STAGES[min(map(chain.STAGES.index, stages)) :]), fact.name
+
+
+def test_a_recalled_agreement_follows_a_corrected_signatory(begin):
+    chain = begin("grant")
+    for step in chain.STAGES[: chain.STAGES.index("agreed")]:
+        getattr(chain, step)()
+    chain.send_agreement()
+    url = f"{chain.application}/overenskommelse"
+
+    grant_facts.amend(chain, signatory="Rune Rättström, chef")
+    assert "Felström" in chain.open(url).words  # as it was sent
+    chain.submit(chain.open(url), "Återkalla")
+
+    assert re.findall(r"\w+ström", chain.open(url).words) == ["Rättström"]
