@@ -47,6 +47,7 @@ from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, download, show_inline
 from app.kernel.text.emails import Attachment
 from app.kernel.text.swedish import capfirst, format_day
+from app.meetings.minutes.queries.frozen import list_versions_of_records
 
 pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
 
@@ -262,6 +263,7 @@ def _render_form(
         "funding/casework/amend.html" if amended else "funding/casework/register.html",
         amended=amended,
         is_locked=amended and queries.is_decision_locked(session, amended),
+        paragraphs=list_versions_of_records(session, [amended.decision_record_id or 0]) if amended else [],
         received=received,
         origin=origin,
         own_url=_build_url,

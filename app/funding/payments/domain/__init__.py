@@ -229,8 +229,9 @@ SENTENCES = {
     "payment.already_paid": (
         "En utbetald rekvisition kan inte rättas. "
         "Har för lite betalats registrerar du en ny rekvisition på resten, och har för mycket betalats väljer du "
-        "Återkräv medel. Betalade banken ett annat belopp än det attesterade väljer du Registrera som obetald, Stoppa "
-        "och Registrera en tidigare utbetalning. Skriv då i skälet att felet är förbundets."
+        "Återkräv medel. Betalade banken ett annat belopp, eller gällde det en annan insats, väljer du "
+        "Registrera som obetald, Stoppa och Registrera en tidigare utbetalning. Skriv då i skälet att felet är "
+        "förbundets."
     ),
     "payment.payee_taken": "Rekvisition {number} till samma mottagare behöver först attesteras eller återtas.",
     "payment.unchanged": "Ingenting är ändrat. Ändra det som blev fel, eller avbryt.",

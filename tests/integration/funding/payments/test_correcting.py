@@ -105,7 +105,7 @@ def test_a_refused_correction_leaves_the_check(desk, values):
     assert (desk.row.state, desk.row.ore, len(desk.row.files)) == ("checked", 1000 * KR, 1)
 
 
-@pytest.mark.parametrize(("stage", "advice"), [("checked", "Välj Be insatsägaren ändra"), ("approved", "du Stoppa")])
+@pytest.mark.parametrize(("stage", "advice"), [("checked", "Välj Be insatsägaren ändra"), ("approved", "Välj Stoppa")])
 def test_the_owners_request_and_an_approved_one_are_refused_with_advice(desk, stage, advice):
     getattr(desk, stage)()
 
