@@ -264,10 +264,8 @@ def _build_draft_context(facts: MinutesFacts, paragraph: ParagraphFacts, refused
 def voided(day: date, version_id: int) -> ViewResponse:
     """Show a voided version as it was frozen, marked as no longer valid (UNL)."""
     version = _get_voided_version_or_404(day, version_id)
-    template = "meetings/minutes/voided_whole.html"
-    if version.paragraph_id is not None:
-        template = "meetings/minutes/voided_paragraph.html"
-    return render_template(template, meeting=version.meeting, version=version, d=build_signed_context(version))
+    context = build_signed_context(version)
+    return render_template("meetings/minutes/voided.html", meeting=version.meeting, version=version, d=context)
 
 
 @pages.get("/<day:day>/lydelse/<int:version_id>.docx")
