@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
+from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
@@ -108,9 +109,7 @@ def format_convener(session: Session, meeting: Meeting, association: Association
         return association.name
     seats = seat_queries.list_person_seats(session, person.id)
     day = meeting.held_on
-    current_seats = [
-        seat for seat in seats if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
-    ]
+    current_seats = [seat for seat in seats if covers(seat, day)]
     roles_in_body = [seat.role_word for seat in current_seats if seat.body_id == meeting.body_id]
     role = next(iter([*roles_in_body, person.title, *(seat.role_word for seat in current_seats)]), "")
     return f"{person.name}, {role}" if role else person.name

@@ -17,6 +17,7 @@ from app.association.organisation import domain, forms, queries
 from app.association.organisation.domain import staffing
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
+from app.association.organisation.domain.offices import covers
 from app.association.organisation.domain.seats import (
     Shortcoming,
     check_returns,
@@ -157,7 +158,7 @@ def _list_shortcomings(
     register = settings_queries.get_board_register(session)
     shortcomings = list_shortcomings(
         {member.member_id: (member.member_name, member.party_type) for member in members},
-        [seat for seat in seats if seat.valid_from <= day <= (seat.valid_to or date.max)],
+        [seat for seat in seats if covers(seat, day)],
         register.charter,
         day,
         outside_region={member.member_id for member in members if member.outside_region},
@@ -457,7 +458,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     governing = seat_queries.list_governing_seats(session, today)
     meeting_seats = [seat for seat in governing if seat.body_id is not None]
     seats = [seat for seat in meeting_seats if seat.body_id == board.id]
-    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
+    sitting = [seat for seat in seats if covers(seat, today)]
     tasks = [
         Task(
             text=_describe_ending_seats(names, day, seats),

@@ -11,6 +11,7 @@ from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation import domain, forms, queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
+from app.association.organisation.domain.offices import covers
 from app.association.organisation.domain.seats import find_next_vacancy
 from app.association.organisation.forms.addresses import (
     AddressesForm,
@@ -270,7 +271,7 @@ def _render_seats(place: _Place, rows: list[seat_queries.SeatRow]) -> str:
         "association/organisation/seats.html",
         place=place,
         kind=domain.BODY_WORDS[place.body.kind] if place.body else "",
-        now=[row for row in rows if row.valid_from <= day and (not row.valid_to or row.valid_to >= day)],
+        now=[row for row in rows if covers(row, day)],
         coming=[row for row in rows if row.valid_from > day],
         past=[row for row in rows if row.valid_to and row.valid_to < day],
         may_manage=require_actor().may(MANAGE_ASSOCIATION),

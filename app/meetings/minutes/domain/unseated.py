@@ -6,6 +6,7 @@ That happens when a member's term ended before the meeting. A ``place`` is a §'
 from collections.abc import Container, Iterator, Sequence
 from datetime import date
 
+from app.association.organisation.domain.offices import covers
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -14,12 +15,8 @@ from app.meetings.minutes.domain.terms import FixLocation, Problem
 from app.meetings.minutes.domain.wall import needs_quorum
 
 
-def is_valid_on(seat: SeatFacts, day: date) -> bool:
-    return seat.valid_from <= day <= (seat.valid_to or date.max)
-
-
 def collect_seated_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
-    return {seat.person_id for seat in seats if is_valid_on(seat, day)}
+    return {seat.person_id for seat in seats if covers(seat, day)}
 
 
 def collect_former_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:

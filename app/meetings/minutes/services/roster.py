@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -19,7 +20,7 @@ from app.kernel.database import memo
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.meetings import list_meetings_in_states
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import seating, unseated
+from app.meetings.minutes.domain import seating
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.terms import Capacity, Mode
 from app.meetings.minutes.models import Attendance
@@ -118,7 +119,7 @@ def list_body_seats(session: Session, body_id: int) -> list[seat_queries.SeatRow
 
 def list_seat_changes(session: Session, facts: MinutesFacts) -> list[seating.SeatChange]:
     """List how the roster differs from the seats. A register without any seat on the day is taken as incomplete."""
-    seats = [seat for seat in list_body_seats(session, facts.body_id) if unseated.is_valid_on(seat, facts.held_on)]
+    seats = [seat for seat in list_body_seats(session, facts.body_id) if covers(seat, facts.held_on)]
     return seating.list_seat_changes(facts, seats) if seats else []
 
 
