@@ -7,7 +7,7 @@ from typing import NamedTuple
 from sqlalchemy import Text, cast, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.models import LoginSession, Person, User
+from app.association.accounts.models import LoginSession, User
 from app.documents.file_text.domain.uploads import ScannedText
 from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.files.queries import CopyRow
@@ -177,8 +177,3 @@ def find_item_heading(session: Session, *, meeting_id: int, item_id: int) -> str
     return session.scalar(
         select(AgendaItem.heading).where(AgendaItem.id == item_id, AgendaItem.meeting_id == meeting_id)
     )
-
-
-def lock_person(session: Session, person_id: int) -> None:
-    """Lock the person's row, so that two devices cannot create the same note."""
-    session.execute(select(Person.id).where(Person.id == person_id).with_for_update())

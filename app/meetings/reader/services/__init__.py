@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries.departures import lock_person
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import EditConflict
@@ -58,7 +59,7 @@ def save_note(
         EditConflict: another of the person's devices has saved another text since.
     """
     text = text.strip()
-    queries.lock_person(session, actor.person_id)
+    lock_person(session, actor.person_id)  # so that two devices cannot create the same row
     owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id}
     row = queries.find_note(session, person_id=actor.person_id, agenda_item_id=item_id)
     if row is None and item_id in sent:
@@ -72,7 +73,7 @@ def save_paragraph_note(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, heading: str, text: str, version: int
 ) -> int:
     """Save a private note on a § that has no agenda item, as :func:`save_note` does."""
-    queries.lock_person(session, actor.person_id)
+    lock_person(session, actor.person_id)  # so that two devices cannot create the same row
     owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id, "paragraph_id": paragraph_id}
     row = queries.find_note(session, **owner_filter)
     if row is None:
