@@ -67,7 +67,8 @@ def announce_minutes(session: Session, actor: Actor | None, minutes: AttestedMin
     _store_required_notices(session, minutes)
     for board in queries.list_missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
         if board.digital:
-            _post_with_proof(session, None, minutes, board, clock.today())
+            posting = _add_posting(session, None, minutes, board, clock.today())
+            create_posting_proof(session, None, posting, minutes)
         elif board.registrar_email:
             _request_posting(session, None, minutes, board)
     _advance_if_fully_posted(session, actor, minutes)
@@ -207,7 +208,8 @@ def repost_notice(
     _check_posting_day(minutes, broken.notice_board, posted_on)
     broken.taken_down_at = clock.now()
     create_closing_proof(session, actor, broken, minutes, down_on=clock.today())
-    posting = _post_with_proof(session, actor, minutes, broken.notice_board, posted_on, is_repost=True)
+    posting = _add_posting(session, actor, minutes, broken.notice_board, posted_on, is_repost=True)
+    create_posting_proof(session, actor, posting, minutes)
     notify_registrars(session, minutes.version_id)
     _advance_if_fully_posted(session, actor, minutes)
     return posting
@@ -360,20 +362,6 @@ def _check_posting_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: 
         raise DomainError("posting.in_future", field="posted_on")
     if board.digital and posted_on != clock.today():
         raise DomainError("posting.digital_today", field="posted_on")
-
-
-def _post_with_proof(
-    session: Session,
-    actor: Actor | None,
-    minutes: AttestedMinutes,
-    board: NoticeBoard,
-    posted_on: date,
-    *,
-    is_repost: bool = False,
-) -> Posting:
-    posting = _add_posting(session, actor, minutes, board, posted_on, is_repost=is_repost)
-    create_posting_proof(session, actor, posting, minutes)
-    return posting
 
 
 def _add_posting(
