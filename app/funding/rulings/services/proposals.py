@@ -135,15 +135,21 @@ def write_ruling(
     row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
     row.written_at = clock.now()
     row.written_by = actor.name if actor else audit_log.SYSTEM_NAME
-    texts = {line.position: line.text for line in queries.list_applied_lines(session, application.id)}
+    lines = build_grant_lines(session, application, ruling)
     row.lines = []
     session.flush()  # the old rows leave before the new ones take their places
-    row.lines = [
+    row.lines = lines
+    session.flush()
+    return row
+
+
+def build_grant_lines(session: Session, application: Application, ruling: Ruling) -> list[GrantLine]:
+    """Build the rows that store a ruling's amounts."""
+    texts = {line.position: line.text for line in queries.list_applied_lines(session, application.id)}
+    return [
         GrantLine(year=year, position=position, text=texts.get(position, ""), ore=ore)
         for (year, position), ore in sorted(ruling.amounts.items())
     ]
-    session.flush()
-    return row
 
 
 def compose_clauses(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:

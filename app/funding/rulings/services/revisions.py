@@ -33,7 +33,8 @@ from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.funding.reports.queries import has_begun_reporting
 from app.funding.rulings import queries
 from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, summarize_ruling
-from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
+from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.funding.rulings.services.proposals import build_grant_lines
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -169,7 +170,7 @@ def _get_agreed_amounts(session: Session, application: Application) -> Counter[L
 
 
 def _resolve_amounts(session: Session, application: Application, ruling: Ruling) -> Counter[Line]:
-    return _get_amounts(ApplicationDecision(lines=_build_lines(session, application, ruling)))
+    return _get_amounts(ApplicationDecision(lines=build_grant_lines(session, application, ruling)))
 
 
 def _get_terms(decision: ApplicationDecision) -> Ruling:
@@ -318,14 +319,6 @@ def _supersede(session: Session, decision: ApplicationDecision, *, is_signed: bo
     session.flush()  # frees the round for its new decision
 
 
-def _build_lines(session: Session, application: Application, ruling: Ruling) -> list[GrantLine]:
-    texts = {line.position: line.text for line in queries.list_applied_lines(session, application.id)}
-    return [
-        GrantLine(year=year, position=position, text=texts.get(position, ""), ore=ore)
-        for (year, position), ore in sorted(ruling.amounts.items())
-    ]
-
-
 def _build_row(
     session: Session, application: Application, ruling: Ruling, round_number: int, stage: Stage
 ) -> ApplicationDecision:
@@ -342,7 +335,7 @@ def _build_row(
         organisation=ruling.organisation,
         starts_on=ruling.starts_on,
         written_at=clock.now(),
-        lines=_build_lines(session, application, ruling),
+        lines=build_grant_lines(session, application, ruling),
     )
 
 
