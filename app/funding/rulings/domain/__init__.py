@@ -430,7 +430,7 @@ def _build_att_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLi
         return (*_iter_change_clauses(matter.change, after, matter.name), *rejection)
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
-        DecisionKind.GRANT_IN_PART: _iter_partial_grant_clauses,
+        DecisionKind.GRANT_IN_PART: _iter_grant_clauses,
         DecisionKind.REJECT: _iter_reject_clauses,
         DecisionKind.REFER_BACK: _iter_refer_back_clauses,
         DecisionKind.TABLE: _iter_table_clauses,
@@ -490,24 +490,18 @@ def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iter
 def _iter_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
     granted = _with_granted_end(matter, ruling)
     yield from _iter_extension_clauses(granted)
-    if ruling.total:
+    if ruling.kind is DecisionKind.GRANT_IN_PART:
+        yield (
+            f"{PARTIAL_GRANT_LEAD}{matter.organisation} om medfinansiering av insatsen {matter.name}, med högst "
+            f"{format_kronor(ruling.total)}{_format_period(granted)}{_format_yearly_split(ruling)}"
+            f"{_format_only_year(ruling, granted)}, {PARTIAL_REJECTIONS[0]}"
+        )
+    elif ruling.total:
         amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
         yield (
             f"bevilja {matter.organisation} {amount} för insatsen {matter.name}"
             f"{_format_period(granted)}{_format_yearly_split(ruling)}"
         )
-    yield from _iter_shortening_clauses(ruling, matter)
-    yield from _iter_allocation(ruling, lines)
-
-
-def _iter_partial_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    granted = _with_granted_end(matter, ruling)
-    yield from _iter_extension_clauses(granted)
-    yield (
-        f"{PARTIAL_GRANT_LEAD}{matter.organisation} om medfinansiering av insatsen {matter.name}, med högst "
-        f"{format_kronor(ruling.total)}{_format_period(granted)}{_format_yearly_split(ruling)}"
-        f"{_format_only_year(ruling, granted)}, {PARTIAL_REJECTIONS[0]}"
-    )
     yield from _iter_shortening_clauses(ruling, matter)
     yield from _iter_allocation(ruling, lines)
 
