@@ -21,7 +21,7 @@ def _sample_reports(is_included: Callable[[Period], bool], **extra_values: int) 
                 "number": period.number,
                 **extra_values,
             }
-            for schedule in queries.list_all_schedules(session)
+            for schedule in queries.list_schedules(session)
             if not schedule.initiative.is_own  # it has no owner to let in
             for period in schedule.periods
             if is_included(period) and (period == schedule.owed or not period.unsent)

@@ -32,7 +32,7 @@ from app.finance.budget.models import Budget
 from app.finance.budget.queries import load_plan
 from app.funding.casework import exchange as of_applications
 from app.funding.payments.queries import list_payments, list_with_missing_payments
-from app.funding.reports.queries import list_all_schedules
+from app.funding.reports.queries import list_schedules
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
 from app.kernel.core.days import MeetingDate
@@ -87,7 +87,7 @@ def everybody(app: Flask) -> list[tuple[Actor, FlaskClient]]:
 
 def assert_release_1_is_not_misread(session: Session) -> None:
     """Release 1 had neither reports nor payments; that must not read as late or as unpaid."""
-    periods = [period for schedule in list_all_schedules(session) for period in schedule.periods]
+    periods = [period for schedule in list_schedules(session) for period in schedule.periods]
     assert periods
     assert [period for period in periods if period.is_late(date(2026, 1, 1))] == []
     unknown = [initiative.name for initiative in list_with_missing_payments(session)]
@@ -117,7 +117,7 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
     assert len(stored_payments) >= 13
     assert len(stored_reports) >= 20
 
-    schedules = list_all_schedules(session)
+    schedules = list_schedules(session)
     assert sorted(stored_payments) == sorted(
         (schedule.initiative.name, str(payment.paid_on), payment.ore)
         for schedule in schedules

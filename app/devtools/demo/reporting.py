@@ -53,7 +53,7 @@ def play_reports(session: Session, owner: Actor, office: Actor, today: date) -> 
     """Submit the reports that are past due, and accept all but the latest."""
     due = [
         (schedule.initiative, [due_period for due_period in schedule.periods if due_period.due_on < today])
-        for schedule in queries.list_all_schedules(session)
+        for schedule in queries.list_schedules(session)
         if not schedule.initiative.moved_in
     ]
     due = sorted((entry for entry in due if entry[1]), key=lambda entry: entry[1][-1].due_on, reverse=True)

@@ -142,11 +142,6 @@ def get_schedule(session: Session, initiative: Initiative) -> Schedule:
     return memo.memoize(session, f"schedule {initiative.id}", lambda: load_schedules(session, [initiative])[0])
 
 
-def list_all_schedules(session: Session) -> list[Schedule]:
-    """List all initiatives' report schedules, by name."""
-    return list_schedules(session)
-
-
 def list_schedules_since(session: Session, year: int) -> list[Schedule]:
     """List the schedules, by name, except some that were finished before a year; memoized.
 
@@ -213,7 +208,7 @@ def load_reporting_years(session: Session, today: date) -> ReportingYears:
 
 
 def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedule]:
-    """List the report schedules of the matching initiatives, by name."""
+    """List the report schedules of all initiatives, or of the matching ones, by name."""
     rows = initiatives.list_with_extensions(session, *where)
     return load_schedules(session, sorted(rows, key=lambda row: (row.name.casefold(), row.id)))
 

@@ -175,7 +175,7 @@ def charts() -> ViewResponse:
 def every_figure() -> ViewResponse:
     """Download every figure of all years in Excel, with nothing hidden; for the office."""
     session = db.session()
-    schedules = queries.list_all_schedules(session)
+    schedules = queries.list_schedules(session)
     counts = figures.map_counts_by_batch(
         session, [version.batch_id for schedule in schedules for version in schedule.sent.values()]
     )

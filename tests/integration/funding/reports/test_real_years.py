@@ -110,7 +110,7 @@ def waive_final_report(session, office, initiative):
 
 
 def compute_situation(session, year, least=0):
-    return load_situation(session, queries.list_all_schedules(session), year=year, today=date(2025, 1, 10), least=least)
+    return load_situation(session, queries.list_schedules(session), year=year, today=date(2025, 1, 10), least=least)
 
 
 def extract_printed_columns(line):
