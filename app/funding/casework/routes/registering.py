@@ -145,9 +145,7 @@ def _find_amended() -> Application | None:
 
 def _correct_name(application: Application) -> ViewResponse:
     form = NameForm(name=application.name)
-    if form.validate_on_submit() and form.run_service(
-        amending.correct_name, actor=require_actor(), application_id=application.id, name=form.name.data or ""
-    ):
+    if form.run_on_submit(amending.correct_name, application_id=application.id):
         return redirect_to_page("applications.workspace", application.id, "Namnet är rättat.")
     return form.render("funding/casework/correct_name.html", application=application)
 
