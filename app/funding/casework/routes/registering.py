@@ -47,7 +47,7 @@ from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, download, show_inline
 from app.kernel.text.emails import Attachment
 from app.kernel.text.swedish import capfirst, format_day
-from app.meetings.minutes.queries.frozen import list_versions_of_records
+from app.meetings.minutes.queries.treatments import list_signed_treatments
 
 pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
 
@@ -261,7 +261,7 @@ def _render_form(
         "funding/casework/amend.html" if amended else "funding/casework/register.html",
         amended=amended,
         is_locked=amended and queries.is_decision_locked(session, amended),
-        paragraphs=list_versions_of_records(session, [amended.decision_record_id or 0]) if amended else [],
+        signed=list_signed_treatments(session, db.require(amended.case_id)) if amended else [],
         received=received,
         origin=origin,
         own_url=_build_url,

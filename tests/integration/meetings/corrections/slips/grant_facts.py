@@ -40,7 +40,8 @@ def save_amendment(chain, page, **values):
 
 
 def rectify(chain, **values):
-    chain.rectify(PARAGRAPH, [CHAIR, MEMBER], values)
+    page = chain.follow(open_amendment(chain), "Rätta beslutet i protokollet")
+    chain.rectify(page.request.path, [CHAIR, MEMBER], values)
 
 
 def try_to_rectify(chain, **values):
