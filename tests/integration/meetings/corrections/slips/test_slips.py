@@ -36,7 +36,9 @@ def map_rows(name, stage):
     return {name: (fact, stages[stage]) for name, (fact, stages) in by_stage.items() if stage in stages}
 
 
-ROWS = [(name, stage, fact) for name, stage in STAGES for fact in map_rows(name, stage)]
+# The stages at which one piece of code renews the copies of several facts.
+_SHARING = [("meeting", "locked"), ("grant", "on_agenda"), ("grant", "opened")]
+ROWS = [(name, stage, fact) for name, stage in _SHARING for fact in map_rows(name, stage)]
 
 
 @pytest.fixture
