@@ -31,8 +31,7 @@ def test_reading_another_document_keeps_ticks_and_own_lines_and_sends_nothing(db
     assert (fill_press(page)["row"], fill_press(page)[lines].strip()) == (form["row"], "Välkomna.")
     numbers = page.tree.xpath("//article//*[@class='document-columns']//span[@class='nowrap']/text()")
     assert granted.organisation_number in numbers
-    (giro,) = page.tree.xpath("//*[@id='utbetalning']/p/span/span[@class='nowrap']")
-    assert giro.getparent().text_content().endswith(f"giro {giro.text}.")
+    assert "giro" not in page.tree.get_element_by_id("utbetalning").text_content()  # the request has the account
     assert fill_press(read(office, page, "Läs beslutsmeddelandet", form | {"row": []}))["row"] == []
     assert office.get(f"{PAGE}?visa=agreement-{granted.id}").tree.xpath("//article//*[@id='utbetalning']")
 
