@@ -20,7 +20,9 @@ def upgrade() -> None:
     """Mark edited texts whose source has changed, and let a revised decision state its applicant and start."""
     for name in _MARKS:
         op.add_column("application", sa.Column(name, sa.Boolean(), server_default=sa.false(), nullable=False))
-    op.add_column("application_decision", sa.Column("organisation", sa.Text(), server_default="", nullable=False))
+    op.add_column(
+        "application_decision", sa.Column("organisation", sa.Text(), server_default=sa.text("('')"), nullable=False)
+    )
     op.add_column("application_decision", sa.Column("starts_on", sa.Date(), nullable=True))
 
 

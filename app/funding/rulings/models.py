@@ -15,7 +15,7 @@ from app.funding.applications.models import Application
 from app.funding.rulings.domain import Stage
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.holds import Stays
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.models import Paragraph
@@ -93,7 +93,7 @@ class ApplicationDecision(Base):
     # Only a revision that names the applicant or the first day anew has these. The application takes them over.
     organisation: Mapped[str] = mapped_column(
         default="",
-        server_default="",
+        server_default=EMPTY_TEXT,
         info=holds.typed("Sökande i ett ändrat beslut", stays=Stays.DECISION, once="application_decision.record_id"),
     )
     starts_on: Mapped[date | None]
