@@ -208,11 +208,13 @@ def test_the_amount_cannot_be_corrected_as_text(granted, office):
 
 def test_a_misspelt_name_in_the_ruling_can_be_corrected_as_text(granted, office):
     address = build_correction_url(granted)
-    texts = {"was": granted.organisation, "should_be": "Rätt stavat", "reason": "Stavfel."}
+    texts = {"was": granted.name, "should_be": "Rätt stavat", "reason": "Stavfel."}
     typed = office.get(address).form() | texts
 
     assert office.post(address, data=typed).status_code == 422
     assert office.post(address, data=typed | {"leaves_ruling": "y"}).status_code < 400
+    # The applicant has a field, which the agreement and the payments follow.
+    assert office.post(address, data=typed | {"leaves_ruling": "y", "was": granted.organisation}).status_code == 422
     assert granted.granted_ore == 600_000 * KR
 
 
