@@ -79,7 +79,7 @@ def _set_terms(
     person_id: int | None,
     due_on: date | None,
 ) -> str:
-    """Check and set who is to do what by when, and return the att-sats that says so."""
+    """Validate and set a commission's task, assignee and due date, and return its att-sats."""
     name = accounts.get_person_entity(session, person_id).name if person_id else ""
     task, assignee = domain.normalize_task(what), " ".join(to_words.split()) or name
     if not task:

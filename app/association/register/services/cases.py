@@ -198,7 +198,7 @@ def follow_source(
     heading: tuple[str, str],
     counterpart: tuple[str, str] = ("", ""),
 ) -> None:
-    """Let a case follow what it was named after. Each pair is (old, new); a part that somebody has edited stays."""
+    """Update a case's heading and counterpart from their source. Each pair is (old, new); an edited part stays."""
     edit_case(
         session,
         actor=actor,

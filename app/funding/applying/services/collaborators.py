@@ -134,13 +134,15 @@ def retire_contact(
         leaving = [
             person for person in contacts if email is not None and (person.get("email") or "").lower() == email.lower()
         ]
-        kept = [person for person in people if person not in leaving]
-        is_listed = any(successor and person.get("email") == successor.email for person in contacts if person in kept)
+        staying = [person for person in people if person not in leaving]
+        is_listed = any(
+            successor and person.get("email") == successor.email for person in contacts if person in staying
+        )
         if successor and not is_listed and (leaving or each.on_paper):
             named = {"role": "contact", "name": successor.name, "email": successor.email}
-            kept.insert(0 if leaving else len(kept), leaving[0] | named if leaving and is_same_address else named)
-        if kept != list(people):
-            merge_answers(session, actor.name, each, "contacts", {"people": kept})
+            staying.insert(0 if leaving else len(staying), leaving[0] | named if leaving and is_same_address else named)
+        if staying != list(people):
+            merge_answers(session, actor.name, each, "contacts", {"people": staying})
         for row in application_queries.list_collaborators(session, each.id):
             if email and row.person.email.lower() == email.lower() and not is_same_address:
                 session.delete(row)

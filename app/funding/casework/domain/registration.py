@@ -127,7 +127,7 @@ def choose_topic(before: Grant, answers: Content) -> Topic:
 
 
 def read_decided_facts(answers: Content) -> dict[str, object]:
-    """Return the answers that a decision rests on, by their fields in the form: who gets what, and for how long."""
+    """Return the answers that a decision rests on, such as applicant, amounts and period, by form field."""
     initiative = {**answers.get("initiative", {}), **answers.get(CHANGE, {})}
     facts = {name: initiative.get(name) for name in ("starts_on", "ends_on", "kind", "reason")}
     facts |= {f"ore_{year}": ore for year, ore in read_budget(answers.get(BUDGET)).applied.items()}

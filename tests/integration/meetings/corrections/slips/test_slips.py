@@ -86,6 +86,7 @@ def list_faults(fact, texts, frozen):
 
 
 def play(chain, table, stage, rows):
+    """Play the chain with corrections at a stage, and return the faults."""
     done = chain.STAGES[: chain.STAGES.index(stage) + 1]
     for step in done:
         getattr(chain, step)()
@@ -108,12 +109,13 @@ def play(chain, table, stage, rows):
         if not isinstance(correction, Refused):
             frozen = " ".join(each.get(step, "") for each in (table.FROZEN, fact.stays_in) for step in done).split()
             faults += list_faults(fact, texts, frozen)
-    assert not faults, "\n".join(faults)
+    return faults
 
 
 @pytest.mark.parametrize(("name", "stage"), STAGES)
 def test_corrections_reach_everything_that_is_not_signed_or_sent(begin, name, stage):
-    play(begin(name), CHAINS[name][1], stage, list(map_rows(name, stage).values()))
+    faults = play(begin(name), CHAINS[name][1], stage, list(map_rows(name, stage).values()))
+    assert not faults, "\n".join(faults)
 
 
 @pytest.mark.thorough(
@@ -121,7 +123,8 @@ def test_corrections_reach_everything_that_is_not_signed_or_sent(begin, name, st
 )
 @pytest.mark.parametrize(("name", "stage", "fact"), ROWS)
 def test_a_correction_by_itself_does_too(begin, name, stage, fact):
-    play(begin(name), CHAINS[name][1], stage, [map_rows(name, stage)[fact]])
+    faults = play(begin(name), CHAINS[name][1], stage, [map_rows(name, stage)[fact]])
+    assert not faults, "\n".join(faults)
 
 
 @pytest.mark.parametrize("name", CHAINS)
