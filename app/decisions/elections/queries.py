@@ -18,7 +18,7 @@ from sqlalchemy import exists, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import MAX_TERM_YEARS, REGULAR_SEATS, BodyKind, compute_term_end
+from app.association.organisation.domain import MAX_TERM_YEARS, REGULAR_SEATS, BodyKind, compute_term
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Body
 from app.association.organisation.queries import seats as seat_queries
@@ -105,7 +105,7 @@ def load_elections(session: Session) -> BoardElections:
         for election in elections
         if election.is_entered is not None
         or domain.is_current(
-            election, elections, seats, today=today, term_end=compute_term_end(election.first_day, charter)
+            election, elections, seats, today=today, term_end=compute_term(election.first_day, charter).last_day
         )
     ]
     return BoardElections(shown, seats)

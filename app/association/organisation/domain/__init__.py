@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from datetime import date, timedelta
 from enum import StrEnum
-from typing import Any, Protocol, Self
+from typing import Any, NamedTuple, Protocol, Self
 
 from app.association.organisation.domain import agreement_clauses
 from app.association.organisation.domain.grant_terms import USUAL_FINAL_REPORT_DAYS, USUAL_REPORT_DATES
@@ -36,6 +36,8 @@ PARTY_WORDS = {
 PARTIES_WITH_BOARD = (PartyType.REGION, PartyType.MUNICIPALITY)
 
 MAX_TERM_YEARS = 4  # rule F11
+_ELECTION_YEAR = 2018  # of any general election; terms are counted from it
+_ELECTION_MONTH = 9
 
 # In "saknas …": authorities by name, the others by kind.
 MISSING_WORDS = PARTY_WORDS | {PartyType.REGION: "en region", PartyType.MUNICIPALITY: "en kommun"}
@@ -288,12 +290,26 @@ LOGIN_FACTOR_WORDS: Mapping[str, str] = {
 SETTING_NAMES = tuple(field.name for field in fields(Charter) if field.name != "paragraph_patterns")
 
 
-def compute_term_end(valid_from: date, charter: Charter) -> date:
-    """Return the last day of the term of office that includes a day (rule F11)."""
-    month, day = (int(part) for part in charter.term_starts.split("-"))
-    start = date(valid_from.year, month, day)
-    year = start.year if start <= valid_from else start.year - 1
-    return date(year + charter.term_years, month, day) - timedelta(days=1)
+class Term(NamedTuple):
+    """A term of office of the board; both days are included."""
+
+    first_day: date
+    last_day: date
+
+
+def compute_term(day: date, charter: Charter) -> Term:
+    """Return the term of office that includes a day (rule F11).
+
+    Terms are counted from the general elections. Shorter terms divide the four years between two elections.
+    """
+    month, day_of_month = (int(part) for part in charter.term_starts.split("-"))
+    year = day.year if date(day.year, month, day_of_month) <= day else day.year - 1
+    # A term begins on the first such date after the election: that autumn, or else in the next year.
+    known_start = _ELECTION_YEAR if month > _ELECTION_MONTH else _ELECTION_YEAR + 1
+    years_since_election = (year - known_start) % MAX_TERM_YEARS
+    first_year = year - years_since_election % charter.term_years
+    next_year = min(first_year + charter.term_years, year - years_since_election + MAX_TERM_YEARS)
+    return Term(date(first_year, month, day_of_month), date(next_year, month, day_of_month) - timedelta(days=1))
 
 
 _IN_WORDS = {"number": "nummer", "serial": "nummer", "year": "år"}

@@ -9,13 +9,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.association.organisation.domain import MAX_TERM_YEARS, Charter
+from app.association.organisation.domain import Charter, compute_term
 
 ONE_DAY = timedelta(days=1)
 # If one person leaves within this time after another begins, the overlap is a handover and not an extra seat.
 _HANDOVER = timedelta(days=31)
-_ELECTION_YEAR = 2018  # of any general election; terms are counted from it
-_ELECTION_MONTH = 9
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,20 +104,11 @@ class BoardRegister:
         estimated = self._estimate_by_member(day)
         return min(change for change in (*changes, day) if self._estimate_by_member(change) == estimated)
 
-    def find_term_start(self, day: date) -> date:
-        """Return the first day of the term that includes a day. Terms follow the general elections (rule F11)."""
-        month, day_of_month = (int(part) for part in self.charter.term_starts.split("-"))
-        # A term begins on the first such date after the election: that autumn, or else in the next year.
-        first_year = _ELECTION_YEAR if month > _ELECTION_MONTH else _ELECTION_YEAR + 1
-        year = day.year if date(day.year, month, day_of_month) <= day else day.year - 1
-        years_into_term = (year - first_year) % min(self.charter.term_years, MAX_TERM_YEARS)
-        return date(year - years_into_term, month, day_of_month)
-
     def _find_period_start(self, day: date) -> date:
         """Return the term's first day, or the later day on which the members last changed."""
         joined = [each.first_day for each in self.memberships if each.first_day <= day]
         left = [each.last_day + ONE_DAY for each in self.memberships if each.last_day < day]
-        return max([self.find_term_start(day), *joined, *left])
+        return max([compute_term(day, self.charter).first_day, *joined, *left])
 
     def _find_latest_confirmation(self, day: date) -> Confirmation | None:
         latest = next((each for each in reversed(self.list_confirmations()) if each.valid_from <= day), None)
@@ -133,7 +122,8 @@ class BoardRegister:
 
         If the office has confirmed a smaller board since then, look back only to that confirmation.
         """
-        start = self.find_term_start(self.find_term_start(day) - ONE_DAY)
+        previous_end = compute_term(day, self.charter).first_day - ONE_DAY
+        start = compute_term(previous_end, self.charter).first_day
         latest = self._find_latest_confirmation(day)
         if latest and latest.valid_from > start:
             since = latest.valid_from

@@ -76,6 +76,7 @@ class Shortcoming:
     text: str
     place: str  # members, board, term
     leaver_id: int | None = None  # a person whose seat should be ended
+    term_end: date | None = None  # of the term that a seat runs past
 
 
 def list_shortcomings(
@@ -195,19 +196,20 @@ def _check_term_length(charter: Charter) -> Iterator[Shortcoming]:
 
 def _check_seats_within_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
     """Rule F11: nobody sits longer than the term of office; when most do, the setting is wrong."""
-    ends = [(seat, domain.compute_term_end(seat.valid_from, charter)) for seat in seats]
+    ends = [(seat, domain.compute_term(seat.valid_from, charter).last_day) for seat in seats]
     beyond = [(seat, last_day) for seat, last_day in ends if seat.valid_to is None or seat.valid_to > last_day]
     if len(beyond) > max(2, len(seats) / 2):
+        term_end = min(last_day for _, last_day in beyond)
         text = (
-            f"{len(beyond)} uppdrag i styrelsen gäller längre än mandatperioden. Kontrollera i "
-            "inställningarna när den börjar och hur lång den är."
+            f"{len(beyond)} uppdrag i styrelsen gäller längre än mandatperioden, till och med {term_end}. Välj "
+            "Ny mandatperiod på styrelsens sida, eller ändra inställningen om förbundsordningen anger andra dagar."
         )
-        yield Shortcoming("F11", text, "term")
+        yield Shortcoming("F11", text, "board", term_end=term_end)
         return
     for seat, last_day in beyond:
         verb = "gick ut" if last_day < day else "går ut"
         text = f"Mandatperioden för {seat.name} {verb} {last_day}, men uppdraget gäller {seat.span}."
-        yield Shortcoming("F11", text, "board")
+        yield Shortcoming("F11", text, "board", term_end=last_day)
 
 
 def check_returns(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
@@ -217,7 +219,7 @@ def check_returns(seats: Sequence[SeatFacts], charter: Charter, day: date) -> It
         last = max(earlier, key=lambda seat: seat.valid_from, default=None)
         if last is None or last.valid_to is None or (coming.valid_from - last.valid_to).days <= 1:
             continue
-        if last.valid_to < domain.compute_term_end(last.valid_from, charter):
+        if last.valid_to < domain.compute_term(last.valid_from, charter).last_day:
             text = (
                 f"{last.name} har {last.valid_to} som sista dag i styrelsen, men kallas igen från {coming.valid_from}. "
                 "Ta bort det senare uppdraget om det inte gäller."

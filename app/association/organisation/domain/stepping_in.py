@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date
 from typing import TypeVar
 
-from app.association.organisation.domain import REGULAR_SEATS
+from app.association.organisation.domain import REGULAR_SEATS, compute_term
 from app.association.organisation.domain.board_size import ONE_DAY, BoardRegister
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
@@ -35,15 +35,15 @@ def _leaves_vacancy(seat: SeatFacts, last_day: date, register: BoardRegister) ->
     if last_day == date.max:  # the seat has no end
         return False
     next_day = last_day + ONE_DAY
-    term_start = register.find_term_start(last_day)
-    if register.find_term_start(next_day) != term_start:
+    term_end = compute_term(last_day, register.charter).last_day
+    if last_day == term_end:
         return False  # the term ends anyway
     tenures = []  # everybody's periods in ordinary seats, as they would be if this seat ended on ``last_day``
     for tenure in register.tenures:
         is_this_seat = (tenure.person_id, tenure.first_day) == (seat.person_id, seat.valid_from)
         tenures.append(replace(tenure, last_day=last_day) if is_this_seat else tenure)
     later = [tenure for tenure in tenures if tenure.first_day > last_day]
-    later_in_term = [tenure for tenure in later if register.find_term_start(tenure.first_day) == term_start]
+    later_in_term = [tenure for tenure in later if tenure.first_day <= term_end]
     if any(tenure.person_id == seat.person_id for tenure in later_in_term):
         return False  # the person only changes role, or returns
     # The member must have a vacancy on the next day, and still have one after each of its later appointments.

@@ -2,11 +2,10 @@
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 from datetime import date, timedelta
 from typing import TypeVar
 
-from app.association.organisation.domain import Charter, compute_term_end
+from app.association.organisation.domain import Charter, compute_term
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 
@@ -34,9 +33,11 @@ def select_outgoing(seats: Sequence[S], today: date) -> list[S]:
 
 
 def suggest_first_day(outgoing: Iterable[SeatFacts], charter: Charter, today: date) -> date:
-    """Return the day after most of the seats end, or else the next day that a term can begin."""
-    ends = Counter(seat.valid_to for seat in outgoing if seat.valid_to)
-    last_day = ends.most_common(1)[0][0] if ends else compute_term_end(today, replace(charter, term_years=1))
+    """Return the day after most of the seats end or their term runs out, or else the next term's first day."""
+    ends = Counter(
+        min(seat.valid_to, compute_term(seat.valid_from, charter).last_day) for seat in outgoing if seat.valid_to
+    )
+    last_day = ends.most_common(1)[0][0] if ends else compute_term(today, charter).last_day
     return last_day + timedelta(days=1)
 
 

@@ -490,10 +490,8 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     members = queries.list_member_boards(session, today)
     # Until a board is registered, that is the first of the first steps.
     is_new = not seats and queries.get_association(session).shows_first_steps
-    if not is_new and (problems := _list_shortcomings(session, members, seats, today)):
-        count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
-        text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
-        tasks.append(Task(text=text, href=url_for("association.index")))
+    if not is_new:
+        tasks += _list_shortcoming_tasks(_list_shortcomings(session, members, seats, today))
     if has_meetings and _list_address_gaps(members):
         tasks.append(
             Task(
@@ -503,6 +501,18 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
             )
         )
     return tasks
+
+
+def _list_shortcoming_tasks(shortcomings: Sequence[Shortcoming]) -> Iterator[Task]:
+    """Yield one task for the seats that run past their term, and one for all other shortcomings."""
+    href = url_for("association.index")
+    term_ends = [shortcoming.term_end for shortcoming in shortcomings if shortcoming.term_end]
+    if term_ends:
+        text = "Avsluta de uppdrag i styrelsen som gäller längre än mandatperioden"
+        yield Task(text=text, href=href, due=min(term_ends), rule="mandatperiodens slut")
+    if others := len(shortcomings) - len(term_ends):
+        count_text = pluralize(others, "En sak saknas", "saker saknas")
+        yield Task(text=f"{count_text} bland medlemmar och uppdrag i styrelsen", href=href)
 
 
 def _list_staffing_tasks(seats: Sequence[seat_queries.SeatWithAccount], today: date) -> Iterator[Task]:

@@ -428,7 +428,7 @@ def _suggest_last_day(place: _Place) -> date | None:
     day = clock.today()
     current_seats = seat_queries.list_seats_on(db.session(), body_id=place.body.id, day=day)
     days = [row.valid_to for row in current_seats if row.valid_to]
-    return max(days) if days else domain.compute_term_end(day, settings_queries.get_charter(db.session()))
+    return max(days) if days else domain.compute_term(day, settings_queries.get_charter(db.session())).last_day
 
 
 @pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=GET_POST)

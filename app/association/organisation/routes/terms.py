@@ -7,7 +7,7 @@ from flask import request
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries
-from app.association.organisation.domain import MANAGE_ASSOCIATION, compute_term_end
+from app.association.organisation.domain import MANAGE_ASSOCIATION, compute_term
 from app.association.organisation.domain.terms import suggest_first_day
 from app.association.organisation.forms.terms import TermForm
 from app.association.organisation.queries import settings as settings_queries
@@ -30,7 +30,7 @@ def new_term() -> ViewResponse:
     places, charter = terms.list_places(session), settings_queries.get_charter(session)
     holders = [place.holder for place in places if place.holder]
     first_day = suggest_first_day(holders, charter, clock.today())
-    last_day = compute_term_end(first_day, charter)
+    last_day = compute_term(first_day, charter).last_day
     form = TermForm.for_places(places, accounts.list_people(session), first_day, last_day)
     board, action = queries.get_board(session), request.form.get("do")
     if form.validate_on_submit() and action != "edit":

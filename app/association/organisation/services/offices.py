@@ -10,7 +10,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
-from app.association.organisation.domain import compute_term_end, offices
+from app.association.organisation.domain import compute_term, offices
 from app.association.organisation.domain.offices import Office, Period
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
@@ -64,7 +64,7 @@ def _list_unbroken_seats(session: Session, person_id: int, day: date) -> list[Se
     """List a ledamot's board seat on the day, and her seats that follow it without a gap in the same term."""
     seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
     return offices.list_unbroken_seats(
-        seats, person_id, day, compute_term_end(day, settings_queries.get_charter(session))
+        seats, person_id, day, compute_term(day, settings_queries.get_charter(session)).last_day
     )
 
 

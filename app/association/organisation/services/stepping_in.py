@@ -7,6 +7,7 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.organisation import models, queries
+from app.association.organisation.domain import compute_term
 from app.association.organisation.domain.board_size import ONE_DAY
 from app.association.organisation.domain.stepping_in import list_entitled_substitutes
 from app.association.organisation.queries import seats as seat_queries
@@ -54,7 +55,7 @@ def propose_substitute_for_leaver(session: Session, *, seat_id: int, last_day: d
 def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[SteppingIn]:
     """List the resignations in this term that nobody has stepped in for. ``seats`` are all the board's."""
     register = settings_queries.get_board_register(session)
-    term_start = register.find_term_start(today)
+    term_start = compute_term(today, register.charter).first_day
     ended = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to >= term_start]
     offers: dict[int | None, SteppingIn] = {}  # by member organisation; its earliest vacancy is offered first
     for last_day, seat in sorted(ended, key=lambda pair: pair[0]):

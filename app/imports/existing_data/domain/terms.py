@@ -3,6 +3,7 @@
 import re
 from datetime import date, timedelta
 
+from app.association.organisation.domain import Charter, compute_term
 from app.imports.existing_data.domain.mapping import Mapper
 from app.imports.existing_data.domain.mentions import MentionKind
 from app.imports.existing_data.domain.people_lists import Facts
@@ -14,8 +15,6 @@ OPEN_ENDED = "open"
 
 _OPEN_ENDED_WORDS = {"tv", "tillsvidare", "pågående"}
 _YEAR = re.compile(r"(?:19|20)\d\d")
-_YEAR_AFTER_AN_ELECTION = 2023
-_SHORTEST_SUGGESTION = timedelta(days=183)
 
 
 def is_open_ended(text: str) -> bool:
@@ -42,25 +41,22 @@ def read_term(
     return {name: "" if is_open_ended(text) or not comparison_key(text) else text for name, text in days.items()}
 
 
-def _compute_term(year: int, context: Context) -> tuple[date, date]:
+def _span_from_year(year: int, context: Context) -> tuple[date, date]:
+    """Return the days of a seat that begins in a given year and is as long as a term."""
     first = date.fromisoformat(f"{year}-{context.term_starts}")
     return first, first.replace(year=year + context.term_years) - timedelta(days=1)
 
 
 def _ask_for_term(context: Context, mapper: Mapper) -> tuple[str, str]:
-    """Ask for the board's term. The suggestion ends with the term that followed the last election.
-
-    When little is left of that, the board may well be the new one, which must not lose its seats within weeks. The
-    suggestion is then the longest term that rule F11 allows from today.
-    """
-    this_year = context.today.year - (context.today < _compute_term(context.today.year, context)[0])
-    _, end = _compute_term(this_year - (this_year - _YEAR_AFTER_AN_ELECTION) % context.term_years, context)
+    """Ask for the board's term. The suggestion ends with the current term (rule F11)."""
+    end = compute_term(context.today, Charter(term_starts=context.term_starts, term_years=context.term_years)).last_day
     options = {f"/{end}": f"Från i dag till {end}"}
-    if end - context.today < _SHORTEST_SUGGESTION:
-        _, end = _compute_term(this_year, context)
-        options[f"/{end}"] = f"Från i dag till {end}"
+    new_years_eve = date((end + timedelta(days=1)).year - 1, 12, 31)  # many members appoint by calendar years
+    if context.today <= new_years_eve:
+        options[f"/{new_years_eve}"] = f"Från i dag till {new_years_eve}"
+    this_year = context.today.year - (context.today < _span_from_year(context.today.year, context)[0])
     for year in range(this_year + 1, this_year - context.term_years, -1):
-        first, last = _compute_term(year, context)
+        first, last = _span_from_year(year, context)
         options[f"{first}/{last}"] = f"{first} till {last}"
     options[OPEN_ENDED] = "Från i dag och tills vidare"
     answer = mapper.ask("Styrelsens uppdrag", QUESTION, options, f"/{end}")
@@ -78,7 +74,7 @@ def _fit_years(
     by_calendar = (first_year and f"{first_year}-01-01", last_year and f"{last_year}-12-31")
     if not (in_board and first_year):
         return by_calendar
-    first, last = _compute_term(int(first_year), context)
+    first, last = _span_from_year(int(first_year), context)
     by_term = (str(first), str(last) if last_year == str(last.year) else by_calendar[1])
     if by_term == by_calendar or mapper is None:
         return by_term

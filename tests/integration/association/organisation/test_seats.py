@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.routes import list_association_tasks
 from app.association.organisation.services import seats as seat_services
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -50,8 +51,23 @@ class TestSeats:
         for seat in seat_queries.list_body_seats(db_session, body_id=world.board.id):
             queries.get_row(db_session, Seat, seat.id).valid_to = date(2016, 12, 31)
         page = client.get(f"/forbundet/organ/{world.board.id}/platser/ny")
-        assert page.value("valid_to") == "2020-03-31"
+        assert page.value("valid_to") == "2019-03-31"
         assert "Ingen har ett uppdrag här i dag" in client.get(f"/forbundet/organ/{world.board.id}").words
+
+    @pytest.mark.parametrize("count", [1, 2, 99])
+    def test_rule_f11_seats_that_run_past_the_term_raise_one_task(self, client, db_session, world, office, count):
+        def list_tasks():
+            with client.application.test_request_context():
+                return list_association_tasks(db_session, office, date(2017, 2, 15))
+
+        before = list_tasks()
+        for seat in seat_queries.list_body_seats(db_session, body_id=world.board.id)[:count]:
+            row = queries.get_row(db_session, Seat, seat.id)
+            row.valid_from, row.valid_to = date(2017, 1, 19), date(2020, 3, 31)  # as earlier releases suggested
+        db_session.commit()
+
+        assert [task.due for task in list_tasks() if task not in before] == [date(2019, 3, 31)]
+        assert client.get("/forbundet/ny-mandatperiod").value("first_day") == "2019-04-01"
 
     def test_a_group_needs_no_last_day(self, client: HtmlClient, world: World, office: Actor) -> None:
         page = client.get(f"/forbundet/organ/{world.group.id}/platser/ny")

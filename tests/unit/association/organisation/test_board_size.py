@@ -95,10 +95,3 @@ def test_a_number_in_the_settings_is_confirmed_from_the_term_in_which_it_was_sav
     register = replace(BOARD, charter=Charter(board_seats=6), settings_saved_on=DAY)
     assert register.count_seats(START) == BoardSize(6, is_confirmed=True)
     assert not register.count_seats(date(2023, 3, 31)).is_confirmed
-
-
-@pytest.mark.parametrize(
-    ("starts", "first_day"), [("04-01", START), ("01-01", date(2023, 1, 1)), ("11-01", date(2026, 11, 1))]
-)
-def test_terms_follow_the_elections(starts, first_day):
-    assert BoardRegister(Charter(term_starts=starts)).find_term_start(DAY) == first_day

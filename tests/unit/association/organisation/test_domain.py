@@ -13,7 +13,7 @@ from app.association.organisation.domain import (
     SETTING_NAMES,
     Charter,
     PartyType,
-    compute_term_end,
+    compute_term,
     diff_from_defaults,
     to_display_patterns,
     to_stored_patterns,
@@ -127,20 +127,29 @@ def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
             "F11: Mandatperioden för Person 3 går ut 2019-03-31, men uppdraget gäller "
             "från 2015-04-01 till och med 2020-01-01."
         ),
-        ("F11: Mandatperioden för Person 4 gick ut 2016-03-31, men uppdraget gäller från 2012-05-01 tills vidare."),
+        ("F11: Mandatperioden för Person 4 gick ut 2015-03-31, men uppdraget gäller från 2012-05-01 tills vidare."),
     ]
 
 
 @pytest.mark.parametrize(
-    ("start", "last"),
+    ("day", "charter", "first", "last"),
     [
-        (date(2015, 4, 1), date(2019, 3, 31)),
-        (date(2015, 3, 31), date(2018, 3, 31)),
-        (date(2016, 12, 24), date(2020, 3, 31)),
+        # Lag (2003:1210) 13 §: four years from 1 April in the year after a general election (2022, 2026).
+        ("2027-01-19", Charter(), "2023-04-01", "2027-03-31"),
+        ("2027-03-31", Charter(), "2023-04-01", "2027-03-31"),
+        ("2027-04-01", Charter(), "2027-04-01", "2031-03-31"),
+        ("2016-12-24", Charter(), "2015-04-01", "2019-03-31"),
+        # The förbundsordning may name another day, or a shorter term.
+        ("2026-12-31", Charter(term_starts="01-01"), "2023-01-01", "2026-12-31"),
+        ("2027-01-19", Charter(term_starts="11-01"), "2026-11-01", "2030-10-31"),
+        ("2026-06-01", Charter(term_years=1), "2026-04-01", "2027-03-31"),
+        ("2026-06-01", Charter(term_years=2), "2025-04-01", "2027-03-31"),
+        ("2026-06-01", Charter(term_years=3), "2026-04-01", "2027-03-31"),
+        ("2026-06-01", Charter(term_years=5), "2023-04-01", "2027-03-31"),  # stored by an earlier release
     ],
 )
-def test_rule_f11_a_term_is_four_years_from_the_first_of_april(start: date, last: date) -> None:
-    assert compute_term_end(start, Charter()) == last
+def test_rule_f11_terms_follow_the_general_elections(day, charter, first, last):
+    assert compute_term(date.fromisoformat(day), charter) == (date.fromisoformat(first), date.fromisoformat(last))
 
 
 def test_a_seat_that_ends_before_it_starts_is_refused_beside_its_last_day() -> None:

@@ -219,7 +219,7 @@ def test_nobody_joins_an_existing_group_by_a_guess(headings, options, seat):
 @pytest.mark.parametrize(
     ("title", "answers", "term"),
     [
-        ("", {}, (None, date(2030, 3, 31))),
+        ("", {}, (None, date(2027, 3, 31))),
         ("", {"mandatperiod": "/2027-03-31"}, (None, date(2027, 3, 31))),
         ("", {"mandatperiod": "2027-04-01/2031-03-31"}, (date(2027, 4, 1), date(2031, 3, 31))),
         ("", {"mandatperiod": "open"}, (None, None)),
@@ -235,6 +235,17 @@ def test_the_term_is_asked_for_once(title, answers, term):
 
     assert list_values(reading, "valid_from", "valid_to") == [term, term]
     assert (len(reading.choices), warnings(reading)) == (1, [])
+
+
+def test_a_board_that_is_imported_in_an_election_year_can_sit_until_new_year():
+    source = Source("fil", SourceFormat.WORD, (SourceParagraph("Eva Ek, ledamot, FK, eva@ek.example"),))
+    context = Context(today=date(2026, 10, 5), term_starts="04-01")
+
+    suggested = read_source(source, context, KINDS["people"], {})
+    chosen = read_source(source, context, KINDS["people"], {"mandatperiod": "/2026-12-31"})
+
+    assert list_values(suggested, "valid_to") == [(date(2027, 3, 31),)]
+    assert list_values(chosen, "valid_to") == [(date(2026, 12, 31),)]
 
 
 @pytest.mark.parametrize(
