@@ -232,7 +232,7 @@ def list_names(migrations: Iterable[MigrationTriggers], dialect: str) -> set[str
 def diff_ddl(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
     """Return the ``TRIGGERS`` statements that turn ``before`` into ``after``."""
     drops = [
-        f"DROP {'FUNCTION' if 'FUNCTION' in before[name].split('(')[0] else 'TRIGGER'} {name}"
+        f"DROP {'TRIGGER' if before[name].startswith('CREATE TRIGGER') else 'FUNCTION'} {name}"
         for name in before
         if name not in after
     ]
