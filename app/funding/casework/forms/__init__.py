@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import Any, Self, TypeVar
 
-from wtforms import SearchField, SelectField
+from wtforms import BooleanField, SearchField, SelectField
 
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationKind, InitiativeDirection
@@ -29,6 +29,7 @@ class DismissForm(NumbersForm):
         limit=_MAX_REASON_LENGTH,
         description="Den sökande får skälet med e-post, och det står i ärendet.",
     )
+    is_own_slip = BooleanField("Kansliet registrerade ansökan av misstag. Skicka ingen e-post till den sökande.")
 
 
 class PartiesForm(Form):

@@ -45,8 +45,10 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
     return application
 
 
-def dismiss_application(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
-    """Dismiss an application, close its case and e-mail the applicant the reason.
+def dismiss_application(
+    session: Session, *, actor: Actor, application_id: int, reason: str, is_own_slip: bool = False
+) -> Application:
+    """Dismiss an application and close its case. The applicant is e-mailed the reason, unless ``is_own_slip``.
 
     No board decision is needed. An open request for completion is withdrawn and any reservation is
     released. The reason is registered in the case; nothing is deleted (rule O7).
@@ -64,12 +66,13 @@ def dismiss_application(session: Session, *, actor: Actor, application_id: int, 
         log_text = "tog tillbaka begäran om komplettering"
         services.advance_request(session, actor, open_completion, domain.CompletionEvent.WITHDRAW, log_text)
     application.reserved = False
-    record_text = f"Besked om att ansökan är avskriven: {reason}"
-    register_in_case(session, actor, application, RecordDirection.OUT, record_text)
+    if not (is_own_slip and application.on_paper):
+        record_text = f"Besked om att ansökan är avskriven: {reason}"
+        register_in_case(session, actor, application, RecordDirection.OUT, record_text)
+        email = render_email("funding/casework/email/dismissed.txt", application=application, cause=reason)
+        notifications.queue_emails(session, application, email)
     if application.case and application.case.state is CaseState.OPEN:
         register_cases.close_case(session, actor=actor, case_id=application.case.id)
-    email = render_email("funding/casework/email/dismissed.txt", application=application, cause=reason)
-    notifications.queue_emails(session, application, email)
     if round_ := preparation_queries.find_open_round_for_update(session, application.id):
         release_group(session, round_, "Kansliet har avskrivit ansökan.")
     return application

@@ -71,6 +71,24 @@ def list_incoming(session, application):
     return [(record.dated.day, read_all(record.files)) for record in records]
 
 
+@pytest.mark.parametrize(("is_own_slip", "emails", "outgoing"), [("y", 0, 0), ("", 1, 1)])
+def test_an_application_that_was_registered_by_mistake_is_dismissed_without_e_mail(
+    office, db_session, world, is_own_slip, emails, outgoing
+):
+    def count():
+        records = select(func.count()).select_from(Record).filter_by(case_id=application.case_id, direction="out")
+        return db_session.scalar(select(func.count()).select_from(OutboxMessage)), db_session.scalar(records)
+
+    submit(office, drop(office), contact_name="Bo Ek", contact_email="bo@skola.example")
+    application = find_latest(db_session)
+    before = count()
+
+    submit(office, f"/ansokningar/{application.id}/avskriv", reason="Dubblett.", is_own_slip=is_own_slip)
+
+    db_session.refresh(application)
+    assert (application.state, count()) == (ApplicationState.DISMISSED, (before[0] + emails, before[1] + outgoing))
+
+
 @pytest.mark.parametrize(("group_saw", "seen_ore"), [("right", 550_000_00), ("wrong", 150_000_00)])
 def test_corrected_amount_reaches_the_agenda_and_is_no_completion(office, db_session, placed, group_saw, seen_ore):
     emails = db_session.scalar(select(func.count(OutboxMessage.id)))
