@@ -298,6 +298,12 @@ class CopyForm(forms.Form):
     with_annexes = BooleanField("Kopiera även bilagorna")
 
 
+class MoveItemForm(forms.Form):
+    """The meeting that an item is moved to."""
+
+    target_id = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=forms.coerce_id, choices={})
+
+
 class CopyAgendaForm(forms.Form):
     """Which items of the last meeting the agenda begins with."""
 

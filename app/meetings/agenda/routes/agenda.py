@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import readers
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.todo import Task
@@ -18,7 +19,7 @@ from app.kernel.http import ui, web
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import domain, forms, queries, routes
 from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, format_starting_times
 from app.meetings.agenda.models import AgendaItem, Meeting
@@ -28,7 +29,7 @@ from app.meetings.agenda.queries.withdrawn import filter_readable
 from app.meetings.agenda.routes import annex_pages, parts, references, sheet
 from app.meetings.agenda.routes.offers import press_offer
 from app.meetings.agenda.services import agenda as agenda_services
-from app.meetings.agenda.services import annexes, waiting, withdrawing
+from app.meetings.agenda.services import annexes, carrying, waiting, withdrawing
 from app.meetings.minutes.queries.frozen import is_signer_for_annex
 
 _AGENDA = "/<day:day>/dagordning"
@@ -225,6 +226,27 @@ def remove_item(day: date, item_id: int) -> ViewResponse:
         return web.flash_and_redirect(message, "meetings.agenda", day=day)
     context = {"meeting": meeting, "item": item_row, "exposures": exposures, "back": parts.item_url(day, item_id)}
     return render_template("meetings/agenda/remove_item.html", **context)
+
+
+@routes.pages.route(f"{_ITEM}/flytta", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def move_to_meeting(day: date, item_id: int) -> ViewResponse:
+    """Move an item that the office has written to another meeting of the body."""
+    meeting, session = routes.get_authorized_meeting(day, PLAN_MEETINGS), db.session()
+    item_row = _get_item_row_or_404(meeting, item_id)
+    if item_id not in [own_item.id for own_item in carrying.list_own_items(session, meeting)]:
+        flash("Ta bort ärendet här, och lägg sedan till det på det andra sammanträdets dagordning.", "info")
+        return sheet.redirect_to_item(day, item_id)
+    coming = item_queries.list_meetings_with_open_agenda(session, clock.today())
+    targets = {other.id: other for other in coming if other.body_id == meeting.body_id and other is not meeting}
+    form = forms.MoveItemForm()
+    form.target_id.choices = {str(other.id): format_day(other.held_on) for other in targets.values()}
+    if form.validate_on_submit():
+        target = targets[form.target_id.data]
+        if form.run_service(carrying.move_item, actor=require_actor(), meeting=meeting, item_id=item_id, target=target):
+            message = f"Ärendet ”{item_row.heading}” är flyttat till den {format_day(target.held_on)}."
+            return web.flash_and_redirect(message, "meetings.agenda", day=day)
+    return form.render("meetings/agenda/move_item.html", meeting=meeting, item=item_row)
 
 
 def _withdraw_ticked(session: Session, exposures: Sequence[readers.Exposure]) -> bool:

@@ -21,8 +21,8 @@ from app.meetings.agenda.domain.agenda import build_standing_items
 from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter, WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import marks
-from app.meetings.agenda.services.agenda import notify_case_of_agenda_change, requeue_matters
-from app.meetings.agenda.services.waiting import enqueue_matter
+from app.meetings.agenda.services.agenda import notify_case_of_agenda_change, remove_item, requeue_matters
+from app.meetings.agenda.services.waiting import copy_item, enqueue_matter
 
 
 def list_own_items(session: Session, meeting: Meeting) -> list[AgendaItem]:
@@ -94,6 +94,15 @@ def _enqueue_own_items(session: Session, actor: Actor | None, meeting: Meeting, 
                 source_label=f"Skulle ha tagits upp den {format_day(meeting.held_on)}",
                 earlier_item_id=item.id,
             )
+
+
+def move_item(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, target: Meeting) -> None:
+    """Move an item with its annexes to another meeting's agenda. The matters that it came from follow it."""
+    matters = queries.list_matters_of_item(session, item_id)
+    moved = copy_item(session, actor=actor, meeting=target, item_id=item_id, with_annexes=True)
+    for matter in matters:
+        matter.agenda_item_id = moved.id
+    remove_item(session, actor=actor, meeting=meeting, item_id=item_id)
 
 
 def take_back_carried(session: Session, meeting: Meeting) -> set[int]:

@@ -7,9 +7,9 @@ from datetime import date
 from sqlalchemy import select
 
 from app.meetings.agenda.domain import ItemDetails
-from app.meetings.agenda.models import ItemCopy
+from app.meetings.agenda.models import ItemCopy, WaitingMatter
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, restoring, waiting
+from app.meetings.agenda.services import agenda, carrying, restoring, summoning, waiting
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-04-21/dagordning/som-forra"
@@ -46,6 +46,39 @@ def test_texts_are_copied_on_request(db_session, world, seed, office):
         item for item in item_queries.load_agenda(db_session, next_meeting.id) if item.heading == source_item.heading
     ]
     assert [(item.clauses, item.background) for item in copied] == [(source_item.clauses, source_item.background)]
+
+
+def test_an_item_is_moved_with_its_text_annexes_and_mark(db_session, world, director, seed, office):
+    def describe(meeting):
+        return [
+            (row.heading, row.background, row.clauses, row.secrecy, row.case_number, [a.title for a in row.annexes])
+            for row in item_queries.load_agenda(db_session, meeting.id)
+            if row.heading == item.heading
+        ]
+
+    next_meeting = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
+    item = next(row for row in item_queries.load_agenda(db_session, seed.id) if row.annexes and row.standing == "none")
+    item_queries.get_item(db_session, meeting_id=seed.id, item_id=item.id).secrecy = "39 kap. 2 § OSL"
+    db_session.commit()
+    before = describe(seed)
+
+    response = office.post(f"/sammantraden/2017-02-24/dagordning/{item.id}/flytta", data={"target_id": next_meeting.id})
+
+    assert response.status_code == 303
+    assert (describe(seed), describe(next_meeting)) == ([], before)
+
+
+def test_a_moved_item_does_not_return_as_a_waiting_matter(db_session, world, director, meeting):
+    later, last = (make.create_meeting(db_session, world, held_on=date(2017, month, 21)) for month in (4, 6))
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Resepolicy")
+    summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Storm.", carry=[item.id])
+    matter = db_session.scalars(select(WaitingMatter)).one()
+    carried = waiting.take_up_matter(db_session, actor=director, meeting=later, waiting_id=matter.id)
+
+    carrying.move_item(db_session, actor=director, meeting=later, item_id=carried.id, target=last)
+
+    [moved] = [row for row in item_queries.load_agenda(db_session, last.id) if row.heading == "Resepolicy"]
+    assert matter.agenda_item_id == moved.id
 
 
 def list_copies(session):
