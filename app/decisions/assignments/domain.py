@@ -22,6 +22,10 @@ SENTENCES = {
     "commission.locked": "Protokollet är låst. Lås upp det för att ändra uppdragets lydelse.",
     "commission.waits": "Uppdraget gäller när protokollet är justerat och kan redovisas då.",
     "commission.reported": "Uppdraget är redan redovisat.",
+    "commission.report_in_use": (
+        "Redovisningen står på en dagordning eller är diarieförd. Ta först bort ärendet från dagordningen om det går. "
+        "Annars rättar kansliet texten i ärendet, och lägger upp det som återstår som en egen uppgift."
+    ),
     "commission.no_report": "Skriv vad som har gjorts.",
     "commission.reported_early": ("Uppdraget gavs den {day}. Ange den dagen eller en senare som redovisningsdag."),
     "commission.reported_late": "Datumet ligger i framtiden. Ange den dag då uppdraget redovisades.",

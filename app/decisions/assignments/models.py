@@ -49,8 +49,17 @@ class Commission(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
 
 
+# A report that is in the register can no longer be taken back.
 freeze_once_set(
-    Commission, "reported_on", "reported_by", "what", "to_words", "due_on", "paragraph_id", erasable=["report"]
+    Commission,
+    "record_id",
+    "reported_on",
+    "reported_by",
+    "what",
+    "to_words",
+    "due_on",
+    "paragraph_id",
+    erasable=["report"],
 )
 
 secrecy.link(Commission.paragraph_id, Commission.id)

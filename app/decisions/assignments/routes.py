@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
@@ -22,6 +22,7 @@ from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
 from app.kernel.database import db, secrecy
 from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
@@ -122,6 +123,18 @@ def report(commission_id: int) -> ViewResponse:
     return _render_commission(row, form)
 
 
+@pages.post("/uppdrag/<int:commission_id>/ratta-redovisning")
+@requires(domain.REPORT_COMMISSION)
+def undo_report(commission_id: int) -> ViewResponse:
+    """Take back a report, so that it can be written again."""
+    row = _get_commission_or_404(commission_id, domain.REPORT_COMMISSION)
+    form = Form()
+    if form.run_on_submit(services.undo_report, commission_id=row.id):
+        flash("Redovisningen är återtagen, och uppdraget är öppet igen. Texten finns kvar under Händelser.", "success")
+    form.flash_errors()
+    return redirect_to("commissions.commission", commission_id=row.id)
+
+
 def _render_commission(row: CommissionRow, form: ReportForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
     state = row.state(clock.today())
@@ -132,9 +145,7 @@ def _render_commission(row: CommissionRow, form: ReportForm) -> ViewResponse:
         heading=capfirst(row.what),
         word=domain.STATE_WORDS[state],
         mark=domain.STATE_MARKS[state],
-        reports=row.stands
-        and not (row.reported_on or row.pending_correction)
-        and actor.may(domain.REPORT_COMMISSION, row),
+        may_report=actor.may(domain.REPORT_COMMISSION, row),
         removes=not row.stands and actor.may(WRITE_MINUTES, meeting),
         corrects=row.reported_on is None and actor.may(FREEZE_MINUTES),
         sees_list=actor.may(domain.SEE_COMMISSIONS),

@@ -240,6 +240,23 @@ def report_commission(
     return commission
 
 
+def undo_report(session: Session, *, actor: Actor, commission_id: int) -> None:
+    """Take back a report that no agenda or record has yet, so that the commission is open again."""
+    commission = queries.lock_commission(session, commission_id)
+    if commission.reported_on is None:
+        return
+    origins = (Origin(commission_id=commission.id, part=_REPORT_AFTER_DUE), Origin(commission_id=commission.id))
+    matters = [matter for origin in origins if (matter := agenda_queries.find_matter_by_origin(session, origin))]
+    if commission.record_id or not matters or matters[0].agenda_item_id:
+        raise DomainError("commission.report_in_use")
+    for matter in matters:
+        if matter.agenda_item_id is None:
+            agenda_services.delete_matter(session, matter)
+    replaced = [("Redovisning", commission.report)]
+    _record_audit(session, actor, commission, "report_undone", "tog tillbaka redovisningen", replaced=replaced)
+    commission.reported_on, commission.report, commission.reported_by = None, "", ""
+
+
 def _require_valid_report(row: CommissionRow, text: str, reported_on: date, *, register: bool) -> None:
     """Require an attested, unreported commission, a text, a valid date and any case."""
     if not row.stands:

@@ -132,16 +132,7 @@ class AgreementPayment(Base):
     ore: Mapped[int] = mapped_column(BigInteger)
 
 
-# Rule AGR: a signed agreement can be neither changed nor recalled.
+# Rule AGR: a signed agreement can be neither changed nor recalled. Its registered day and scan can be corrected.
 freeze_once_set(
-    Agreement,
-    "signed_on",
-    "signed_by",
-    "state",
-    "application_id",
-    "terms",
-    "terms_blocks",
-    "file_version_id",
-    "signed_file_version_id",
-    unless="moved_in",
+    Agreement, "signed_by", "state", "application_id", "terms", "terms_blocks", "file_version_id", unless="moved_in"
 )

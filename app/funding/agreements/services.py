@@ -435,6 +435,37 @@ def sign_agreement(
     return agreement
 
 
+def correct_signing(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    signed_on: date,
+    filename: str,
+    content: bytes,
+    check: CheckedScan | None = None,
+) -> None:
+    """Correct a signed agreement's day or scan. The initiative's day follows; the old scan stays in the register."""
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    application = agreement.application
+    changes = []
+    if signed_on != agreement.signed_on:
+        if application.extends_id:  # the day is in a sealed row, and decides the order of the grant's changes
+            raise DomainError("agreement.day_of_change", field="signed_on")
+        _validate_signing_date(application, signed_on)
+        changes.append(f"dagen för underskriften från {agreement.signed_on} till {signed_on}")
+        agreement.signed_on = signed_on
+    if filename or content:
+        file = _store_signed_copy(session, actor, application, filename, content)
+        accept_scan(session, actor=actor, scan=file, locked=db.require(agreement.file_version), check=check)
+        label = "Undertecknad överenskommelse, ersätter den tidigare filen"
+        services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
+        changes.append("de undertecknade sidorna")
+        agreement.signed_file = file
+    if changes:
+        services.record_audit(session, actor, application, "agreement_corrected", f"rättade {' och '.join(changes)}")
+
+
 def _release_old_owner(session: Session, application: Application) -> None:
     """E-mail the old owner that the handover is done, and mark its writers as former."""
     email = render_email("funding/agreements/email/owner_changed.txt", application=application)

@@ -51,6 +51,7 @@ class Initiative(Base):
             ["agreement_id", "agreement_signed_on"],
             ["agreement.id", "agreement.signed_on"],
             name="fk_initiative_signed_agreement",
+            onupdate="CASCADE",
         ),
     )
 

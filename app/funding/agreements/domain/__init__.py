@@ -106,6 +106,7 @@ SENTENCES = {
     "agreement.no_owner_signatory": "Skriv vem som undertecknar för insatsägaren.",
     "agreement.no_our_signatory": "Skriv vem som undertecknar för förbundet.",
     "agreement.former_signatory": "{name} är inte längre {office}. Skriv vem som undertecknar för förbundet.",
+    "agreement.day_of_change": "Dagen för en ändring kan inte rättas. Anteckna den rätta i en handling i ärendet.",
     "agreement.signed_in_future": "Datumet ligger i framtiden. Ange när den sista undertecknade.",
     "agreement.signed_too_early": "Dagen ligger före beslutet den {day}. Ange en senare dag.",
     "agreement.no_scan": "Lägg till den undertecknade överenskommelsen som pdf eller bild.",

@@ -14,11 +14,12 @@ from app.association.accounts.services.send_check import SendCheck, check_before
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
 from app.documents import kinds
+from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.sealing.services.mailing import can_convert
 from app.documents.signed_papers.queries import describe_scans
-from app.documents.signed_papers.services import compare_upload
+from app.documents.signed_papers.services import CheckedScan, compare_upload
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import DATES_BY_RHYTHM, AgreementState
@@ -475,23 +476,8 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
         return routes.redirect_to_page("applications.agreement", application.id)
     offered = _get_agreement_or_404(application)
     form = SigningForm(version=offered.version_id)
-    is_valid = form.validate_on_submit()
-    check = (
-        form.run_unlocked(
-            compare_upload,
-            form.file.data,
-            request.form,
-            locked=db.require(offered.file_version),
-            stored=offered.signed_file,
-        )
-        if is_valid
-        else None
-    )
-    if is_valid and form.run_service(
-        _sign_and_notify_owner, actor=require_actor(), application_id=application.id, check=check, **form.service_kwargs
-    ):
-        if check and check.warning:
-            flash(check.warning, "warning")
+    check, is_saved = _save_signing(form, _sign_and_notify_owner, offered, stored=offered.signed_file)
+    if is_saved:
         message = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if application.extends_id:
             message = "Överenskommelsen är undertecknad, och ändringen gäller."
@@ -512,11 +498,40 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
     )
 
 
-def _sign_and_notify_owner(
-    session: Session, /, *, actor: Actor, application_id: int, file: Any, **signing_args: Any
-) -> None:
+@routes.application_view(f"{_AGREEMENT}/underskrift/ratta", HANDLE_APPLICATION, GET_POST)
+def correct_signing(application: Application, _: Access) -> ViewResponse:
+    """Correct the registered day or scan of a signed agreement."""
+    signed = _get_agreement_or_404(application)
+    if signed.signed_by is None:
+        return routes.redirect_to_page("applications.agreement", application.id)
+    form = SigningForm(version=signed.version_id, signed_on=signed.signed_on)
+    del form.signed_by
+    check, is_saved = _save_signing(form, services.correct_signing, signed)
+    if is_saved:
+        return routes.redirect_to_page("applications.agreement", application.id, "Uppgifterna är sparade.")
+    return form.render("funding/agreements/agreement_correct.html", application=application, check=check)
+
+
+def _save_signing(
+    form: SigningForm, service: Callable[..., None], agreement: Agreement, stored: FileVersion | None = None
+) -> tuple[CheckedScan | None, bool]:
+    """Compare a submitted scan with the agreement and run the service. Return the comparison, and whether it saved."""
+    if not form.validate_on_submit():
+        return None, False
+    upload, locked = form.file.data, db.require(agreement.file_version)
+    check = form.run_unlocked(compare_upload, upload, request.form, locked=locked, stored=stored)
+    values = {name: value for name, value in form.service_kwargs.items() if name != "file"}
+    values |= {"filename": getattr(upload, "filename", "") or "", "content": upload.read() if upload else b""}
+    is_saved = form.run_service(
+        service, actor=require_actor(), application_id=agreement.application_id, check=check, **values
+    )
+    if is_saved and check and check.warning:
+        flash(check.warning, "warning")
+    return check, is_saved
+
+
+def _sign_and_notify_owner(session: Session, /, *, actor: Actor, application_id: int, **signing_args: Any) -> None:
     """Record the signing with the uploaded scan, and e-mail the owner a link."""
-    signing_args |= {"filename": getattr(file, "filename", "") or "", "content": file.read() if file else b""}
     services.sign_agreement(session, actor=actor, application_id=application_id, **signing_args)
     initiative = initiative_routes.build_initiative_link(session, application_id, actor)
     if initiative is None:

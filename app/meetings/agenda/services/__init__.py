@@ -36,6 +36,7 @@ from app.meetings.agenda.services.summoning import (
     summons_sent,
 )
 from app.meetings.agenda.services.waiting import (
+    delete_matter,
     drop_matter,
     enqueue_matter,
     matter_taken_up,

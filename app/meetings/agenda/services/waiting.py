@@ -30,6 +30,7 @@ from app.meetings.agenda.models import (
     ItemCopy,
     Meeting,
     QuotedMatter,
+    RequeuedMatter,
     WaitingMatter,
     WithdrawnAnnex,
 )
@@ -528,6 +529,12 @@ def drop_matter(session: Session, *, actor: Actor | None, waiting_id: int, reaso
     sentence = f"strök ”{matter.heading}” från det som väntar"
     _record_audit(session, actor, matter, "dropped", sentence, reason=matter.dropped_because)
     return matter
+
+
+def delete_matter(session: Session, matter: WaitingMatter) -> None:
+    """Delete a matter that was queued by mistake and is on no agenda, so that its origin can be queued again."""
+    session.execute(delete(RequeuedMatter).filter_by(waiting_matter_id=matter.id))
+    session.delete(matter)
 
 
 def _lock_matter_still_waiting(session: Session, waiting_id: int) -> WaitingMatter:

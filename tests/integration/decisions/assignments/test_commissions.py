@@ -280,6 +280,40 @@ def test_report_replaces_the_due_item_in_the_queue(scenario, set_clock):
     assert (commission.reported_on, commission.report) == (DUE, "Planen är klar.")
 
 
+@pytest.mark.parametrize("was_due", [False, True])
+def test_a_report_is_taken_back_and_given_again(scenario, set_clock, world, as_user, was_due):
+    commission = scenario.give()
+    scenario.attest()
+    set_clock()
+    if was_due:
+        services.queue_due_commissions(scenario.session)
+    scenario.report(commission, text="Gäller ett annat uppdrag.")
+    scenario.session.commit()
+    office, url = as_user(world.director), f"/uppdrag/{commission.id}"
+
+    office.post(f"{url}/ratta-redovisning")
+
+    assert (scenario.row(commission).reported_on, list_waiting_matters(scenario.session)) == (None, [])
+    office.post(url, data=office.get(url).form() | {"text": "Planen är klar.", "register": ""})
+    [matter] = list_waiting_matters(scenario.session)
+    assert (matter.waits, matter.background.splitlines()[-1]) == (True, "Planen är klar.")
+
+
+@pytest.mark.parametrize("is_registered", [False, True])
+def test_a_report_that_is_registered_or_on_an_agenda_stays(scenario, set_clock, is_registered):
+    commission = scenario.give()
+    scenario.attest()
+    set_clock()
+    scenario.report(commission, register=is_registered)
+    if not is_registered:
+        hold_meeting_on_waiting_matter(scenario, set_clock, date(2017, 2, 24))
+
+    with pytest.raises(DomainError) as refused:
+        services.undo_report(scenario.session, actor=scenario.actor, commission_id=commission.id)
+
+    assert (refused.value.code, commission.reported_on) == ("commission.report_in_use", DUE)
+
+
 @pytest.mark.parametrize("tabled", [False, True])
 def test_due_commission_counts_as_reported_when_its_meeting_is_attested(scenario, set_clock, world, tabled):
     commission = scenario.give()
@@ -384,10 +418,10 @@ def test_unknown_commission_raises_not_found(scenario):
             query(scenario.session, 4711)
 
 
-def test_database_rejects_changing_a_report(scenario):
+def test_database_rejects_changing_a_registered_report(scenario):
     commission = scenario.give()
     scenario.attest()
-    scenario.report(commission)
+    scenario.report(commission, register=True)
     with pytest.raises(DBAPIError):
         scenario.session.execute(text("UPDATE commission SET report = 'annat'"))
 

@@ -130,7 +130,8 @@ def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     "statement",
     [
         "UPDATE agreement SET state = 'draft'",
-        "UPDATE agreement SET signed_on = '2017-02-25'",
+        "UPDATE agreement SET signed_on = NULL",
+        "UPDATE agreement SET file_version_id = NULL",
         "UPDATE agreement SET terms = 'Annat'",
         "DELETE FROM agreement",
         "UPDATE initiative SET direction = 'structural'",

@@ -323,6 +323,7 @@ BY_ENDPOINT = {
     "meetings.withdraw_annex": query(f"SELECT held_on AS day, x.file_version_id AS file_id FROM annex x {_IN_MEETING}"),
     "applications.remove_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
     "applications.settle_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
+    "applications.correct_signing": _APPLICATIONS,
     "applications.sign_agreement": _APPLICATIONS,
     "association.remove_paragraph_pattern": query("SELECT id AS pattern_id FROM paragraph_pattern"),
     "budget_meeting.announcement": _SUMMONED,

@@ -63,6 +63,16 @@ def of_application(name, wrong, right, reaches, stays_in=None, /, **values):
     )
 
 
+def change_contact(chain):
+    page = chain.follow(open_amendment(chain), "Rätta eller byt kontakt")
+    chain.submit(page, "Byt kontakt", given_name="Rut", family_name="Rättsson", email="rut@ratt.example")
+
+
+def correct_signing(chain, **values):
+    page = chain.follow(chain.open(f"{chain.application}/overenskommelse"), "Rätta dagen eller filen")
+    chain.submit(page, "Spara rättelsen", values)
+
+
 def change_proposal(chain, **values):
     chain.submit(chain.open(f"{chain.application}/forslag"), "Spara förslaget", values)
     chain.submit_if_offered(f"{chain.application}/forslag", "Byt förslag på dagordningen")  # once it has been sent
@@ -117,13 +127,23 @@ FACTS = [
         "page:applications.workspace",
         in_short="Stöd till rättmålgruppen.",
     ),
-    of_application(
+    Fact(
         "the contact",
         "Felsson|ulla@fel",
         "Rättsson|rut@ratt",
         "page:applications.workspace recipient:initiative",
-        contact_name="Rut Rättsson",
-        contact_email="rut@ratt.example",
+        "registering.register:contact_name registering.register:contact_email",
+        {"entered..reported": change_contact},
+        is_outside_minutes=True,
+    ),
+    Fact(
+        "the day of the agreement",
+        day("2017-03-19"),
+        day("2017-03-20"),
+        "page:applications.agreement",
+        "applications.sign_agreement:signed_on",
+        {"agreed..reported": lambda c: correct_signing(c, signed_on="2017-03-20")},
+        is_outside_minutes=True,
     ),
     of_application(
         "the signatory",
