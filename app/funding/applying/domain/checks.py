@@ -42,8 +42,8 @@ def check_application(
 
 
 def is_left_to_file(problem: FormProblem) -> bool:
-    """Tell whether the office may leave this out when it registers a file: people, and the reasons for a change."""
-    return problem.section == "contacts" or (problem.field, problem.code) == ("reason", "required")
+    """Tell whether the office may leave this out when it registers a file: people, purpose, a change's reasons."""
+    return problem.section in {"contacts", "purpose"} or (problem.field, problem.code) == ("reason", "required")
 
 
 def _applies_to_form(form: TailoredForm, problem: FormProblem) -> bool:

@@ -10,7 +10,6 @@ from typing import Any, Self
 
 from flask import request
 from wtforms import BooleanField, Field, SelectField
-from wtforms.validators import InputRequired
 
 from app.funding.applications.domain import DIRECTION_WORDS, INHERITING, KIND_WORDS, STANCE_WORDS, Stance, changes
 from app.funding.applications.domain.budget import read_budget
@@ -201,9 +200,8 @@ class NewApplicationForm(RegistrationForm):
         default="new",
     )
     direction = forms.EnumRadioField("Inriktning", DIRECTION_WORDS, "Välj insatsens inriktning.")
-    purposes = forms.MultiCheckboxField(
-        "Syfte enligt 7 § lagen om finansiell samordning", [InputRequired("Välj minst ett syfte.")], choices=PURPOSES
-    )
+    # Not asked for, since the file states the purpose. It is shown only so that a stored value can be corrected.
+    purposes = forms.MultiCheckboxField("Syfte enligt 7 § lagen om finansiell samordning", choices=PURPOSES)
 
     @classmethod
     def for_received(cls, received: Received) -> Self:

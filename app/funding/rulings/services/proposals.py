@@ -100,10 +100,9 @@ def validate_proposed_ruling(session: Session, application: Application, propose
         organisation=ruling.organisation,
     )
     purpose = application_queries.get_answers(session, application.id).get("purpose", {})
-    # A short change keeps the purpose; for an imported grant it was assessed back then.
-    is_purpose_settled = (
-        application.topic and application_queries.list_application_chain(session, application)[-1].moved_in
-    )
+    # A short change keeps the purpose. That of an imported grant was assessed back then, and a file states its own.
+    first = application_queries.list_application_chain(session, application)[-1] if application.topic else application
+    is_purpose_settled = first.moved_in or first.is_received_file
     if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or is_purpose_settled):
         raise DomainError("grant.no_purpose", field="kind")
     return ruling

@@ -51,7 +51,6 @@ FACTS = {
     "ore_2017": "100 000",
     "ore_2018": "50 000 kr",
     "direction": "individual",
-    "purposes": "finance_efforts",
     "received_on": "2017-02-01",
 }
 
@@ -315,3 +314,13 @@ def test_a_logotype_in_the_signature_is_not_offered_as_the_application(db_sessio
 
     assert [file.filename for file in read.message.files] == ["logo.png"]
     assert ([file.filename for file in read.files], read.refusals) == (["Meddelandets text"], [])
+
+
+@pytest.mark.parametrize("purposes", [[], ["follow_up"]])
+def test_purpose_is_not_asked_for_but_a_posted_one_is_kept(office, db_session, purposes):
+    url = drop(office)
+    assert office.get(url).tree.xpath("//*[@name='purposes']") == []
+    submit(office, url, purposes=purposes)
+
+    correction = office.get(f"{PAGE}?rattar={find_latest(db_session).id}")
+    assert correction.tree.xpath("//*[@name='purposes'][@checked]/@value") == purposes

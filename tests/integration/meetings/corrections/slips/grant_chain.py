@@ -65,7 +65,6 @@ class GrantChain(Visitor):
             ore_2018="413717",
             kind="new",
             direction="individual",
-            purposes="finance_efforts",
         ).request.path
 
     def with_group(self):
