@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import re
 from contextlib import closing
+from datetime import date
 
 import docx
 import pytest
@@ -60,6 +61,11 @@ att bevilja 150 000 kr
 att anta planen
 5. Planeringsdag
 att hålla en planeringsdag i september"""
+TYPED_PROPOSALS = """1. Ansökan om medfinansiering, Språkbron
+Älvsta folkhögskola söker medel till Språkbron.
+att bevilja Älvsta folkhögskola 90 000 kr
+2. Ansökan om medfinansiering, Ung kraft
+att avslå ansökan eftersom målgruppen ligger utanför förbundets uppdrag"""
 DROP = """(target, bytes) => {
   const dataTransfer = new DataTransfer();
   dataTransfer.items.add(new File([new Uint8Array(bytes)], "Ansökan.eml"));
@@ -158,7 +164,7 @@ def test_an_emailed_application_reaches_the_group_or_the_agenda(open_house, ente
     fill_registration(director, EMAILED[0], 2017)
     director.press("Registrera och lämna till beredning")
     director.expect_text("Ansökan är under beredning.")
-    assert counter.end_stage("to the group").clicks <= 4  # and the task that opens Inkommet
+    assert counter.end_stage("to the group").clicks <= 3  # and the task that opens Inkommet
 
     director.menu("Ansökningar")
     with director.turning():
@@ -166,7 +172,37 @@ def test_an_emailed_application_reaches_the_group_or_the_agenda(open_house, ente
     fill_registration(director, EMAILED[1], 2017)
     director.press("Registrera och lägg på dagordningen")
     director.expect_text("Ansökan är på dagordningen")
-    assert counter.end_stage("to the agenda").clicks <= 5
+    assert counter.end_stage("to the agenda").clicks <= 4
+
+
+def load_planned_meeting(session):
+    create_meeting(session, create_world(session), held_on=date(2017, 3, 24))
+
+
+def test_two_emailed_applications_on_a_pasted_agenda_take_ten_clicks(open_house, enter, clock):
+    director = open_house(load_planned_meeting).visitor()
+    enter(director.page, Role.DIRECTOR)
+    counter = Counter(director)
+    director.goto("/sammantraden/2017-03-24/dagordning")
+    add_items(director, TYPED_PROPOSALS.splitlines())
+    counter.end_stage("paste")
+
+    for name, decision, label, value in (
+        (EMAILED[0], "Bevilja delvis", "Föreslaget belopp 2017", "90 000"),
+        (EMAILED[1], "Avslå", "Skäl", "Målgruppen ligger utanför förbundets uppdrag."),
+    ):
+        with director.turning("Registrera en ansökan"):
+            director.page.locator("[data-item]", has_text=name).get_by_role("link", name="Registrera ansökan").click()
+        with director.turning():
+            counter.choose_file(director.field("Inkommen ansökan"), "Post.eml", build_application_email(name, 2017))
+        fill_registration(director, name, 2017)
+        director.choose(decision)
+        director.fill(label, value)
+        director.press("Registrera och lägg på dagordningen", "Dagordning")
+
+    assert counter.end_stage("two applications").clicks <= 10
+    expect(director.page.locator("a.file", has_text="Beredningsunderlag")).to_have_count(2)
+    expect(director.page.locator(".file-offer", has_text="Jämför")).to_have_count(0)
 
 
 def test_a_small_association_holds_a_meeting(open_house, clock, record_property):
@@ -454,7 +490,6 @@ def fill_registration(director, name, year):
     expect(director.page.locator("[data-year]:visible")).to_have_count(1)
     director.fill(f"Sökt belopp {year}", "150 000")
     director.choose("Individinriktad")
-    director.choose("Stödja samverkan mellan parterna")
 
 
 def hold_second_meeting(director, counter, klubba, secret):
@@ -488,6 +523,7 @@ def summon_second_meeting(director):
             )
         fill_registration(director, name, 2027)
         director.select("Gruppens ställningstagande", "Tillstyrker")
+        director.choose("Bevilja hela det sökta beloppet")
         director.press("Registrera och lägg på dagordningen", "Dagordning")
     assert agenda.list_headings(director) == headings
     expect(director.page.locator("a.file", has_text="Ansökan så som den kom in")).to_have_count(2)

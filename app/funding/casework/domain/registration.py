@@ -3,22 +3,17 @@
 The office types its main facts (``Registration``) and chooses its next step (``Routing``).
 """
 
-import re
-from collections.abc import Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.association.register.domain.amounts import list_other_amounts
-from app.association.register.domain.rulings import MatterRuling
-from app.funding.applications.domain import Stance
+from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import AMOUNTS, CHANGE, Change, Grant, Topic, compute_requested_grant
 from app.funding.applications.domain.form import BUDGET, Content
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-
-_OTHER_VERDICT = re.compile(r"avslå|avslag|avvisa|delvis|återremitt|bordlägg|\b(?:inte|ej)\b", re.IGNORECASE)
 
 SENTENCES = {
     "registering.no_file": "Välj filen med ansökan.",
@@ -56,6 +51,9 @@ SENTENCES = {
     ),
     "registering.group_saw": "Ansökan har redan beretts. Ange vad gruppen utgick från.",
     "registering.proposal": "Förslaget till beslut stämmer inte med de nya uppgifterna. Ändra förslaget först. {fault}",
+    "registering.part": (
+        "Ange belopp som är högst de sökta för varje år. Ska ett belopp delas mellan kostnader väljer du Annat förslag."
+    ),
     "registering.same_group": "Gruppen har redan tagit ställning. Välj en annan grupp, eller välj dagordningen.",
 }
 
@@ -99,6 +97,15 @@ class GivenPosition:
 
 
 @dataclass(frozen=True, slots=True)
+class GivenProposal:
+    """The decision that the office proposes in place of an agenda item's typed proposal."""
+
+    kind: DecisionKind
+    years: Mapping[int, int]  # the öre of a partial grant
+    reasons: str
+
+
+@dataclass(frozen=True, slots=True)
 class Routing:
     """The application's next step, with the details that the chosen destination needs."""
 
@@ -110,6 +117,7 @@ class Routing:
     meeting_id: int | None = None
     writes_proposal: bool = False  # the office writes its own proposal, instead of one to grant in full
     item_id: int | None = None  # an existing agenda item to link it to
+    proposal: GivenProposal | None = None  # for that item; without it, the office writes one on the next page
     paragraph_id: int | None = None  # an existing § to link it to
 
 
@@ -135,8 +143,3 @@ def read_decided_facts(answers: Content) -> dict[str, object]:
     facts["organisation"] = answers.get("organisation", {}).get("name")
     facts["purposes"] = sorted(answers.get("purpose", {}).get("purposes") or ())
     return {name: value for name, value in facts.items() if value}
-
-
-def contradicts_full_grant(clauses: Sequence[str], full_grant: MatterRuling) -> bool:
-    """Return whether an item's typed clauses (att-satser) may propose something other than a full grant."""
-    return bool(list_other_amounts(clauses, full_grant)) or any(map(_OTHER_VERDICT.search, clauses))

@@ -9,15 +9,17 @@ from types import MappingProxyType
 from typing import Any, Self
 
 from flask import request
-from wtforms import BooleanField, Field, SelectField
+from wtforms import BooleanField, Field, RadioField, SelectField
+from wtforms.validators import Optional
 
-from app.funding.applications.domain import DIRECTION_WORDS, INHERITING, KIND_WORDS, STANCE_WORDS, Stance, changes
+from app.funding.applications import domain
+from app.funding.applications.domain import DecisionKind, Stance, changes
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, IN_SHORT, PURPOSES, Content
 from app.funding.applications.domain.refusals import AnswersRefused
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Application
-from app.funding.casework.domain.registration import Destination, GivenPosition, Registration, Routing
+from app.funding.casework.domain.registration import Destination, GivenPosition, GivenProposal, Registration, Routing
 from app.funding.casework.services.received import Received
 from app.funding.rulings.queries import find_applied_end
 from app.kernel.core import clock
@@ -57,7 +59,7 @@ class RegistrationForm(NumbersForm):
     # The position that a preparatory group has already taken, if any.
     stance = SelectField(
         "Gruppens ställningstagande",
-        choices={"": "Inget ännu"} | {str(key): word for key, word in STANCE_WORDS.items()},
+        choices={"": "Inget ännu"} | {str(key): word for key, word in domain.STANCE_WORDS.items()},
         default="",
     )
     position_body_id = SelectField("Grupp som har tagit ställning", coerce=coerce_id)
@@ -71,6 +73,19 @@ class RegistrationForm(NumbersForm):
     meeting_only = BooleanField("Gruppen tar ställning på sitt möte, utan skriftliga yttranden")
     meeting_id = SelectField("Sammanträde", coerce=coerce_id)
     writes_proposal = BooleanField("Skriv ett annat förslag på nästa sida")
+    proposal = RadioField(
+        "Förslag till beslut",
+        choices={
+            str(DecisionKind.GRANT): "Bevilja hela det sökta beloppet",
+            str(DecisionKind.GRANT_IN_PART): "Bevilja delvis",
+            str(DecisionKind.REJECT): "Avslå",
+            "": "Annat förslag, till exempel med villkor, som skrivs på nästa sida",
+        },
+        validators=[Optional()],
+    )
+    reasons = TextField(
+        "Skäl", limit=4000, description="Behövs vid avslag. Står i att-satsen och i beslutsmeddelandet."
+    )
 
     # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
     keeps_no_wordings = "every version of the facts is kept as a submission"
@@ -121,6 +136,8 @@ class RegistrationForm(NumbersForm):
     def add_domain_error(self, error: DomainError) -> None:
         """Show each refused answer at its field. ``_refused`` makes the page ask about a suspected personnummer."""
         if not isinstance(error, AnswersRefused):
+            if error.field == "kind" and self.proposal.data:  # the ruling's kind, and not the application's
+                error.field = "proposal"
             super().add_domain_error(error)
             return
         for fault in error.faults:
@@ -172,9 +189,18 @@ class RegistrationForm(NumbersForm):
                 self.ore.data,
                 self.text.data or "",
             )
+        proposal = None
+        if self.proposal.data:
+            years = {year: ore for year in self.years if (ore := self[f"proposed_{year}"].data)}
+            proposal = GivenProposal(DecisionKind(self.proposal.data), years, self.reasons.data or "")
+        meeting_id = self.meeting_id.data or None
         return self.to_dataclass(
-            Routing, destination=self.destination, position=position, meeting_id=self.meeting_id.data or None
+            Routing, destination=self.destination, position=position, proposal=proposal, meeting_id=meeting_id
         )
+
+
+def _build_proposal_fields(years: range) -> dict[str, Any]:
+    return {f"proposed_{year}": MoneyField(f"Föreslaget belopp {year}") for year in years}
 
 
 def _set_choices(field: SelectField, labels: Mapping[int, str]) -> None:
@@ -196,10 +222,10 @@ class NewApplicationForm(RegistrationForm):
     in_short = TextField(IN_SHORT.label, limit=IN_SHORT.limit)
     kind = SelectField(
         "Ansökan gäller",
-        choices={str(kind): word for kind, word in KIND_WORDS.items() if kind not in INHERITING},
+        choices={str(kind): word for kind, word in domain.KIND_WORDS.items() if kind not in domain.INHERITING},
         default="new",
     )
-    direction = forms.EnumRadioField("Inriktning", DIRECTION_WORDS, "Välj insatsens inriktning.")
+    direction = forms.EnumRadioField("Inriktning", domain.DIRECTION_WORDS, "Välj insatsens inriktning.")
     # Not asked for, since the file states the purpose. It is shown only so that a stored value can be corrected.
     purposes = forms.MultiCheckboxField("Syfte enligt 7 § lagen om finansiell samordning", choices=PURPOSES)
 
@@ -227,7 +253,8 @@ class NewApplicationForm(RegistrationForm):
     @classmethod
     def _build(cls, initial: Mapping[str, Any], this_year: int) -> Self:
         years = range(this_year - _YEARS_BACK, this_year + _YEARS_AHEAD + 1)
-        form = cls.with_fields({f"ore_{year}": MoneyField(f"Sökt belopp {year}") for year in years}, data=initial)
+        fields = {f"ore_{year}": MoneyField(f"Sökt belopp {year}") for year in years}
+        form = cls.with_fields(fields | _build_proposal_fields(years), data=initial)
         form.years = years
         return form
 
@@ -288,7 +315,7 @@ class ExtensionForm(RegistrationForm):
             initial = {**answers[changes.CHANGE], **answers[changes.AMOUNTS]}
             new_cost = initial.get(f"text_{len(change.rows) + 1}")
             initial |= {"starts_on": requested.starts_on, "ends_on": requested.ends_on, "new_cost": new_cost}
-        form = cls.with_fields(fields, data=initial)
+        form = cls.with_fields(fields | _build_proposal_fields(change.years), data=initial)
         form.years, form.change, form.extends_id = change.years, change, application_id
         return form
 

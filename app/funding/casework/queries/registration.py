@@ -39,6 +39,7 @@ class Origin:
     annexes: Sequence[Annex]
     is_taken: bool  # it cannot be linked: the item already has a case, or the § already has an application's case
     item_id: int | None = None
+    clauses: Sequence[str] = ()  # the item's typed att-satser
     paragraph_id: int | None = None
     position: int = 0  # of the § in the minutes
 
@@ -55,7 +56,8 @@ def find_origin(session: Session, *, item_id: int, paragraph_id: int) -> Origin 
         return Origin(meeting, row.heading, annexes, is_taken, paragraph_id=row.id, position=row.position)
     if item_id:
         item = db.or_404(session.get(AgendaItem, item_id))
-        return Origin(item.meeting, item.heading, list_item_annexes(session, item), bool(item.case_id), item.id)
+        annexes = list(list_item_annexes(session, item))
+        return Origin(item.meeting, item.heading, annexes, bool(item.case_id), item.id, item.free_texts)
     return None
 
 

@@ -47,6 +47,7 @@ from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, download, show_inline
 from app.kernel.text.emails import Attachment
 from app.kernel.text.swedish import capfirst, format_day
+from app.meetings.agenda.domain.linking import list_deciding_clauses
 from app.meetings.minutes.queries.treatments import list_signed_treatments
 
 pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
@@ -55,7 +56,7 @@ _STATE = ("fil", "meddelande", "punkt", "paragraf", "insats", "rattar", "komplet
 _NEXT_STEPS = {
     ApplicationState.IN_PREPARATION: " Ansökan är under beredning.",
     ApplicationState.READY_FOR_BOARD: " Ansökan är inte på någon dagordning ännu.",
-    ApplicationState.ON_AGENDA: " Ansökan är på dagordningen, med förslaget att bevilja den.",
+    ApplicationState.ON_AGENDA: " Ansökan är på dagordningen med förslaget till beslut.",
 }
 
 
@@ -264,6 +265,7 @@ def _render_form(
         signed=list_signed_treatments(session, db.require(amended.case_id)) if amended else [],
         received=received,
         origin=origin,
+        replaced=list_deciding_clauses(origin.clauses) if origin else [],
         own_url=_build_url,
         back=_build_origin_url(origin) if origin else url_for("applications.index"),
         previews=previews.list_previews(received.documents, _get_id("visa")),

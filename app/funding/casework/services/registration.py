@@ -53,6 +53,11 @@ def register_file(
         session, actor, application, ApplicationEvent.SUBMIT, log_text, reason=registration.late_reason
     )
     intake.register_application(session, actor=actor, application_id=application.id)
+    if routing.proposal:  # an explanation of numbers that look like personnummer covers its reasons too
+        place, texts = notifications.get_screening_place(application), {"reasons": routing.proposal.reasons}
+        services.approve_false_positives(
+            session, actor=actor, place=place, where="beslutet", texts=texts, reason=registration.what_number
+        )
     send_on(session, actor, application, routing)
     if registration.sends_receipt:  # last, since it says when the application is taken up
         submissions.email_receipt(session, application, submission)

@@ -7,12 +7,13 @@ where the application goes: to a group, onto a board meeting's agenda, or into a
 from sqlalchemy.orm import Session
 
 from app.association.register.services import hooks as register_hooks
-from app.funding.applications.domain import Stance
+from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.models import Application
 from app.funding.applications.queries import get_case_id
-from app.funding.casework.domain.registration import Destination, GivenPosition, Routing, contradicts_full_grant
+from app.funding.casework.domain.registration import Destination, GivenPosition, Routing
 from app.funding.preparation.services import rounds
-from app.funding.rulings.domain.positions import draft_proposal
+from app.funding.rulings.domain import Ruling, get_full_amounts
+from app.funding.rulings.domain.positions import needs_division, place_years
 from app.funding.rulings.queries import list_applied_lines
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
@@ -20,8 +21,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.agenda.queries import get_meeting
-from app.meetings.agenda.queries.agenda import get_item
-from app.meetings.agenda.services.linking import link_matter
+from app.meetings.agenda.services.linking import drop_typed_proposal, link_matter
 from app.meetings.minutes.services.cases import set_case
 
 
@@ -34,7 +34,7 @@ def send_on(session: Session, actor: Actor, application: Application, routing: R
     is_proposed = False
     if routing.destination is Destination.AGENDA:
         _end_preparation(session, actor, application, routing)
-        is_proposed = _propose_grant(session, actor, application, routing)
+        is_proposed = _propose(session, actor, application, routing)
     if routing.meeting_id is None:
         return
     session.flush()
@@ -46,6 +46,8 @@ def send_on(session: Session, actor: Actor, application: Application, routing: R
     if routing.paragraph_id:
         set_case(session, actor=actor, meeting=meeting, paragraph_id=routing.paragraph_id, case_id=case_id)
     elif routing.item_id:  # the agenda already has an item for it
+        if is_proposed:
+            drop_typed_proposal(session, actor=actor, meeting=meeting, item_id=routing.item_id)
         link_matter(session, actor=actor, meeting=meeting, item_id=routing.item_id, case_id=case_id)
     elif is_proposed:  # the hook puts the application on the meeting's agenda, as a new item
         register_hooks.matter_called(session, actor, case_id, meeting.id)
@@ -92,17 +94,17 @@ def _end_preparation(session: Session, actor: Actor, application: Application, r
         rounds.skip_preparation(session, actor=actor, application_id=application.id, reason="valt vid registreringen")
 
 
-def _propose_grant(session: Session, actor: Actor, application: Application, routing: Routing) -> bool:
-    """Propose a full grant and return True, unless the office, the group or the agenda item wants something else.
-
-    ``routing.writes_proposal`` means that the office has chosen to write another proposal itself.
-    """
-    if routing.writes_proposal or (routing.position and routing.position.stance is not Stance.GRANT):
+def _propose(session: Session, actor: Actor, application: Application, routing: Routing) -> bool:
+    """Save the chosen proposal, or else a full grant. Return False if the office is to write it on the next page."""
+    applied = get_full_amounts(list_applied_lines(session, application.id))
+    is_opposed = routing.position and routing.position.stance is not Stance.GRANT
+    if given := routing.proposal:
+        ruling = Ruling(given.kind, place_years(given.years, applied), reasons=given.reasons)
+        if needs_division(ruling):
+            raise DomainError("registering.part", field="proposal")
+    elif routing.item_id or routing.writes_proposal or is_opposed:
         return False
-    ruling = draft_proposal(None, list_applied_lines(session, application.id))  # with no position, all is granted
-    if routing.item_id:
-        clauses = get_item(session, meeting_id=db.require(routing.meeting_id), item_id=routing.item_id).free_texts
-        if contradicts_full_grant(clauses, proposals.to_matter_ruling(session, application, ruling)):
-            return False
+    else:
+        ruling = Ruling(DecisionKind.GRANT, applied)
     proposals.save_proposal(session, actor=actor, application_id=application.id, version=0, proposed_ruling=ruling)
     return True

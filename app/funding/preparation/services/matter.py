@@ -28,6 +28,7 @@ from app.funding.rulings.services import decisions, proposals, revisions
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.queries import find_item_about_case
 
 _STAGES = {
     ApplicationState.READY_FOR_BOARD: MatterStage.WAITING,
@@ -198,13 +199,15 @@ class ApplicationMatter(Matter):
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Store the brief, and put the application on a meeting's agenda with its papers."""
         session, application = self.session, self.application
+        item = find_item_about_case(session, meeting_id=meeting_id, case_id=application.case_id or 0)
+        has_typed_background = item is not None and not item.ruling and bool(item.background.words)
         brief = agenda.make_brief_paper(session, actor, application)
         agenda.put_on_agenda(
             session,
             actor=actor,
             application_id=application.id,
             meeting_id=meeting_id,
-            background=agenda.build_default_background(session, application),
+            background="" if has_typed_background else agenda.build_default_background(session, application),
             papers=(brief, *agenda.list_application_papers(session, application)),
         )
 

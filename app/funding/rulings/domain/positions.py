@@ -54,7 +54,7 @@ def draft_proposal(position: Position | None, lines: Sequence[AppliedLine]) -> R
     if position.ore and len(applied) == 1:
         amounts = dict.fromkeys(applied, position.ore)
     elif position.ore:
-        amounts = _place_earlier_lines(position.supported_lines, lines) or _place_years(position.years, applied)
+        amounts = _place_earlier_lines(position.supported_lines, lines) or place_years(position.years, applied)
     return Ruling(_KINDS[position.stance], amounts, reasons=position.reasons)
 
 
@@ -71,7 +71,7 @@ def _place_earlier_lines(supported: Sequence[AppliedLine], lines: Sequence[Appli
     return amounts
 
 
-def _place_years(years: Mapping[int, int], applied: Mapping[Cell, int]) -> dict[Cell, int]:
+def place_years(years: Mapping[int, int], applied: Mapping[Cell, int]) -> dict[Cell, int]:
     """Return each year's amount in its cells; empty if any year can be divided in more than one way."""
     amounts: dict[Cell, int] = {}
     for year, ore in years.items():

@@ -63,6 +63,11 @@ def list_granting_clauses(clauses: Iterable[str]) -> list[str]:
     return [clause for clause in clauses if _GRANTING.search(clause) and list_named_amounts([clause])]
 
 
+def list_deciding_clauses(clauses: Iterable[str]) -> list[str]:
+    """List the typed att-satser that grant or reject, unlike those about something else, such as a follow-up."""
+    return [clause for clause in clauses if states_verdict(clause) or list_granting_clauses([clause])]
+
+
 def only_repeats(clause: str, ruling: MatterRuling) -> bool:
     """Return whether a typed att-sats grants or rejects as the proposed ruling does, and adds nothing to it."""
     if clause in ruling.clauses:

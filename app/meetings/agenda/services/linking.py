@@ -13,6 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.linking import list_deciding_clauses
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, marks, waiting
@@ -41,6 +42,14 @@ def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: in
         # Ask the package that owns the application to put it on this agenda, which fills in the linked item.
         register_hooks.matter_called(session, actor, case_id, meeting.id)
     return item
+
+
+def drop_typed_proposal(session: Session, *, actor: Actor, meeting: Meeting, item_id: int) -> None:
+    """Remove an item's typed att-satser that grant or reject, since the office has chosen a ruling in their place."""
+    item = _lock_item(session, meeting, item_id)
+    clauses = [clause for clause in item.free_texts if clause not in list_deciding_clauses(item.free_texts)]
+    agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item.id, version=item.version_id, clauses=clauses)
+    session.flush()
 
 
 def collect_ready_case_ids(session: Session) -> set[int]:

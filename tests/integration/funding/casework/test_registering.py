@@ -20,7 +20,7 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application, Preparation
 from app.funding.casework.services import received
 from app.funding.preparation.services.agenda import list_application_papers
-from app.funding.rulings.queries import find_proposal
+from app.funding.rulings.queries import find_proposal, read_ruling
 from app.kernel.core.actor import Role
 from app.kernel.database import secrecy
 from app.kernel.text.emails import Attachment
@@ -80,7 +80,7 @@ def read_all(rows):
     return [read_content(row.file_version) for row in rows]
 
 
-def add_item(session, world, clause):
+def add_item(session, world, *clauses):
     meeting = create_meeting(session, world)
     return agenda.add_item(
         session,
@@ -89,7 +89,7 @@ def add_item(session, world, clause):
         kind=ItemKind.DECISION,
         heading="Ansökan från skolan",
         background="Egen text.",
-        clauses=[clause],
+        clauses=clauses,
     )
 
 
@@ -179,7 +179,7 @@ def test_item_keeps_its_place_text_and_annex(office, db_session, world, is_dropp
     item = add_item(db_session, world, "bevilja 150 000 kr")
     position, query = item.position, f"?punkt={item.id}"
     add_annex(office, item)
-    submit(office, drop(office, query=query) if is_dropped_again else PAGE + query, do="agenda")
+    submit(office, drop(office, query=query) if is_dropped_again else PAGE + query, do="agenda", proposal="grant")
 
     application = find_latest(db_session)
     assert list_items_about_case(db_session, application.case_id) == [item]
@@ -188,7 +188,7 @@ def test_item_keeps_its_place_text_and_annex(office, db_session, world, is_dropp
         position,
         "Ansökan från skolan",
     )
-    assert item.background.words.startswith("Egen text.")
+    assert item.background.words == "Egen text."
     assert [annex.title for annex in list_item_annexes(db_session, item)] == ["Egen", "Beredningsunderlag"]
 
 
@@ -196,7 +196,7 @@ def test_item_keeps_its_place_text_and_annex(office, db_session, world, is_dropp
     ("clause", "values"),
     [
         ("bevilja 90 000 kr", {}),
-        ("avslå ansökan", {}),
+        ("avslå ansökan", {"proposal": ""}),
         ("bevilja ansökan", {"writes_proposal": "y"}),
         ("bevilja ansökan", {"stance": "grant_in_part", "ore": "90 000", "text": "Ramen räcker inte."}),
     ],
@@ -208,6 +208,59 @@ def test_a_person_writes_any_other_proposal(office, db_session, world, clause, v
     assert (find_proposal(db_session, application.id), item.case_id) == (None, application.case_id)
     assert response.location == f"/ansokningar/{application.id}/forslag"
     assert office.get(response.location).status_code == 200
+
+
+@pytest.mark.parametrize(
+    ("clause", "values", "by_year"),
+    [
+        ("bevilja skolan 150 000 kr", {"proposal": "grant", "proposed_2017": "5"}, {2017: 100_000_00, 2018: 50_000_00}),
+        ("finansiera med 90 000 kr", {"proposal": "grant_in_part", "proposed_2017": "90 000"}, {2017: 90_000_00}),
+        ("avslå ansökan eftersom medel saknas", {"proposal": "reject", "reasons": "Medel saknas."}, {}),
+    ],
+)
+def test_the_chosen_proposal_replaces_the_typed_one(office, db_session, world, clause, values, by_year):
+    item = add_item(db_session, world, clause, "följa upp frågan i höst")
+    agenda_url = f"/sammantraden/{item.meeting.day}/dagordning"
+    for query in ("", f"?oppen={item.id}"):
+        assert len(office.get(agenda_url + query).tree.xpath(f"//a[@href='{PAGE}?punkt={item.id}']")) == 1
+    url = drop(office, query=f"?punkt={item.id}")
+    page = office.get(url)
+    assert clause in " ".join(page.words.split())
+    assert page.tree.xpath("//*[@name='proposal'][@checked]") == []
+
+    response = submit(office, url, do="agenda", **values)
+
+    application = find_latest(db_session)
+    ruling = read_ruling(find_proposal(db_session, application.id))
+    assert (ruling.kind, ruling.by_year, ruling.reasons) == (values["proposal"], by_year, values.get("reasons", ""))
+    assert (application.state, response.location) == (ApplicationState.ON_AGENDA, f"{agenda_url}#arende-{item.id}")
+    assert (list(item.free_texts), item.background.words) == (["följa upp frågan i höst"], "Egen text.")
+
+
+@pytest.mark.parametrize(
+    ("values", "field"),
+    [
+        ({"proposal": "reject"}, "reasons"),
+        ({"proposal": "reject", "reasons": "Gäller 19121212-1212."}, "reasons"),
+        ({"proposal": "table"}, "proposal"),
+        ({"proposal": "grant_in_part"}, "proposal"),
+        ({"proposal": "grant_in_part", "proposed_2017": "100 001"}, "proposal"),
+        ({"proposal": "grant_in_part", "proposed_2017": "1", "proposed_2019": "1"}, "proposal"),
+        ({"proposal": "grant_in_part", "proposed_2017": "100 000", "proposed_2018": "50 000"}, "proposal"),
+    ],
+)
+def test_a_refused_proposal_registers_nothing(office, db_session, world, values, field):
+    item = add_item(db_session, world, "avslå ansökan")
+    page = submit(office, drop(office, query=f"?punkt={item.id}"), status=422, do="agenda", **values)
+
+    assert set(page.tree.xpath("//*[contains(@class, 'field-invalid')]//input/@name")) == {field}
+    assert (find_latest(db_session), list(item.free_texts)) == (None, ["avslå ansökan"])
+
+
+def test_a_number_in_the_reasons_can_be_explained(office, db_session, world):
+    url = drop(office, query=f"?punkt={add_item(db_session, world, 'avslå ansökan').id}")
+    submit(office, url, do="agenda", proposal="reject", reasons="Se 19121212-1212.", what_number="Ett diarienummer")
+    assert read_ruling(find_proposal(db_session, find_latest(db_session).id)).reasons == "Se 19121212-1212."
 
 
 def test_secret_annex_needs_a_marked_case(office, db_session, world):
