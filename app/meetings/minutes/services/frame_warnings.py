@@ -14,20 +14,27 @@ from app.meetings.minutes.domain.terms import Problem
 from app.meetings.minutes.services.rulings import find_matter
 
 
-def warn_of_frame(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    """Warn of each frame that a § exceeds, together with the unsigned §§ before it, and of the matter's cautions."""
-    adoption = _find_adoption(session, facts, paragraph)
-    if adoption is None:
-        return
-    matter, ruling = adoption
-    for sentence in matter.list_cautions(ruling):
-        yield replace(paragraph.warning("ruling_caution", sentence), field=VERDICT_FIELD)
-    uses = [use for use in matter.list_frame_uses(ruling) if use.ore > 0]
-    earlier: Counter[int] = Counter()
-    for other in facts.paragraphs[: paragraph.place - 1] if uses else ():
-        earlier.update({use.year: use.ore for use in _list_uses(session, facts, other)})
-    for sentence in describe_excesses(replace(use, left=use.left - earlier[use.year]) for use in uses):
-        yield replace(paragraph.warning("frame_exceeded", sentence), field=VERDICT_FIELD)
+def warn_of_frame(session: Session, facts: MinutesFacts, *paragraphs: ParagraphFacts) -> Iterator[Problem]:
+    """Warn of the matters' cautions, and of each frame that the §§ exceed together with the unsigned §§ before them.
+
+    A year gets one warning, at the last § that exceeds its frame, since that § has the whole excess.
+    """
+    warning_by_year: dict[int, Problem] = {}
+    for paragraph in paragraphs:
+        adoption = _find_adoption(session, facts, paragraph)
+        if adoption is None:
+            continue
+        matter, ruling = adoption
+        for sentence in matter.list_cautions(ruling):
+            yield replace(paragraph.warning("ruling_caution", sentence), field=VERDICT_FIELD)
+        uses = [use for use in matter.list_frame_uses(ruling) if use.ore > 0]
+        earlier: Counter[int] = Counter()
+        for other in facts.paragraphs[: paragraph.place - 1] if uses else ():
+            earlier.update({use.year: use.ore for use in _list_uses(session, facts, other)})
+        for use in uses:
+            for sentence in describe_excesses([replace(use, left=use.left - earlier[use.year])]):
+                warning_by_year[use.year] = replace(paragraph.warning("frame_exceeded", sentence), field=VERDICT_FIELD)
+    yield from warning_by_year.values()
 
 
 def describe_excesses(uses: Iterable[FrameUse]) -> list[str]:

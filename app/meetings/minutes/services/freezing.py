@@ -105,7 +105,7 @@ def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence
     hook_findings = (problem for hook_problems in access.lock_checks(session, facts) for problem in hook_problems)
     return [
         *(problem for paragraph in paragraphs for problem in rulings.list_ruling_problems(session, facts, paragraph)),
-        *(problem for paragraph in paragraphs for problem in warn_of_frame(session, facts, paragraph)),
+        *warn_of_frame(session, facts, *paragraphs),
         *(problem for paragraph in paragraphs for problem in warn_of_decisions_between(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_changed_proposal(session, facts, paragraph)),
         *(problem for problem in hook_findings if problem.position in places),

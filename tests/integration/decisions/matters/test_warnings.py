@@ -40,8 +40,9 @@ def test_a_ruling_above_the_frame_is_warned_of_and_can_be_locked(db_session, wor
     assert application.granted_ore == 600_000 * KR
 
 
-def test_the_frame_counts_the_earlier_paragraphs_of_the_meeting(db_session, world, office):
-    frame.write_frame(db_session, actor=None, year=2017, ore=200_000 * KR, source="Budget", version=0)
+@pytest.mark.parametrize(("kronor", "excess"), [(200_000, "100 000"), (20_000, "280 000")])
+def test_the_frame_counts_the_earlier_paragraphs_and_is_asked_about_once(db_session, world, office, kronor, excess):
+    frame.write_frame(db_session, actor=None, year=2017, ore=kronor * KR, source="Budget", version=0)
     first, second = (board.create_ready_application(db_session, world) for _ in range(2))
     meeting = board.place_on_agenda(db_session, world, first)
     board.place_on_agenda(db_session, world, second, meeting)
@@ -51,7 +52,7 @@ def test_the_frame_counts_the_earlier_paragraphs_of_the_meeting(db_session, worl
 
     assert words.count("överskrids") == 1
     assert (
-        f"{' '.join(sitting.paragraph.label.split())}: med beslutet överskrids ramen för 2017 med 100 000 kr." in words
+        f"{' '.join(sitting.paragraph.label.split())}: med beslutet överskrids ramen för 2017 med {excess} kr." in words
     )
 
 
