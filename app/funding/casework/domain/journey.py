@@ -61,7 +61,7 @@ _STEP_INDEX_BY_STATE = {
 def build_office_steps(progress: ProgressFacts) -> tuple[Step, ...]:
     """Build the office's eight progress steps with dates, marking skipped ones."""
     days = {label: progress.taken.get(event) if event else None for label, event in _STEPS}
-    days |= {"Utkast": progress.begun_on, "Styrelsen": progress.board_on or days["Styrelsen"]}
+    days |= {"Utkast": progress.begun_on, "Styrelsen": progress.board_on or days["Beslut"] or days["Styrelsen"]}
     days["Överenskommelse"] = progress.agreed_on
     if progress.state in {_S.WITHDRAWN, _S.DISMISSED}:
         return tuple(_build_ended_step(label, days[label]) for label, _ in _STEPS)

@@ -68,7 +68,7 @@ def test_what_is_done_has_its_day():
         SENT,
         date(2017, 1, 16),
         date(2017, 1, 17),
-        date(2017, 2, 13),
+        date(2017, 2, 24),
         date(2017, 2, 24),
     ]
     assert stepper[6].day is None
