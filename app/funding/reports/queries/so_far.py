@@ -8,7 +8,6 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.figures.domain.goals import VERDICT_WORDS
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.ledger.domain.balance import Balance
 from app.funding.payments.queries.costs import read_balance
@@ -19,7 +18,7 @@ from app.kernel.text.swedish import format_day
 
 
 def describe_results_so_far(session: Session, application: Application) -> list[str]:
-    """Return paragraphs from the accepted reports; none unless an undecided application continues a grant.
+    """Return paragraphs on payments and accepted reports; none unless an undecided application continues a grant.
 
     The text is read without a login and in the board's documents, so it has only the public figures, which hide small
     groups of people (rules SMALL, O3).
@@ -31,25 +30,28 @@ def describe_results_so_far(session: Session, application: Application) -> list[
         return []
     schedule = get_schedule(session, initiative)
     balance = read_balance(session, initiative)
+    granted = format_kronor(sum(line.ore for line in grant_queries.list_granted_lines(session, initiative)))
+    paid = f"Förbundet har betalat ut {format_kronor(sum(row.paid for row in balance.years))} av beviljade {granted}."
+    if balance.unknown:
+        paid = f"Förbundet har beviljat {granted}. De tidigare utbetalningarna är inte registrerade."
     # An application to change the initiative's owner also gets the balance that the new owner takes over.
     handover = [balance.handover_sentence] if application.topic is Topic.OWNER else []
     if not schedule.accepted:
-        return ["Ingen godkänd rapport om insatsen är registrerad.", *handover]
+        return [paid, "Ingen godkänd rapport om insatsen är registrerad.", *handover]
     totals = compute_public_results(session, schedule, least=get_charter(session).smallest_group)
     if totals is None:  # the reports are confidential
-        return ["Insatsens rapporter har en sekretessmarkering och återges inte här."]
+        return [paid, "Insatsens rapporter har en sekretessmarkering och återges inte här."]
     return [
+        paid,
         f"De godkända rapporterna avser tiden från {format_day(totals.since)} till {format_day(totals.until)}.",
-        _describe_costs(session, initiative, balance),
+        _describe_costs(balance),
         *handover,
         *_describe_results(totals),
     ]
 
 
-def _describe_costs(session: Session, initiative: Initiative, balance: Balance) -> str:
-    used = sum(row.used for row in balance.years)
-    granted = sum(line.ore for line in grant_queries.list_granted_lines(session, initiative))
-    text = f"Insatsen har använt {format_kronor(used)} av beviljade {format_kronor(granted)}."
+def _describe_costs(balance: Balance) -> str:
+    text = f"Insatsen har använt {format_kronor(sum(row.used for row in balance.years))}."
     if disallowed := sum(row.cost.disallowed for row in balance.years):
         text += f" Av det använda godtar förbundet inte {format_kronor(disallowed)}."
     return text
