@@ -205,6 +205,12 @@ class Application(Base):
         return change.topic if change else None
 
     @property
+    def adds_time(self) -> bool:
+        """Whether it is a short-form change with a later end date. ``queries.ADDS_TIME`` is the same in SQL."""
+        change = self.form.change
+        return bool(change and self.ends_on and self.ends_on > change.before.ends_on)
+
+    @property
     def is_received_file(self) -> bool:
         """Whether a file that the office received is the application. The answers are then only the office's notes."""
         return self.on_paper and self.form.start is tailoring.FormPreset.FILE
@@ -229,7 +235,11 @@ class Application(Base):
     @property
     def kind_words(self) -> str:
         """The Swedish label of the change's topic, or else of the application's kind."""
-        return changes.TOPIC_WORDS[self.topic] if self.topic else domain.KIND_WORDS[self.kind]
+        return (
+            changes.get_topic_words(self.topic, adds_time=self.adds_time)
+            if self.topic
+            else domain.KIND_WORDS[self.kind]
+        )
 
     @property
     def direction_words(self) -> str:
@@ -265,7 +275,7 @@ class Application(Base):
     @property
     def title(self) -> str:
         """The name, with a change's topic added to distinguish it from the original."""
-        return changes.format_title(self.name, self.topic) or "Ansökan utan namn"
+        return changes.format_title(self.name, self.topic, adds_time=self.adds_time) or "Ansökan utan namn"
 
     @property
     def about(self) -> str:

@@ -21,9 +21,9 @@ from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import is_currently_published
 from app.funding.applications import domain
-from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
+from app.funding.applications.domain.changes import get_topic_words
 from app.funding.applications.models import Application, Submission
-from app.funding.applications.queries import TOPIC
+from app.funding.applications.queries import ADDS_TIME, TOPIC
 from app.funding.rulings.domain.open_data import PublicGrant
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries.open_data import list_public_grants
@@ -56,6 +56,7 @@ class AwardRow(NamedTuple):
     application_id: int
     kind: domain.ApplicationKind
     topic: str | None
+    adds_time: bool
     former_owner: str | None
     reasons: str | None
     corrected_at: datetime | None  # when the § last got a rättelse
@@ -80,7 +81,7 @@ class AwardRow(NamedTuple):
     def change(self) -> str:
         """The label of the change to an earlier grant, or "" if it changes none."""
         if self.topic:
-            return TOPIC_WORDS[Topic(self.topic)]
+            return get_topic_words(self.topic, adds_time=self.adds_time)
         return domain.KIND_WORDS[self.kind] if self.kind in domain.INHERITING else ""
 
     @property
@@ -146,6 +147,7 @@ def list_awards(
             Application.id.label("application_id"),
             Application.kind,
             TOPIC.label("topic"),
+            ADDS_TIME.label("adds_time"),
             Application.own_form[("change", "owner")].as_string().label("former_owner"),
             ApplicationDecision.reasons,
             corrected_at.label("corrected_at"),

@@ -109,9 +109,14 @@ def get_subject_word(topic: str | None) -> str:
     return "förlängning" if topic == Topic.TIME else "ändring"
 
 
-def format_title(name: str, topic: str | None) -> str:
+def get_topic_words(topic: str, *, adds_time: bool) -> str:
+    """Return a change's label. More money together with a later end date is an extension."""
+    return "Förlängning med nya medel" if topic == Topic.MONEY and adds_time else TOPIC_WORDS[Topic(topic)]
+
+
+def format_title(name: str, topic: str | None, *, adds_time: bool) -> str:
     """Return an initiative's name, followed by the change's topic if there is one."""
-    return f"{name}: {TOPIC_WORDS[Topic(topic)].lower()}" if topic else name
+    return f"{name}: {get_topic_words(topic, adds_time=adds_time).lower()}" if topic else name
 
 
 def describe_applied_amount(ore: int) -> str:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
+from sqlalchemy import ColumnElement, String, and_, cast, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
@@ -19,6 +19,7 @@ from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, execute, prepared
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
+ADDS_TIME = cast(Application.ends_on, String) > Application.own_form[("change", "ends_on")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
 
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)

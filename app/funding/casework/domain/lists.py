@@ -95,6 +95,7 @@ class ApplicationListRow(NamedTuple):
     declined_on: date | None = None
     last_decision: domain.DecisionKind | None = None
     topic: str | None = None
+    adds_time: bool = False
     # Of the initiative that it is signed into, if the viewer may read that.
     initiative_id: int | None = None
     initiative_state: InitiativeState | None = None
@@ -105,7 +106,7 @@ class ApplicationListRow(NamedTuple):
     @property
     def title(self) -> str:
         """Return its name, with what a change is about."""
-        return changes.format_title(self.name, self.topic)
+        return changes.format_title(self.name, self.topic, adds_time=self.adds_time)
 
     @property
     def word(self) -> str:

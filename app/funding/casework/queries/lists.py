@@ -80,6 +80,7 @@ def _select_list_columns(actor: Actor) -> Select[*tuple[Any, ...]]:
         .scalar_subquery()
         .label("last_decision"),
         queries.TOPIC.label("topic"),
+        queries.ADDS_TIME.label("adds_time"),
         Initiative.id.label("initiative_id"),
         Initiative.state.label("initiative_state"),
         Initiative.starts_on.label("initiative_starts_on"),

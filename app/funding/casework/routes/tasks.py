@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CaseDeadline, compute_registration_deadline
 from app.decisions.after_meeting.domain import Topic, build_task
-from app.funding.applications.domain import ApplicationState, OpinionState, changes
+from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
@@ -158,7 +158,7 @@ def list_applicant_tasks(session: Session, actor: Actor, today: date) -> list[Ta
         return []
     tasks = [
         Task(
-            text=(f"Skriv klart ansökan {changes.format_title(draft.name, draft.topic) or 'utan namn'}"),
+            text=(f"Skriv klart ansökan {draft.title if draft.name else 'utan namn'}"),
             href=url_for("applications.workspace", application_id=draft.id),
             due=draft.last_day,
             rule="sista ansökningsdag" if draft.last_day else "",

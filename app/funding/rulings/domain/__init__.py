@@ -564,7 +564,8 @@ def _iter_table_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[Applie
 def describe_application(matter: Matter, applied_ore: int) -> str:
     """Describe in one Swedish sentence who applies for what."""
     if matter.change:
-        topic_text = changes.TOPIC_WORDS[matter.change.topic].lower()
+        adds_time = bool(matter.ends_on and matter.ends_on > matter.change.before.ends_on)
+        topic_text = changes.get_topic_words(matter.change.topic, adds_time=adds_time).lower()
         return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {topic_text}."
     amount = f"{format_kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
     if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:

@@ -47,6 +47,7 @@ class PublicGrant:
     record_id: int = 0  # of the decision
     application_id: int = 0
     topic: changes.Topic | None = None
+    adds_time: bool = False
     applicant: str = ""  # another than ``organisation`` when that one takes over
     declined_on: date | None = None
     body_name: str = ""
@@ -62,7 +63,11 @@ class PublicGrant:
     @property
     def kind_word(self) -> str:
         """Return what was applied for in words."""
-        return changes.TOPIC_WORDS[self.topic] if self.topic else domain.KIND_WORDS[self.kind]
+        return (
+            changes.get_topic_words(self.topic, adds_time=self.adds_time)
+            if self.topic
+            else domain.KIND_WORDS[self.kind]
+        )
 
     @property
     def direction_word(self) -> str:

@@ -186,6 +186,7 @@ def _build_public_grant(
         court_status=in_court.kind.value if in_court else "",
         court_sentence=in_court.public_sentence if in_court else "",
         topic=application.topic,
+        adds_time=application.adds_time,
         applicant=sensitive.mask_personal_numbers(application.applicant) if is_open else "",
         decided_on=day,
         paragraph_label=application.paragraph_label,

@@ -20,6 +20,7 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application, Preparation
 from app.funding.casework.services import received
 from app.funding.preparation.services.agenda import list_application_papers
+from app.funding.preparation.services.briefs import build_brief
 from app.funding.rulings.queries import find_proposal, read_ruling
 from app.kernel.core.actor import Role
 from app.kernel.database import secrecy
@@ -304,6 +305,23 @@ def test_extension_is_filled_in_from_the_grant(office, db_session, world, amount
         attachment.file_version_id
     ]
     assert "Inte besvarat" not in office.get(response.location).words
+
+
+@pytest.mark.parametrize(("adds_time", "words"), [(True, "förlängning med nya medel"), (False, "ytterligare medel")])
+def test_more_money_is_named_after_its_period_and_shows_what_is_paid(office, db_session, world, adds_time, words):
+    initiative, _ = create_financed_initiative(db_session, world)
+    url = drop(office, query=f"?insats={initiative.application_id}")
+    values = {"ends_on": "2019-12-31"} if adds_time else {}
+    submit(office, url, {"received_on": "2017-02-01", "ore_2017_1": "900 000"}, **values)
+
+    change = find_latest(db_session)
+    brief = build_brief(db_session, change)
+    assert change.title == f"{initiative.name}: {words}"
+    assert change.title in office.get("/ansokningar").words
+    assert brief["ansoker"].endswith(f"ansöker om {words}.")
+    paid, no_report = (" ".join(block["stycke"].split()) for block in brief["sammanfattning"][-2:])
+    assert paid.startswith("Förbundet har betalat ut 0 kr av beviljade ")
+    assert no_report == "Ingen godkänd rapport om insatsen är registrerad."
 
 
 def test_unregistered_file_is_kept_for_a_day(office, db_session, clock):

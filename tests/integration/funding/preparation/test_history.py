@@ -264,8 +264,9 @@ def test_an_extension_shows_the_accepted_results_without_small_counts(client, cl
 
     paragraphs = [plain(text) for text in describe_results_so_far(db_session, extension)]
 
-    assert paragraphs[1:4] == [
-        "Insatsen har använt 37 400 kr av beviljade 200 000 kr.",
+    assert paragraphs[0] == "Förbundet har betalat ut 0 kr av beviljade 200 000 kr."
+    assert paragraphs[2:5] == [
+        "Insatsen har använt 37 400 kr.",
         "Rapporterna omfattar 31 deltagare.",
         "Tal som kan röja en grupp på färre än 20 personer visas inte.",
     ]
