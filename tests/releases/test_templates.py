@@ -130,7 +130,7 @@ SECRECY_FIELDS = {name: ["paragrafer.sekretess"] for name in ("protokoll", "prot
 AGREEMENT_OPENING = ["forbund.orgnr", "forbund.postadress", "kontakter", "atagande"]
 AGREEMENT_CLAUSES = ["allmanna_villkor", "utbetalningsvillkor", "bilaga"]
 PREPARATION_FIELDS = {
-    "beredningsunderlag": ["om", "ansoker", "avvikelse", "underskrift", "ram.foreslaget", "ram.enligt_forslaget"],
+    "beredningsunderlag": ["om", "ansoker", "avvikelse", "underskrift", "medel"],
     "grupprapport": [
         "sammanstallning",
         "medel_kvar",

@@ -239,8 +239,10 @@ GRUPPRAPPORT = DocumentKind(
         "plats": optional("Var gruppen möttes."),
         "narvarande": people("De som var med.", Empty.GAP),
         "franvarande": people("De som inte var med."),
-        "sammanstallning": prose("En tabell med sökta och föreslagna belopp, och förslagens summa för varje år."),
-        "medel_kvar": optional("Vad som finns att fördela varje år, och vad som återstår eller fattas."),
+        "sammanstallning": prose(
+            "En tabell med sökta och föreslagna belopp, förslagens summa per år och en tabell över ramen."
+        ),
+        "medel_kvar": optional("Förklaring till tabellen över ramen, och vad som fattas."),
         "arenden": Rows(
             "Ansökningarna som gruppen tog upp, i ordning.",
             {
@@ -316,8 +318,9 @@ BEREDNINGSUNDERLAG = DocumentKind(
         "stallningstagande": optional("Gruppens ställningstagande i en mening."),
         "stallningstagande_skal": prose("Gruppens skäl."),
         "utan_beredning": optional("En mening när ansökan inte har beretts i någon grupp."),
+        "medel": prose("Tabellen över ramen för ansökans år, med förklaring."),
         "ram": Rows(
-            "Hur medlen räcker, ett av ansökans år på varje rad.",
+            "Ansökans år med andra ansökningar avräknade, för äldre mallar. Använd hellre medel.",
             {
                 "ar": expected("Året."),
                 "ram": optional("Årets ram."),
@@ -344,7 +347,6 @@ BEREDNINGSUNDERLAG = DocumentKind(
         "yttranden.medlem",
         "yttranden.yttrande",
         "stallningstagande",
-        "ram.ar",
         "forslag.text",
     ),
 )

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -46,8 +47,9 @@ from app.funding.rulings.documents import (
     get_office_signatory,
 )
 from app.funding.rulings.domain import Ruling, build_clauses, describe_application, summarize_ruling
-from app.funding.rulings.domain.frame import FrameImpact, FrameYear
+from app.funding.rulings.domain.frame import FrameImpact, FrameYear, tabulate_frame
 from app.funding.rulings.domain.positions import Position
+from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.queries.positions import get_position
 from app.kernel.core import clock, money
@@ -78,11 +80,16 @@ def build_group_report_context(
     heading = f"Rapport från {group} den {format_day(day)}"
     writers = meeting_queries.map_writer_names(session, [application.id for application in applications])
     points = summons_queries.list_points(session, meeting.id)
+    if years is None:  # the first block of the summary is the table of applications
+        table = [block for block in stored.get("sammanstallning", [])[1:] if "tabell" in block]
+        explanation = stored.get("medel_kvar", "")
+    else:
+        table, explanation = _build_money(session, {row.year: row.left for row in years}, "gruppens förslag inräknade")
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
         **_describe_meeting(meeting),
-        "sammanstallning": _build_report_sums(session, rounds),
-        "medel_kvar": stored.get("medel_kvar", "") if years is None else _describe_money_left(years),
+        "sammanstallning": _build_report_sums(session, rounds) + table,
+        "medel_kvar": explanation,
         "arenden": [
             _build_report_item(number, round_, writers[round_.application_id], meeting.present)
             for number, round_ in enumerate(rounds, start=len(points) + 1)
@@ -178,27 +185,35 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
         rows.append([name, stance, money.format_kronor(round_.seen_ore), proposed])
     applied_total = sum(round_.seen_ore for round_ in latest)
     rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
-    blocks: list[Any] = [{"stycke": "\n".join(map("\t".join, rows)), "tabell": {"rubrikrad": True}}]
+    blocks: list[Any] = [_build_table(rows)]
     if total and by_year.total() == total:  # an older partial grant has no amounts by year
         blocks.append({"stycke": f"Gruppens förslag innebär {format_years(by_year)}."})
     return blocks
 
 
-def _describe_money_left(years: Iterable[MoneyYear]) -> str:
-    sentences = []
-    for row in years:
-        if row.available is None:
-            continue
-        if row.available < 0:
-            excess = money.format_kronor(-row.available)
-            sentences.append(f"Tidigare beslut och andra förslag överstiger ramen för {row.year} med {excess}.")
-        else:
-            sentences.append(f"För {row.year} finns {money.format_kronor(row.available)} att fördela.")
-        if row.excess:
-            sentences.append(describe_excess({row.year: row.excess}))
-        elif (left := row.available - row.proposed) >= 0:
-            sentences.append(f"Med gruppens förslag återstår {money.format_kronor(left)}.")
-    return " ".join(sentences)
+def _build_money(session: Session, left: Mapping[int, int | None], counted: str) -> tuple[list[Any], str]:
+    """Build the table of money for the years in ``left``, and the text that explains it.
+
+    A document is written before its applications reach the agenda. ``left`` is what remains once they are there, and
+    ``counted`` says with which amounts.
+    """
+    years = [
+        replace(row, if_agenda=left[row.year], if_here=left[row.year])
+        for row in load_frame_years(session, extra_years=left)
+        if row.year in left
+    ]
+    if all(row.frame is None for row in years):
+        return [], ""
+    sentences = [f"Tabellen visar ramen för insatser i kronor. Årets sista belopp är det som blir kvar, med {counted}."]
+    if any(row.reserved for row in years):
+        sentences.append("För en ansökan på dagordningen räknas förslaget i stället för det reserverade.")
+    short_years = [row for row in years if row.frame is None or row.warning]
+    sentences += [f"År {row.year}: {row.describe_shortfall(with_here=False)}" for row in short_years]
+    return [_build_table(tabulate_frame(years))], " ".join(sentences)
+
+
+def _build_table(rows: Iterable[Sequence[str]]) -> dict[str, Any]:
+    return {"stycke": "\n".join(map("\t".join, rows)), "tabell": {"rubrikrad": True}}
 
 
 def describe_excess(years: Mapping[int, int]) -> str:
@@ -283,7 +298,7 @@ def build_brief_context(
     session: Session,
     application: Application,
     *,
-    frame: Iterable[FrameImpact],
+    frame: Sequence[FrameImpact],
     clauses: Sequence[str],
     proposed: Ruling | None = None,
 ) -> Context:
@@ -302,6 +317,8 @@ def build_brief_context(
         + _describe_call(application)
     )
     group_name = preparation.group if preparation else ""
+    left = {row.year: row.after_proposal if proposed else row.after_full_grant for row in frame}
+    table, explanation = _build_money(session, left, "förslaget inräknat" if proposed else "hela ansökan inräknad")
     return {
         **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
         "om": about,
@@ -313,6 +330,7 @@ def build_brief_context(
         **_build_preparation_context(preparation),
         "stallningstagande_skal": parse_prose(preparation.reasons if preparation else "", pasted=True)
         + _build_history(session, application),
+        "medel": [*table, {"stycke": explanation}] if table else [],
         "ram": [_build_brief_frame_row(frame_year) for frame_year in frame],
         "avvikelse": _describe_deviation(get_position(preparation), proposed),
         "forslag_inledning": _get_proposal_lead_in(session) if clauses else "",

@@ -18,7 +18,7 @@ from app.meetings.agenda.services.agenda import case_returned
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(frame_rules.SENTENCES)
-    app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling)
+    app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling, tabulate_frame=frame_rules.tabulate_frame)
     applicant_letters.provide(extracts.list_decision_letters)
     applicant_contacts.provide(extracts.list_applicant_contacts)
     funding_cases.provide(list_funding_cases)

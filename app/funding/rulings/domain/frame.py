@@ -1,6 +1,6 @@
 """The year's frame, and what room is left in it (rule FRAME). Pure."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from app.kernel.core.money import format_kronor
@@ -102,6 +102,25 @@ def _compute_frame_year(facts: FrameFacts, year: int) -> FrameYear:
         if_agenda = frame - decided - waiting - on_agenda
         if_here = frame - decided - elsewhere - on_agenda - here
     return FrameYear(year, frame, decided, reserved, elsewhere, on_agenda, here, room, if_agenda, if_here)
+
+
+def tabulate_frame(years: Sequence[FrameYear], *, with_here: bool = False) -> list[list[str]]:
+    """Lay out the table of money that the office, the group and the board see: headings, and then kronor by year."""
+    columns: dict[str, list[int | None]] = {
+        "Ram": [row.frame for row in years],
+        "Beslutat": [row.decided for row in years],
+        "Reserverat": [row.reserved for row in years],
+        "Kvar att fördela": [row.room for row in years],
+        "Om allt på dagordningen beviljas": [row.if_agenda for row in years],
+    }
+    if not any(columns["Reserverat"]):
+        del columns["Reserverat"]
+    if with_here:
+        columns["Om också det här beviljas"] = [row.if_here for row in years]
+    table = [["År", *columns]]
+    for row, *amounts in zip(years, *columns.values(), strict=True):
+        table.append([str(row.year), *("—" if ore is None else format_kronor(ore, unit=False) for ore in amounts)])
+    return table
 
 
 @dataclass(frozen=True, slots=True)

@@ -89,7 +89,7 @@ def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world)
         briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     ).replace("\u00a0", " ")
     assert "Förslaget skrivs när" in text
-    for words in ("100 000 kr", "−50 000 kr", "Räcker inte", "Ram saknas"):
+    for words in ("2017\n100 000\n0\n100 000\n−50 000\n", "År 2017: 50 000 kr saknas", "År 2018: ingen ram"):
         assert words in text
 
     db_session.add(

@@ -164,13 +164,17 @@ def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, w
     briefs = [board_queries.find_stored_brief(db_session, application.case_id) for application in applications]
     assert {(brief.number, brief.data["ram"][0]["enligt_forslaget"]) for brief in briefs} == {(1, "150\xa0000\xa0kr")}
     report = db_session.get_one(GroupMeeting, 1).file_version
-    table, by_year = (block["stycke"].replace("\xa0", " ") for block in report.data["sammanstallning"])
+    table, by_year, frame = (block["stycke"].replace("\xa0", " ") for block in report.data["sammanstallning"])
     assert table.splitlines()[-1] == "Summa\t\t1 290 000 kr\t900 000 kr"
     assert by_year == "Gruppens förslag innebär 550 000 kr för 2017 och 350 000 kr för 2018."
-    assert report.data["medel_kvar"].replace("\xa0", " ") == (
-        "För 2017 finns 700 000 kr att fördela. Med gruppens förslag återstår 150 000 kr. "
-        "För 2018 finns 400 000 kr att fördela. Med gruppens förslag återstår 50 000 kr."
-    )
+    assert frame.splitlines() == [
+        "År\tRam\tBeslutat\tKvar att fördela\tOm allt på dagordningen beviljas",
+        "2017\t700 000\t0\t700 000\t150 000",
+        "2018\t400 000\t0\t400 000\t50 000",
+    ]
+    assert {brief.data["medel"][0]["stycke"].replace("\xa0", " ").splitlines()[1] for brief in briefs} == {
+        frame.splitlines()[1]
+    }
     assert "överstiger" not in page.words
     assert report.data["arenden"][1]["om"] == "Tidig kontakt ger stöd till unga."
     assert report.data["arenden"][1]["yttranden"] == ["Arbetsförmedlingen tillstyrker delvis, med 200\xa0000\xa0kr."]
@@ -201,7 +205,7 @@ def test_a_press_with_one_left_blank_and_then_too_much_says_so(client, db_sessio
     excess = "Gruppens förslag överstiger det som finns kvar med 30 001 kr för 2017."
     assert f"{excess} Rapporten är klar." in page.words.replace("\xa0", " ")
     assert page.tree.find_class("notice-success") == []
-    assert f"För 2017 finns 700 000 kr att fördela. {excess} För 2018" in read_report()
+    assert "År 2017: 30 001 kr saknas om allt på dagordningen beviljas." in read_report()
     briefs = [board_queries.find_stored_brief(db_session, application.case_id) for application in applications]
     assert [brief.number for brief in briefs] == [2, 2, 1]
     assert {brief.data["ram"][0]["enligt_forslaget"] for brief in briefs} == {"−30\xa0001\xa0kr"}

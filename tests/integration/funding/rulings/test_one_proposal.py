@@ -70,7 +70,7 @@ def read_money(session, application):
     brief = find_attached_brief(session, get_item(session, application).id)
     head, row = docx.Document(BytesIO(files.read_content(brief))).tables[-1].rows[:2]
     cells = zip(head.cells[1:], row.cells[1:], strict=True)
-    return {label.text: int("".join(cell.text.split()).removesuffix("kr")) for label, cell in cells}
+    return {label.text: int("".join(cell.text.split())) for label, cell in cells}
 
 
 def test_the_item_and_its_brief_follow_the_proposal_until_the_summons(db_session, world):
@@ -82,10 +82,9 @@ def test_the_item_and_its_brief_follow_the_proposal_until_the_summons(db_session
     assert find_difference(db_session, application) is None
     assert read_money(db_session, application) == {
         "Ram": 850_000,
-        "Kvar före ansökan": 850_000,
-        "Föreslaget belopp": 120_000,
-        "Kvar enligt förslaget": 730_000,
-        "Kvar om allt sökt beviljas": 700_000,
+        "Beslutat": 0,
+        "Kvar att fördela": 850_000,
+        "Om allt på dagordningen beviljas": 730_000,
     }
 
 
@@ -94,7 +93,7 @@ def test_the_briefs_of_one_summons_leave_the_same_money(db_session, world, clock
     applications = [place(db_session, world, meeting, kronor) for kronor in (140_000, 90_000, 0)]
 
     def list_left():
-        return [read_money(db_session, application)["Kvar enligt förslaget"] for application in applications]
+        return [read_money(db_session, application)["Om allt på dagordningen beviljas"] for application in applications]
 
     assert list_left() == [710_000, 620_000, 620_000]  # adding one remakes no other
     propose_part(db_session, world, applications[1], 80_000)
@@ -239,7 +238,7 @@ def test_an_item_that_is_put_back_follows_the_proposal(db_session, world):
     restoring.restore_removed(db_session, actor=actor, meeting=meeting, entry_id=entry.id)
 
     assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == 120_000 * KR
-    assert read_money(db_session, application)["Föreslaget belopp"] == 120_000
+    assert read_money(db_session, application)["Om allt på dagordningen beviljas"] == 850_000 - 120_000
 
 
 def test_the_item_of_a_reinstated_meeting_follows_the_proposal(db_session, world):
