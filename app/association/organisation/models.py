@@ -12,7 +12,7 @@ from app.association.organisation.domain.leaving import Outcome
 from app.kernel.core.actor import Role
 from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 
 
 class Association(Base):
@@ -53,6 +53,9 @@ class MemberOrganisation(Base):
     outside_region: Mapped[bool] = mapped_column(default=False)  # a kommun such as Gotland
     # gets the signed minutes; if empty, the registrar of its notice board does
     email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress till en medlem"))
+    organisation_number: Mapped[str] = mapped_column(
+        default="", server_default=EMPTY_TEXT, info=holds.corrected("En medlems organisationsnummer")
+    )
 
 
 class Body(Base):

@@ -433,7 +433,7 @@ OVERENSKOMMELSE = DocumentKind(
             "Den som driver insatsen.",
             {
                 "namn": expected("Organisationens namn."),
-                "orgnr": handwritten("Organisationsnummer, om ansökan har det."),
+                "orgnr": handwritten("Organisationsnummer, ur ansökan eller medlemmens uppgifter."),
                 "adress": optional("Postadress, om ansökan har den."),
             },
         ),

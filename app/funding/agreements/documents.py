@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
+from app.association.organisation.queries import get_member_number
 from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
@@ -132,7 +133,7 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
         "forbund": association | {"postadress": address},
         "huvudman": {
             "namn": application.organisation,
-            "orgnr": application.organisation_number,
+            "orgnr": application.organisation_number or get_member_number(session, application.organisation),
             "adress": organisation.get("postal_address") or "",
         },
         "insats": application.name,

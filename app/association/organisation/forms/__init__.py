@@ -90,7 +90,14 @@ class MemberForm(InlineConflictForm):
 class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
-    added_fields = (AddedFields("outside_region", along_with="email"), AddedFields("joined_on"))
+    added_fields = (
+        AddedFields("outside_region", along_with="email"),
+        AddedFields("joined_on"),
+        AddedFields("organisation_number"),
+    )
+    organisation_number = TextField(
+        "Organisationsnummer", description="Står i överenskommelser, om ansökan saknar det."
+    )
     left_on = DateField("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
     email = EmailField(
         "E-postadress",

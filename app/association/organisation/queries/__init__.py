@@ -119,6 +119,11 @@ def list_members(session: Session, day: date | None = None) -> Sequence[MemberOr
     return session.scalars(statement.order_by(MemberOrganisation.position, MemberOrganisation.id)).all()
 
 
+def get_member_number(session: Session, name: str) -> str:
+    """Return the organisationsnummer of the member that has exactly this name, or "" if none is known."""
+    return session.scalar(select(MemberOrganisation.organisation_number).filter_by(name=name)) or ""
+
+
 def list_bodies(session: Session, day: date | None = None) -> Sequence[Body]:
     """Return the bodies, the board first; with a day, those that exist on it."""
     rank = case({BodyKind.BOARD: 0, BodyKind.PREPARATORY: 2}, value=Body.kind, else_=1)

@@ -43,5 +43,6 @@ def _change_email(session: Session, actor: Actor, member_id: int, email: str) ->
         joined_on=member.joined_on,
         left_on=member.left_on,
         outside_region=member.outside_region,
+        organisation_number=member.organisation_number,
         email=email,
     )

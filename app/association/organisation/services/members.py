@@ -6,6 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation import domain, models, queries
+from app.association.organisation.domain.seats import normalize_organisation_number
 from app.association.organisation.services.changes import apply_changes, require_unique_name
 from app.association.organisation.services.notice_boards import build_board_name, set_member_board
 from app.kernel.core.actor import Actor
@@ -61,6 +62,7 @@ def edit_member(
     left_on: date | None,
     outside_region: bool = False,
     email: str = "",
+    organisation_number: str = "",
 ) -> None:
     """Update a member organisation; one that has left gets ``left_on`` and is kept."""
     member = queries.get_row(session, models.MemberOrganisation, member_id)
@@ -69,7 +71,11 @@ def edit_member(
         raise DomainError("association.left_before_joining", field="left_on")
     _check_outside_region(party_type, outside_region=outside_region)
     kind = {"party_type": party_type, "outside_region": outside_region}
-    before = apply_changes(member, {"name": name, **kind, "email": email, "joined_on": joined_on, "left_on": left_on})
+    details = {
+        "email": email,
+        "organisation_number": organisation_number and normalize_organisation_number(organisation_number),
+    }
+    before = apply_changes(member, {"name": name, **kind, **details, "joined_on": joined_on, "left_on": left_on})
     _record_audit(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
 

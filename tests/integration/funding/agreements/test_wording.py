@@ -6,6 +6,7 @@ from io import BytesIO
 import docx
 import pytest
 
+from app.association.organisation.queries import list_members
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.documents.files import services as files
@@ -134,3 +135,19 @@ def test_the_clause_on_moving_money_follows_the_setting(db_session, granted, per
 
     assert words in clauses
     assert ("kan medge" in clauses) is bool(percent)
+
+
+def test_a_members_number_is_printed_if_the_application_has_none(db_session, world, granted, office):
+    member = list_members(db_session)[0]
+    url = f"/forbundet/medlemmar/{member.id}"
+    values = office.get(url).form()
+    assert office.post(url, data=values | {"organisation_number": "123"}).status_code == 422
+    assert office.post(url, data=values | {"organisation_number": "2120002643"}).status_code == 303
+
+    def read_number(organisation, number):
+        granted.organisation, granted.organisation_number = organisation, number
+        return get_agreement_context(db_session, granted, None)["huvudman"]["orgnr"]
+
+    assert read_number(member.name, "") == "212000-2643"
+    assert read_number(member.name, "212000-2593") == "212000-2593"
+    assert read_number("En förening", "") == ""
