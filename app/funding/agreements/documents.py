@@ -14,7 +14,7 @@ from app.funding.agreements.domain.conditions import join_with_terms
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments
 from app.funding.agreements.domain.undertaking import Undertaking
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import drafts, list_imported_report_days, map_imported_payments, signatory
+from app.funding.agreements.queries import drafts, list_imported_report_days, map_imported_payments
 from app.funding.agreements.queries.annex import cite_application
 from app.funding.applications import queries
 from app.funding.applications.documents import Context, build_header, find_contact
@@ -64,13 +64,11 @@ def build_agreement_context(session: Session, application: Application, terms: d
 
 
 def _build_contacts(session: Session, application: Application, association: Mapping[str, str]) -> dict[str, str]:
-    """Name each party's contact in lines. The director is not named in a case where she is recused."""
-    director = get_office_signatory(session)
-    is_recused = signatory.describe_recused_signatory(session, application, director["namn"])
-    ours = ("Kansliet", "") if is_recused else (director["namn"], director["roll"])
+    """Name each party's contact in lines."""
+    ours = get_office_signatory(session, application)
     theirs = find_contact(session, application.id)
     return {
-        "forbund": _format_contact(*ours, association["epost"], association["telefon"]),
+        "forbund": _format_contact(ours["namn"], ours["roll"], association["epost"], association["telefon"]),
         "huvudman": _format_contact(*(theirs.get(key) or "" for key in ("name", "title", "email", "telephone"))),
     }
 

@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.register.services.readers import files_naming
 from app.association.saved_mail.queries import initiative_names
+from app.decisions.matters.queries.recusals import grant_cases
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secret_text.queries import other_passages
 from app.funding.agreements.services import agreement_signed
@@ -21,4 +22,5 @@ def init_app(app: Flask) -> None:
     initiative_names.provide(name_queries.list_names_with_case_ids)
     files_naming.provide(name_queries.list_files_naming)
     related_cases.provide(queries.list_related_cases)
+    grant_cases.provide(queries.list_grant_cases)
     other_passages.subscribe(name_queries.list_name_passages)

@@ -335,7 +335,7 @@ def build_brief_context(
         "avvikelse": _describe_deviation(get_position(preparation), proposed),
         "forslag_inledning": _get_proposal_lead_in(session) if clauses else "",
         "forslag": list(clauses),
-        "underskrift": get_office_signatory(session),
+        "underskrift": get_office_signatory(session, application),
     }
 
 
@@ -571,7 +571,7 @@ def build_official_letter_context(
         "skal": [] if has_reasons else parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _get_proposal_lead_in(session),
         "forslag": list(clauses),
-        "underskrift": get_office_signatory(session),
+        "underskrift": get_office_signatory(session, application),
     }
 
 

@@ -63,14 +63,16 @@ _NEXT = {
     ),
     DecisionKind.TABLE: ("Styrelsen tar upp ärendet på nytt. Ni behöver inte göra något.",),
 }
+UNNAMED_SIGNATORY = {"namn": "Kansliet", "roll": ""}
 
 
-def get_office_signatory(session: Session) -> dict[str, str]:
-    """Return the director's name and title, or "Kansliet" if there is no director."""
+def get_office_signatory(session: Session, application: Application) -> dict[str, str]:
+    """Return the director's name and title, or "Kansliet" if there is no director or she is recused in the case."""
     seats = memo.memoize(session, "office today", lambda: seat_queries.list_office_seats(session, clock.today()))
     director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
-    if director is None:
-        return {"namn": "Kansliet", "roll": ""}
+    recused_ids = {recusal.person_id for recusal in queries.list_application_recusals(session, application)}
+    if director is None or director.person_id in recused_ids:
+        return dict(UNNAMED_SIGNATORY)
     return {"namn": director.name, "roll": director.title or director.role_word}
 
 
@@ -132,7 +134,7 @@ def build_letter_context(
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends) if row.kind in OUTCOMES else "",
-        "underskrift": get_office_signatory(session),
+        "underskrift": get_office_signatory(session, application),
     }
 
 

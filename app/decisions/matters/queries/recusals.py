@@ -12,6 +12,7 @@ from app.decisions.matters.models import RecusalRelease
 from app.decisions.per_capsulam.domain import FormAnswer
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.core import clock
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.swedish import format_day
@@ -19,9 +20,12 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
 
+grant_cases: QuestionHook[[Session], Sequence[Collection[int]]] = QuestionHook()
+"""Returns, for each grant that has been changed or continued, its own case id and those of the changes."""
+
 
 class Recusal(NamedTuple):
-    """A person's recorded recusal in one case."""
+    """A person's recusal that is in force in a case. It may have been recorded in a related case."""
 
     case_id: int
     person_id: int
@@ -48,34 +52,47 @@ class _Entry(NamedTuple):
         return self.held_on or clock.local_date(db.require(self.answered_at))
 
 
+def map_related_cases(session: Session, case_ids: Collection[int]) -> dict[int, set[int]]:
+    """Map each case to itself and the cases that share its recusals: a grant and all its changes count as one."""
+    groups = grant_cases(session) if case_ids else ()
+    return {case_id: {case_id}.union(*(group for group in groups if case_id in group)) for case_id in case_ids}
+
+
 def list_recusals(session: Session, case_ids: Collection[int | None], on: date | None = None) -> list[Recusal]:
-    """List the recusals in force in these cases, today or on the day ``on``.
+    """List the recusals in force in these cases, today or on the day ``on``. Every check of jäv asks this function.
 
-    Only a person's latest entry counts. A recusal ends when the body later finds no jäv, or the office releases it.
+    Only a person's latest entry in the related cases counts. A recusal ends when the body later finds no jäv, or the
+    office releases it.
     """
-    ids = sorted(filter(None, case_ids))
+    related = map_related_cases(session, list(filter(None, case_ids)))
+    ids = sorted(set[int]().union(*related.values()))
     entries = db.fetch_all(session, _Entry, _select_entries(case_ids=ids)) if ids else []
-    latest = {}
     # On the same day, a recusal sorts after a dismissal and so overrides it.
-    for entry in sorted(entries, key=lambda entry: (entry.day, not entry.is_dismissed, entry.name)):
-        if on is None or entry.day <= on:
-            latest[entry.case_id, entry.person_id] = entry
-    in_force = [entry for entry in latest.values() if not entry.is_dismissed]
-    recusals = [Recusal(entry.case_id, entry.person_id, entry.name, entry.day) for entry in in_force]
-    releases = list_releases(session, ids) if recusals else ()
-    return [recusal for recusal in recusals if not any(_is_released(recusal, release, on) for release in releases)]
+    entries.sort(key=lambda entry: (entry.day, not entry.is_dismissed, entry.name))
+    latest = {}
+    for case_id, related_ids in related.items():
+        for entry in entries:
+            if entry.case_id in related_ids and (on is None or entry.day <= on):
+                latest[case_id, entry.person_id] = entry
+    releases = list_releases(session, related) if latest else ()
+    recusals = []
+    for (case_id, person_id), entry in latest.items():
+        is_released = any(row.case_id in related[case_id] and _is_released(entry, row, on) for row in releases)
+        if not (entry.is_dismissed or is_released):
+            recusals.append(Recusal(case_id, person_id, entry.name, entry.day))
+    return recusals
 
 
-def _is_released(recusal: Recusal, release: RecusalRelease, on: date | None) -> bool:
+def _is_released(entry: _Entry, release: RecusalRelease, on: date | None) -> bool:
     """Return whether the office has ended the recusal. A release covers those recorded up to ``recorded_through``."""
-    is_same = (release.case_id, release.person_id) == (recusal.case_id, recusal.person_id)
     # A release without ``ceased_on`` says that the recusal was recorded by mistake, so it was never in force.
     has_ceased = on is None or release.ceased_on is None or release.ceased_on <= on
-    return is_same and recusal.recorded_on <= release.recorded_through and has_ceased
+    return release.person_id == entry.person_id and entry.day <= release.recorded_through and has_ceased
 
 
 def list_releases(session: Session, case_ids: Collection[int]) -> Sequence[RecusalRelease]:
-    statement = select(RecusalRelease).where(RecusalRelease.case_id.in_(case_ids))
+    ids = set[int]().union(*map_related_cases(session, case_ids).values())
+    statement = select(RecusalRelease).where(RecusalRelease.case_id.in_(ids))
     return session.scalars(statement.order_by(RecusalRelease.id)).all()
 
 

@@ -11,9 +11,9 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain.offices import covers, list_named_offices
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.seats import SeatRow
-from app.decisions.matters.queries.recusals import Recusal, list_recusals
 from app.funding.agreements import queries
 from app.funding.applications.models import Application
+from app.funding.rulings.queries import list_application_recusals
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -21,13 +21,6 @@ from app.kernel.database import memo
 from app.kernel.text.swedish import mentions_name
 
 _SIGNING_ROLES = (Role.CHAIR, Role.VICE_CHAIR, Role.DIRECTOR)
-
-
-def list_application_recusals(session: Session, application: Application) -> list[Recusal]:
-    """List the recusals in the case of an application, and in that of the grant that it changes or continues."""
-    earlier = application.extends
-    case_ids = [application.case_id, earlier.case_id if earlier else None]
-    return memo.memoize(session, f"recusals in application {application.id}", lambda: list_recusals(session, case_ids))
 
 
 def propose_signatory(session: Session, application: Application, earlier: str = "") -> str:

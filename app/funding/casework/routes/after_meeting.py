@@ -215,7 +215,7 @@ def _add_offer(
         agreements.prepare_and_offer(session, actor=actor, application_id=application.id)
 
     note = f"Skickas för underskrift. {_describe_recipients(session, application)}"
-    if recusals := signatory.list_application_recusals(session, application):
+    if recusals := ruling_queries.list_application_recusals(session, application):
         note += (
             f" {' '.join(recusal.sentence for recusal in recusals)} För förbundet undertecknar {terms.our_signatory}."
         )

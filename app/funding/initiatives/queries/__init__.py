@@ -252,6 +252,21 @@ def list_related_cases(session: Session, case_number: str) -> list[str]:
     return list(session.scalars(related))
 
 
+def list_grant_cases(session: Session) -> list[set[int]]:
+    """Group the case ids of each grant with those of all applications that change or continue it, granted or not."""
+    application = models.Application
+    is_linked = application.extends_id.is_not(None) | application.id.in_(select(application.extends_id).correlate(None))
+    # An imported grant has its case on the initiative only.
+    statement = select(application.id, application.extends_id, application.case_id, Initiative.case_id)
+    statement = statement.outerjoin(Initiative, Initiative.application_id == application.id).where(is_linked)
+    first_ids: dict[int, int] = {}
+    groups: dict[int, set[int]] = {}
+    for application_id, extends_id, *case_ids in session.execute(statement.order_by(application.id)):
+        first_ids[application_id] = first_ids.get(extends_id, application_id)
+        groups.setdefault(first_ids[application_id], set()).update(filter(None, case_ids))
+    return list(groups.values())
+
+
 def load_access(session: Session, initiative: Initiative) -> InitiativeAccess:
     """Load the facts about an initiative that the access policies check."""
     return InitiativeAccess(frozenset(collaborator.person_id for collaborator in list_owner_side(session, initiative)))

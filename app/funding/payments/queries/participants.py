@@ -42,9 +42,7 @@ def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> froze
     """Return the ids of the people who are recused in the case of the initiative, or of a change to it."""
     if payment_request.state not in domain.REVIEW_STEP:
         return frozenset()
-    initiative = payment_request.initiative
-    case_ids = [initiative.case_id, *(extension.application.case_id for extension in initiative.extensions)]
-    return frozenset(recusal.person_id for recusal in list_recusals(session, case_ids))
+    return frozenset(recusal.person_id for recusal in list_recusals(session, [payment_request.initiative.case_id]))
 
 
 def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:

@@ -19,6 +19,7 @@ from app.funding.applications.services import record_audit
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.documents import UNNAMED_SIGNATORY
 from app.funding.rulings.domain import Ruling, frame, get_full_amounts
 from app.funding.rulings.queries import agenda as placed_queries
 from app.funding.rulings.queries import frame as frame_queries
@@ -151,6 +152,8 @@ def renew_unsent_briefs(session: Session, actor: Actor, meeting: Meeting, *, ski
 def _says_the_same(brief: FileVersion, context: Context) -> bool:
     """Compare the content: a new date, author or layout alone would make a revised summons report a changed annex."""
     ignored = dict.fromkeys(("datum", "underskrift", "om_ar_utdrag", "om_ar_allt"))
+    if context["underskrift"] == UNNAMED_SIGNATORY:  # the earlier author may have become recused
+        del ignored["underskrift"]
     return (brief.data or {}) | ignored == context | ignored
 
 

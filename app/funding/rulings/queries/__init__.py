@@ -13,6 +13,7 @@ from app.association.organisation.models import Body
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.queries import is_by_delegate, is_ruled
+from app.decisions.matters.queries.recusals import Recusal, list_recusals
 from app.funding.applications.domain import DecisionKind, changes, form
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Change, Grant
@@ -379,3 +380,8 @@ def build_comparison(
     else:
         after = changes.compute_requested_grant(change, content or get_effective_answers(session, application.id))
     return changes.build_comparison_table(change, after)
+
+
+def list_application_recusals(session: Session, application: Application) -> list[Recusal]:
+    key = f"recusals in application {application.id}"
+    return memo.memoize(session, key, lambda: list_recusals(session, [application.case_id]))

@@ -108,7 +108,7 @@ def _list_deciding_groups(session: Session, case: Case, application: Application
     """List the preparing group and the board. A recorded recusal bars a person, and a suspected one is pointed out."""
     round_ = preparation.find_latest_round(session, application.id) if application else None
     recused_ids = {recusal.person_id for recusal in list_recusals(session, [case.id])}
-    recused_members = recusals.list_recused_member_ids(session, application.id) if application else set()
+    recused_members = recusals.list_recused_member_ids(session, case.id) if application else set()
     is_secret = application is not None and preparation.is_confidential(session, application)
     hints = {hint.person_id: hint.reason for hint in list_recusal_hints(session, case.id)}
 
