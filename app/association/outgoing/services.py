@@ -21,9 +21,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
 from app.kernel.mail import review
-from app.kernel.mail.attachments import iter_parts
-from app.kernel.mail.outbox import Clearance, OutboxMessage
-from app.kernel.mail.templating import OwnLines, find_secret_case, render_text
+from app.kernel.mail.outbox import Clearance
+from app.kernel.mail.templating import OwnLines, find_secret_case
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.kernel.text.stored_text import spell_out_links
 from app.kernel.text.swedish import join_words
@@ -158,20 +157,6 @@ def repeat_own_lines(session: Session, *, sent_with: HasIdentity, about: Sequenc
         return None
     files.link_sources(session, file, [(row, "") for row in about])
     return OwnLines(file.created_by, files.read_content(file).decode().removesuffix("\n"))
-
-
-def format_word_links(session: Session, message: OutboxMessage) -> str:
-    """Return the lines that lead a recipient with a login to the Word file of each PDF; "" for any other."""
-    key = message.message_id.strip("<>").partition("@")[0]
-    numbered = enumerate(zip(message.attachments, iter_parts(message.attachments), strict=True), start=1)
-    links = [
-        (part.filename, f"/brev/word/{key}/{number}")
-        for number, (attachment, part) in numbered
-        if queries.find_word_original(session, attachment)
-    ]
-    if not (links and queries.has_login(session, message.recipient)):
-        return ""
-    return render_text("association/outgoing/email/_word_links.txt", links=links)
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:

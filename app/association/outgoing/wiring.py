@@ -14,5 +14,4 @@ def init_app(_app: Flask) -> None:
     errors.register_messages(outbox.SENTENCES)
     templating.case_numbers.provide(queries.find_case_number)
     author_of_mail.provide(queries.find_author)
-    pdfs.postscripts.provide(services.format_word_links)
     exposures.subscribe(services.list_exposures)

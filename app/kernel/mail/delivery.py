@@ -70,8 +70,7 @@ def _claim_and_send(session: Session, settings: Settings, mailer: Mailer, author
         if outbox.has_become_secret(session, message):
             outbox.mark_refused(message, STOPPED_NOTE)
             return True
-        postscript = pdfs.postscripts(session, message)
-    build = partial(build_message, message, sender=settings.mail_from, author=author, postscript=postscript)
+    build = partial(build_message, message, sender=settings.mail_from, author=author)
     return _send(session, mailer, message, lambda: build(storage=get_storage()))
 
 

@@ -138,23 +138,13 @@ def _set_author(message: EmailMessage, author: Author) -> None:
         message["Reply-To"] = address
 
 
-def add_postscript(body: str, postscript: str) -> str:
-    """Put it above the footer, which mail programs may hide."""
-    if not postscript:
-        return body
-    text, rule, footer = body.rpartition("\n--\n") if "\n--\n" in body else (body, "", "")
-    return f"{text.rstrip()}\n\n{postscript}\n{rule}{footer}"
-
-
 def _format_html(text: str) -> str:
     """Return the same words, escaped, with their line breaks and with addresses as links."""
     lines = "<br>\n".join(urlize(text).splitlines())
     return f'<html lang="sv"><body>{lines}</body></html>'
 
 
-def build_message(
-    row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None, postscript: str = ""
-) -> EmailMessage:
+def build_message(row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None) -> EmailMessage:
     """Build the message for an outbox row: text body, calendar part and attachments."""
     message = EmailMessage(policy=WholeTextPolicy())
     message["From"] = encode_domain(sender)
@@ -170,12 +160,11 @@ def build_message(
     if row.thread is None:  # a person's answer must not be sorted away as automatic
         message["Auto-Submitted"] = "auto-generated"  # asks for no out-of-office replies (RFC 3834)
     message["X-Auto-Response-Suppress"] = "OOF, AutoReply"  # Exchange's way to ask the same
-    text = add_postscript(row.body, postscript)
-    message.set_content(text)
+    message.set_content(row.body)
     if row.calendar:
         # Spam filters expect HTML among alternatives, but an HTML link to an internal host costs more.
-        if all(map(is_public, _LINK_ORIGIN.findall(text))):
-            message.add_alternative(_format_html(text), subtype="html")
+        if all(map(is_public, _LINK_ORIGIN.findall(row.body))):
+            message.add_alternative(_format_html(row.body), subtype="html")
         message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]
         calendar_part.set_param("method", row.calendar_method or "REQUEST")

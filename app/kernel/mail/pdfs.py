@@ -37,9 +37,6 @@ offers: QuestionHook[[Session, str], PdfOffer] = QuestionHook()
 pdf_wanted: Hook[[Session, str], None] = Hook()
 """Called with a file's SHA-256 to have its PDF made, even if the conversion failed for an earlier e-mail."""
 
-postscripts: QuestionHook[[Session, OutboxMessage], str] = QuestionHook()
-"""Returns lines to append to an e-mail once its attachments' forms have been chosen, or ""."""
-
 
 def _get_offer(session: Session, attachment: Attachment) -> PdfOffer:
     return offers(session, attachment["sha256"])

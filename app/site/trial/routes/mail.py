@@ -14,9 +14,8 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import SIGNED_IN, current_actor, requires
 from app.kernel.http.web import ViewResponse, download
-from app.kernel.mail import pdfs
 from app.kernel.mail.attachments import iter_parts
-from app.kernel.mail.message import CALENDAR_FILENAME, add_postscript
+from app.kernel.mail.message import CALENDAR_FILENAME
 from app.site.trial.queries import mail as queries
 
 pages = Blueprint("sent_mail", __name__, url_prefix="/skickad-e-post")
@@ -71,7 +70,7 @@ def show(message_id: int) -> ViewResponse:
     return render_template(
         "site/trial/message.html",
         message=message,
-        text=add_postscript(message.body, pdfs.postscripts(session, message)),
+        text=message.body,
         parts=list(iter_parts(message.attachments)),
         has_published_login=bool(login),  # the recipient is a demonstration account that any visitor may use
     )

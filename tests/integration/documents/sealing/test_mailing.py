@@ -214,18 +214,16 @@ def test_the_register_shows_the_pdf_and_a_login_gives_the_word_file_until_it_is_
     deliver()
     convert()
 
-    with_login, without = (sent.get_body().get_content() for sent in deliver())
-    path = f"/brev/word/{message.message_id[1:37]}/1"
-    assert (with_login.rstrip().endswith(path), without) == (True, "Hej\n")
+    assert [sent.get_body().get_content() for sent in deliver()] == ["Hej\n", "Hej\n"]
+    path = f"/brev/word/{message.message_id[1:37]}/1"  # e-mails from earlier releases have this link
     reader_client = as_user(reader)
     assert reader_client.get(path).data == files.read_content(letter)
     assert as_user(other).get(path).status_code == 404
 
     pdf = db_session.scalars(select(PdfExport)).one().file_version
     direct = queue(db_session, mail.to_attachment(pdf), to=reader.email)
-    direct.body = "Hej\n\n--\nFot\n"
     direct_path = f"/brev/word/{direct.message_id[1:37]}/1"
-    assert deliver()[0].get_body().get_content().endswith(f"{direct_path}\n\n--\nFot\n")
+    deliver()
     assert reader_client.get(direct_path).data == files.read_content(letter)
 
     page = f"/brev/diarium/{record.case_id}/{record.serial}/{letter.id}"
