@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from datetime import date
 
@@ -9,10 +10,12 @@ import pytest
 
 from app.association.organisation.models import Setting
 from app.association.register.services import cases as register_cases
+from app.association.register.services.hooks import map_recusal_hints
+from app.config import ROOT
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.matters.queries.recusals import list_recusals, list_releases
-from app.decisions.matters.services.recusals import release_recusal, undo_release
+from app.decisions.matters.services.recusals import release_recusal, require_impartial, undo_release
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.per_capsulam.domain import FormAnswer
 from app.funding.agreements import services as agreements
@@ -20,6 +23,7 @@ from app.funding.agreements.queries import drafts, signatory
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import REQUEST_MACHINE, RequestEvent, RequestState
 from app.funding.payments.models import PaymentRequest
+from app.funding.rulings.documents import get_office_signatory
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.services import agenda, summoning
@@ -226,3 +230,59 @@ def test_a_release_needs_a_recusal_a_possible_day_and_a_reason_and_is_undone_by_
     undo_release(db_session, **about, release_id=stored.id + 1)
 
     assert [row.id for row in list_releases(db_session, [case.id])] == [stored.id]
+
+
+def create_change(session, world, earlier):
+    return board.create_ready_application(session, world, extends_id=earlier.id)
+
+
+@pytest.mark.parametrize("recorded_in", range(4))
+def test_a_recusal_follows_a_grant_and_all_its_changes(db_session, world, recorded_in):
+    initiative, _ = create_financed_initiative(db_session, world)
+    grant = initiative.first_application
+    first, sibling = create_change(db_session, world, grant), create_change(db_session, world, grant)
+    family = [grant, first, sibling, create_change(db_session, world, first)]
+    other = create_change(db_session, world, board.create_ready_application(db_session, world))
+    case_ids = [application.case_id for application in family]
+
+    recuse(db_session, world, case_ids[recorded_in], world.chair)
+
+    hints = map_recusal_hints(db_session, [*case_ids, other.case_id])
+    assert [key for key, rows in hints.items() if any(hint.is_recorded for hint in rows)] == case_ids
+    request = PaymentRequest(initiative=initiative, state=RequestState.CHECKED)
+    with db_session.no_autoflush:
+        assert payments.load_participants(db_session, request, world.chair.person_id).recused == {world.chair.person_id}
+    for application in family:
+        with pytest.raises(DomainError, match=r"recusal\.recorded"):
+            require_impartial(db_session, [application.case_id], world.chair.person_id)
+        assert signatory.propose_signatory(db_session, application, "Bo Almqvist") == "Ann Edvall, vice ordförande"
+    mistake = {"person_id": world.chair.person_id, "ceased_on": None, "reason": "Fel person."}
+    release_recusal(db_session, actor=cycle.office(world), case_id=sibling.case_id, **mistake)
+    assert list_recusals(db_session, case_ids) == []
+
+
+def test_a_recusal_in_a_grant_stops_a_question_per_capsulam_about_its_change(db_session, world):
+    db_session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
+    grant = board.create_ready_application(db_session, world)
+    facts = per_capsulam.QuestionFacts(
+        **FACTS, case_id=create_change(db_session, world, grant).case_id, leaves_matter=True
+    )
+    question = per_capsulam.create_question(db_session, actor=cycle.office(world), facts=facts)
+    before = per_capsulam.list_blockers(db_session, question)
+
+    recuse(db_session, world, grant.case_id, world.chair)
+
+    (reason,) = set(per_capsulam.list_blockers(db_session, question)) - set(before)
+    assert reason.startswith("Bo Almqvist antecknades som jävig")
+
+
+def test_a_recused_director_is_under_no_document_of_a_change(db_session, world):
+    grant = board.create_ready_application(db_session, world)
+    change = create_change(db_session, world, grant)
+    assert get_office_signatory(db_session, change)["namn"] == world.director.person.name
+
+    recuse(db_session, world, grant.case_id, world.director)
+
+    assert get_office_signatory(db_session, change) == {"namn": "Kansliet", "roll": ""}
+    sources = "".join(path.read_text() for path in (ROOT / "app/funding").rglob("documents.py"))
+    assert set(re.findall(r'"underskrift": (\w+)', sources)) == {"get_office_signatory", "above_signatures"}
