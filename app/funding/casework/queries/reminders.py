@@ -51,7 +51,7 @@ def list_unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, date
     rows = session.execute(
         select(Agreement, offered.c.at)
         .join(offered, offered.c.subject_id == Agreement.id)
-        .where(Agreement.state == AgreementState.OFFERED)
+        .where(Agreement.state == AgreementState.OFFERED, Agreement.signed_file_version_id.is_(None))
         .options(joinedload(Agreement.application))
         .order_by(Agreement.id)
     )
