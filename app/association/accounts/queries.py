@@ -196,6 +196,11 @@ def find_user_by_email(session: Session, email: str) -> User | None:
     return session.scalar(statement.options(joinedload(User.person)))
 
 
+def has_login(session: Session, address: str) -> bool:
+    user = find_user_by_email(session, address)
+    return user is not None and user.closed_at is None and bool(user.is_activated)
+
+
 def get_user(session: Session, user_id: int) -> User:
     """Return one login with its person; raises NotFound."""
     return db.or_404(session.get(User, user_id, options=[joinedload(User.person)]))

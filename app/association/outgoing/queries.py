@@ -10,7 +10,6 @@ from sqlalchemy import Column, Row, Text, cast, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.accounts.queries import find_user_by_email
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.outgoing import domain
@@ -62,11 +61,6 @@ MAY_ARRIVE = or_(
 def find_author(session: Session) -> Author | None:
     association = organisation.find_association(session)
     return Author(association.name, association.email) if association else None
-
-
-def has_login(session: Session, address: str) -> bool:
-    user = find_user_by_email(session, address)
-    return user is not None and user.closed_at is None and bool(user.is_activated)
 
 
 def find_word_original(session: Session, attachment: Attachment) -> Part | None:

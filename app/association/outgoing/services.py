@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.outgoing import queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
@@ -19,6 +20,8 @@ from app.documents.secret_text import queries as secret_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import absolute_url
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
 from app.kernel.mail import review
 from app.kernel.mail.outbox import Clearance
@@ -33,6 +36,9 @@ if TYPE_CHECKING:
 
 _REVIEWED = "Avsändaren har prövat texten."
 _WHERE = "Texten"
+
+named_only: Hook[[Session, str, int], set[str]] = Hook()
+"""Returns, for a table and an id, the lower-case addresses that get e-mail about the row but may not open it."""
 
 
 def check_typed_text(session: Session, about: HasIdentity, /, **texts: str) -> None:
@@ -157,6 +163,13 @@ def repeat_own_lines(session: Session, *, sent_with: HasIdentity, about: Sequenc
         return None
     files.link_sources(session, file, [(row, "") for row in about])
     return OwnLines(file.created_by, files.read_content(file).decode().removesuffix("\n"))
+
+
+def issue_usable_link(session: Session, address: str, url: str, subject: tuple[str, int], actor: Actor | None) -> str:
+    """Return a link that takes the recipient to the page, or "". A contact who is only named gets no login."""
+    if any(address.lower() in addresses for addresses in named_only(session, *subject)):
+        return ""
+    return issue_link_by_address(session, actor=actor, email=address, target=url.removeprefix(absolute_url("")))
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:

@@ -13,5 +13,6 @@ def init_app(_app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(outbox.SENTENCES)
     templating.case_numbers.provide(queries.find_case_number)
+    templating.usable_links.provide(services.issue_usable_link)
     author_of_mail.provide(queries.find_author)
     exposures.subscribe(services.list_exposures)

@@ -41,7 +41,7 @@ def queue_contribution_request(
     )
     _require_reachable(session, entry.sent_to)
     people = [(request["mottagare"], entry.sent_to)]
-    queue_reminder_email(session, ReminderEmail(people, email), contributions, [to_attachment(file)])
+    queue_reminder_email(session, ReminderEmail(people, email, attachments=[to_attachment(file)]), contributions)
 
 
 def queue_contribution_reminder(
@@ -58,7 +58,7 @@ def queue_contribution_reminder(
     )
     _require_reachable(session, address)
     people = [(request["mottagare"], address)]
-    queue_reminder_email(session, ReminderEmail(people, email), contributions, [to_attachment(file)])
+    queue_reminder_email(session, ReminderEmail(people, email, attachments=[to_attachment(file)]), contributions)
 
 
 def queue_contribution_withdrawn(
@@ -83,7 +83,7 @@ def queue_consultation(session: Session, view: MemberView, token: str) -> None:
         link=absolute_url(f"/samrad/svar/{token}"),
     )
     people, attachments = [(view.member.name, view.email)], [to_attachment(consultation.proposal)]
-    queue_reminder_email(session, ReminderEmail(people, email), consultation, attachments)
+    queue_reminder_email(session, ReminderEmail(people, email, attachments=attachments), consultation)
 
 
 def queue_consultation_receipt(session: Session, view: MemberView, answer: str) -> None:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import LoginState, get_sender_name, list_people
+from app.association.accounts.queries import get_sender_name, has_login
 from app.association.organisation.queries.departures import may_email
 from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
@@ -18,7 +18,7 @@ from app.funding.applications.models import Application
 from app.kernel.core import settings
 from app.kernel.database import memo, secrecy
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
+from app.kernel.mail.templating import Email, find_secret_case, queue_rendered
 from app.kernel.text.sensitive import SensitiveFinding
 
 if TYPE_CHECKING:
@@ -76,6 +76,15 @@ def list_contacts(session: Session, application: Application) -> list[Recipient]
     ]
 
 
+def list_named_only(session: Session, table_name: str, row_id: int) -> set[str]:
+    """Return the addresses that get e-mail about an application without being its collaborators."""
+    if table_name != SUBJECT_TYPE:
+        return set()
+    recipients = list_recipients(session, session.get_one(Application, row_id))
+    collaborators = {row.email.lower() for row in recipients if not row.named_only}
+    return {row.email.lower() for row in recipients} - collaborators
+
+
 def is_secret(session: Session, application: Application) -> bool:
     """Say whether e-mail about the application goes without names, typed text and attachments (rule O3)."""
     key = f"secrecy of application {application.id}"
@@ -96,8 +105,7 @@ def split_by_delivery(
     recipients = list(by_address.values())
     if not is_withheld:
         return recipients, []
-    active = {person.email.lower() for person in list_people(session) if person.login is LoginState.ACTIVE}
-    reached = [row for row in recipients if not row.named_only and row.email.lower() in active]
+    reached = [row for row in recipients if not row.named_only and has_login(session, row.email)]
     return reached, [row for row in recipients if row not in reached]
 
 
@@ -145,10 +153,6 @@ def queue_emails(
     It goes to :func:`list_recipients` unless ``to`` is given.
     """
     sender = get_sender_name(session)
-    without_access = email
-    if build_application_url(application) in email.text:
-        note = render_text("funding/applications/email/_login_needed.txt")
-        without_access = email.with_paragraphs(note)
     queued_addresses: set[str] = set()
     for recipient in list_recipients(session, application) if to is None else to:
         if not may_email(session, recipient.email) or recipient.email.lower() in queued_addresses:
@@ -156,7 +160,7 @@ def queue_emails(
         queued_addresses.add(recipient.email.lower())
         queue_rendered(
             session,
-            without_access if recipient.named_only else email,
+            email,
             sender=sender,
             address=recipient.email,
             name=recipient.name,

@@ -2,7 +2,8 @@
 
 from flask import Flask
 
-from app.funding.applications import routes
+from app.association.outgoing.services import named_only
+from app.funding.applications import notifications, routes
 from app.funding.applications.domain import changes, refusals
 from app.funding.applications.domain.changes import describe_applied_amount
 from app.kernel.core import errors
@@ -14,3 +15,4 @@ def init_app(app: Flask) -> None:
     # The parts add their pages on import, and the factory imports them all before it gets here.
     app.register_blueprint(routes.pages)
     app.add_template_filter(describe_applied_amount, "applied")
+    named_only.subscribe(notifications.list_named_only)

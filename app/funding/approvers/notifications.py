@@ -34,7 +34,7 @@ def _address(
         "funding/approvers/email/_confirm.txt", approver=about, link=absolute_url(f"{PATH}/{about.person_id}")
     )
     people = [(recipient.name, recipient.email) for recipient in recipients]
-    return ReminderEmail(people, email, {confirmer.email.lower(): request for confirmer in confirmers})
+    return ReminderEmail(people, email, issue_personal=lambda: {row.email.lower(): request for row in confirmers})
 
 
 def queue_waiting(

@@ -27,12 +27,6 @@ def _build_account_path(initiative: Initiative) -> str:
     return f"/insatser/{initiative.id}/pengar"
 
 
-def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> None:
-    queue_reminder_email(
-        session, ReminderEmail(reports.list_initiative_recipients(session, initiative), email), initiative
-    )
-
-
 def _list_payees(session: Session, request: PaymentRequest) -> list[tuple[str, str]]:
     """List the owner's contacts, and a former owner's if the request is to be paid to it."""
     former = [(person.name, person.email) for person in queries.list_former_payees(session, request)]

@@ -33,21 +33,21 @@ def build_report_path(initiative: Initiative, number: int) -> str:
     return f"/insatser/{initiative.id}/rapporter/{number}"
 
 
-def _build_owner_email(session: Session, initiative: Initiative, period: Period, email: Email) -> ReminderEmail:
+def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> None:
     people = queries.list_initiative_recipients(session, initiative)
-    return ReminderEmail(people, email, page=build_report_path(initiative, period.number))
+    queue_reminder_email(session, ReminderEmail(people, email), initiative)
 
 
 def _build_reminder(
     map_recipients: _MapRecipients, initiative: Initiative, period: Period, today: date
 ) -> ReminderEmail:
     email = render_email("funding/reports/email/reminder.txt", initiative=initiative, period=period, today=today)
-    return ReminderEmail(map_recipients()[initiative.id], email, page=build_report_path(initiative, period.number))
+    return ReminderEmail(map_recipients()[initiative.id], email)
 
 
 def queue_accepted(session: Session, initiative: Initiative, report: ProgressReport) -> None:
     email = render_email("funding/reports/email/accepted.txt", initiative=initiative, period=report.period)
-    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
+    queue_to_owner(session, initiative, email)
 
 
 def queue_costs_stated(
@@ -61,7 +61,7 @@ def queue_costs_stated(
         refusals=[(line, refusal) for line, refusal in version.refusals.items() if refusal.ore],
         is_change=is_change,
     )
-    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
+    queue_to_owner(session, initiative, email)
 
 
 def queue_returned(session: Session, initiative: Initiative, report: ProgressReport) -> None:
@@ -72,7 +72,7 @@ def queue_returned(session: Session, initiative: Initiative, report: ProgressRep
         today=clock.today(),
         remark=report.remark,
     )
-    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
+    queue_to_owner(session, initiative, email)
 
 
 def queue_extension(session: Session, initiative: Initiative, report: ProgressReport, reason: str) -> None:
@@ -84,7 +84,7 @@ def queue_extension(session: Session, initiative: Initiative, report: ProgressRe
         today=clock.today(),
         remark=reason,
     )
-    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
+    queue_to_owner(session, initiative, email)
 
 
 _DAYS_AHEAD = 30  # a report becomes a task this many days before its deadline

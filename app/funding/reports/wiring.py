@@ -2,9 +2,10 @@
 
 from flask import Flask
 
+from app.association.outgoing.services import named_only
 from app.association.reminders.services import awaited
 from app.funding.initiatives.services import initiative_panels
-from app.funding.reports import domain, notifications, routes
+from app.funding.reports import domain, notifications, queries, routes
 from app.funding.reports.routes import following, panels, results
 from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
@@ -18,6 +19,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(results.pages)
     app.register_blueprint(following.pages)
     awaited.subscribe(notifications.list_awaited)
+    named_only.subscribe(queries.list_named_only)
     annex_offers.subscribe(offer_situation)
     tasks.subscribe(panels.list_report_tasks)
     initiative_panels.subscribe(panels.build_results_panel)

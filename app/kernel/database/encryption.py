@@ -41,6 +41,10 @@ class EmailBody(TypeDecorator[str]):
         return value and ENCRYPTED_TOKEN.sub(_decrypt_token, value)
 
 
+def hide_tokens(text: str) -> str:
+    return _TOKEN.sub("…", text)
+
+
 def _encrypt_token(match: re.Match[str]) -> str:
     fernet = get_fernet(settings().secret_key, _EMAIL_PURPOSE)
     return f"⟦{fernet.encrypt(match[0].encode()).decode()}⟧"

@@ -5,6 +5,9 @@ A template sets ``subject`` and ``reason``, and what it prints is the text of th
 
 An e-mail about a confidential case keeps only its links and what the template sets as ``open_subject`` and
 ``open_text``: amounts, dates and fixed words (rule O3). A template that prints nothing else sets ``is_neutral``.
+
+A template prints a link that needs a login with ``login_link(lead, url, instead=…)``. What each recipient gets of it
+is decided when the e-mail is queued.
 """
 
 import re
@@ -17,6 +20,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined, Template
 from sqlalchemy.orm import Session
 
 from app.config import ROOT
+from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.money import format_kronor
 from app.kernel.core.settings import absolute_url
@@ -34,6 +38,14 @@ class OwnLines(NamedTuple):
     text: str
 
 
+class LoginLink(NamedTuple):
+    """A link to a page that needs a login."""
+
+    text: str  # as the e-mail has it: the words that lead to the link, and then the URL
+    url: str
+    instead: str  # replaces ``text`` for a recipient who cannot open the page
+
+
 @dataclass(frozen=True, slots=True)
 class Email:
     """The parts of an e-mail that are the same for all its recipients."""
@@ -47,6 +59,7 @@ class Email:
     added: tuple[str, ...] = ()  # the last paragraphs of ``text``; they are sent in a confidential case too
     own_lines: OwnLines | None = None
     is_neutral: bool = False
+    login_link: LoginLink | None = None
 
     def with_paragraphs(self, *paragraphs: str) -> Self:
         """Return a copy whose text ends with those of the paragraphs that are not empty. Nobody may have typed them."""
@@ -60,6 +73,9 @@ class SecretCase(NamedTuple):
 
 case_numbers: QuestionHook[[Session, str, int], str] = QuestionHook()
 """Answers, for a table and an id, with the number of that row's case, or ""."""
+
+usable_links: QuestionHook[[Session, str, str, tuple[str, int], Actor | None], str] = QuestionHook()
+"""Answers, for an address, a URL, the row that the e-mail is about and its sender, with a link that works, or ""."""
 
 
 @cache
@@ -94,7 +110,13 @@ def render_email(template: str, /, **context: object) -> Email:
 
 
 def _render_module(template: Template, context: dict[str, object]) -> Email:
-    module = template.make_module(context)
+    links: list[LoginLink] = []
+
+    def login_link(lead: str, url: str, instead: str = "Svara på det här meddelandet om du har frågor.") -> str:
+        links.append(LoginLink(f"{lead} {url}".lstrip(), url, instead))
+        return links[-1].text
+
+    module = template.make_module(context | {"login_link": login_link})
     variables = vars(module)
     return Email(
         subject=_clean_subject(variables["subject"]),
@@ -104,6 +126,7 @@ def _render_module(template: Template, context: dict[str, object]) -> Email:
         open_subject=_clean_subject(variables.get("open_subject", "")),
         open_text=variables.get("open_text", "").strip(),
         is_neutral=variables.get("is_neutral", False),
+        login_link=links[0] if links else None,
     )
 
 
@@ -141,6 +164,14 @@ def withhold(email: Email, case: SecretCase) -> Email:
     return _render_module(layout, {"email": email, "case": case, "links": links}).with_paragraphs(*email.added)
 
 
+def _put_link(email: Email, usable: str) -> Email:
+    """Return the e-mail with the recipient's own link, or with the words for one who has none."""
+    if (link := email.login_link) is None:
+        return email
+    words = link.text.removesuffix(link.url) + usable if usable else link.instead
+    return replace(email, text=email.text.replace(link.text, words))
+
+
 def queue_rendered(
     session: Session,
     email: Email,
@@ -152,18 +183,22 @@ def queue_rendered(
     subject_id: int,
     attachments: Sequence[dict[str, str]] = (),
     approval: secrecy.Approval | None = None,
+    actor: Actor | None = None,
 ) -> OutboxMessage:
     """Queue the e-mail for one recipient, filed under the row that it is about.
 
-    If that row is secret, the name, the typed text and the attachments are withheld (rule O3).
+    If that row is secret, the name, the typed text and the attachments are withheld (rule O3). Nobody is sent to a
+    login that she does not have: she gets a link that creates it, logged as ``actor``'s invitation, or else no link.
     """
+    link = email.login_link
+    usable = usable_links(session, address, link.url, (subject_type, subject_id), actor) if link else ""
 
     def queue(email: Email, attachments: Sequence[dict[str, str]]) -> OutboxMessage:
         return queue_mail(
             session,
             recipient=address,
             heading=email.subject,
-            body=format_body(email, sender=sender, name=name),
+            body=format_body(_put_link(email, usable), sender=sender, name=name),
             subject_type=subject_type,
             subject_id=subject_id,
             attachments=attachments,

@@ -91,8 +91,9 @@ def build_reminder(
         meeting=_describe_meeting(version.meeting),
         last_day=dates.last_day,
         is_late=dates.late(today),
+        path=build_signing_path(version),
     )
-    return ReminderEmail([(signer.name, signer.email)], email, page=build_signing_path(version))
+    return ReminderEmail([(signer.name, signer.email)], email)
 
 
 def queue_unlocked(session: Session, version: MinutesVersion, to: tuple[str, str]) -> None:

@@ -7,7 +7,6 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services.entry_links import issue_link, issue_link_by_address
 from app.association.organisation.queries import get_association
 from app.association.organisation.queries.seats import list_seats_on
 from app.association.organisation.services.association import get_association_name
@@ -24,17 +23,10 @@ _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in 
 
 
 def build_signature_request(session: Session, document: YearDocument, signers: Iterable[Signatory]) -> ReminderEmail:
-    """Build the e-mail asking for signatures, issuing links to those without accounts."""
+    """Build the e-mail asking for signatures."""
     people = [accounts.get_person(session, signer.person_id) for signer in signers]
-    target = f"{document.path}/skriv-under"
-    return ReminderEmail(
-        [(person.name, person.email) for person in people],
-        render_email("reporting/annual_report/email/signature_request.txt", document=document),
-        issue_personal=lambda: {
-            person.email.lower(): issue_link(session, actor=None, person_id=person.id, target=target)
-            for person in people
-        },
-    )
+    email = render_email("reporting/annual_report/email/signature_request.txt", document=document)
+    return ReminderEmail([(person.name, person.email) for person in people], email)
 
 
 def build_paper_signature_notice(
@@ -53,32 +45,21 @@ def build_new_version_notice(session: Session, document: YearDocument, body_id: 
     return ReminderEmail(
         [(seat.name, accounts.get_person(session, seat.person_id).email) for seat in seats],
         render_email("reporting/annual_report/email/new_version.txt", document=document, held_on=held_on),
-        page=document.path,
     )
 
 
 def render_cover_note(
-    session: Session,
-    document: YearDocument,
-    adopted_on: date,
-    *,
-    member_id: int | None,
-    address: str,
-    message: str,
-    seal_note: str,
+    session: Session, document: YearDocument, adopted_on: date, *, member_id: int | None, message: str, seal_note: str
 ) -> Email:
-    """Render the e-mail that carries the document; may issue a link for an auditor.
+    """Render the e-mail that carries the document.
 
     ``member_id`` is None for an auditor.
     """
     is_annual = document.kind is PaperKind.ANNUAL
     answered = {discharge.member_id for discharge in document.discharges}
-    discharge_request = auditor_link = ""
+    discharge_request = ""
     if is_annual and document.audit_id and member_id is not None and member_id not in answered:
         discharge_request = _render_discharge_request(session, document)
-    if is_annual and not document.audit_id and member_id is None:
-        target = f"/aret/{document.year}/revision"
-        auditor_link = issue_link_by_address(session, email=address, target=target)
     title = f"Rättad {document.title.lower()}" if document.replaces else document.title
     return render_email(
         "reporting/annual_report/email/cover_note.txt",
@@ -89,7 +70,7 @@ def render_cover_note(
         decision=domain.format_decision_reference(document.paragraph_label, adopted_on),
         is_annual=is_annual,
         discharge_request=discharge_request,
-        auditor_link=auditor_link,
+        is_to_auditor=member_id is None,
         message=message,
         seal_note=seal_note,
     )

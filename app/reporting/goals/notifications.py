@@ -4,7 +4,6 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services.entry_links import issue_link
 from app.association.organisation.queries import seats as seat_queries
 from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.kernel.core import clock
@@ -20,14 +19,12 @@ def _build_path(example: GoodExample) -> str:
 def queue_review_request(
     session: Session, actor: Actor, example: GoodExample, readers: Sequence[seat_queries.SeatRow]
 ) -> None:
-    """Issue each reader a link, and queue the e-mail asking for a review."""
-    email = render_email("reporting/goals/email/review_request.txt", sender=actor.name, year=example.year)
-    links = {
-        seat.email.lower(): issue_link(session, actor=actor, person_id=seat.person_id, target=_build_path(example))
-        for seat in readers
-    }
+    """Queue the e-mail asking for a review."""
+    email = render_email(
+        "reporting/goals/email/review_request.txt", sender=actor.name, year=example.year, path=_build_path(example)
+    )
     people = [(seat.name, seat.email) for seat in readers]
-    queue_reminder_email(session, ReminderEmail(people, email, links), example)
+    queue_reminder_email(session, ReminderEmail(people, email), example, actor=actor)
 
 
 def queue_example_returned(session: Session, actor: Actor, example: GoodExample) -> None:

@@ -41,7 +41,7 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
     # Logged as an invitation, since an approval of a payment names who gave its author a login.
     # An automatic reminder must not replace that name.
     is_first = session.scalar(select(EntryLink.id).filter_by(person_id=person.id).limit(1)) is None
-    if actor is not None or is_first:
+    if actor is not None or (is_first and person.user is None):
         sentence = f"skickade {person.name} en länk för att skapa ett konto"
         sessions.record_audit(session, actor, person, "invite", sentence, email=person.email)
     token, now = secrets.token_urlsafe(_TOKEN_BYTES), clock.now()
@@ -60,12 +60,13 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
 
 
 def issue_link_by_address(session: Session, *, email: str, target: str, actor: Actor | None = None) -> str:
-    """Issue a link for the sole holder of an address; otherwise return the plain URL."""
-    address = domain.normalize_email(email)
-    owners = session.scalars(select(Person.id).where(func.lower(Person.email) == address)).all()
-    if len(owners) != 1:
+    """Return the URL for an address with a login, a personal link if its sole holder may create one, or else ""."""
+    if queries.has_login(session, email):
         return absolute_url(target)
-    return issue_link(session, actor=actor, person_id=owners[0], target=target)
+    owners = session.scalars(select(Person).where(func.lower(Person.email) == domain.normalize_email(email))).all()
+    if len(owners) != 1 or not _may_create_login(session, owners[0]):
+        return ""
+    return issue_link(session, actor=actor, person_id=owners[0].id, target=target)
 
 
 def find_link(session: Session, token: str) -> EntryLink | None:

@@ -34,7 +34,6 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
-from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.organisation.queries import get_hidden_features
 from app.association.organisation.queries.departures import may_email
 from app.association.reminders import queries
@@ -58,11 +57,8 @@ class ReminderEmail:
 
     people: Sequence[tuple[str, str]]
     email: Email
-    # A last paragraph by lower-case address. It may hold a secret link, so it is only mailed.
-    personal: Mapping[str, str] = field(default_factory=dict)
-    # The path of a page that needs a login. Each recipient's link to it ends the e-mail.
-    page: str = ""
-    # Returns more of ``personal``. Called only when the e-mail is queued, so it may store new links.
+    attachments: Sequence[dict[str, str]] = ()
+    # Returns a last paragraph by lower-case address. Called only when the e-mail is queued, so it may store new links.
     issue_personal: Callable[[], Mapping[str, str]] = dict
 
     @property
@@ -220,35 +216,29 @@ def send_reminders(session: Session, *, actor: Actor, keys: Sequence[Key]) -> in
 
 
 def queue_reminder_email(
-    session: Session,
-    reminder: ReminderEmail,
-    subject: HasIdentity,
-    attachments: Sequence[dict[str, str]] = (),
-    *,
-    actor: Actor | None = None,
+    session: Session, reminder: ReminderEmail, subject: HasIdentity, *, actor: Actor | None = None
 ) -> list[tuple[str, OutboxMessage]]:
-    """Queue an e-mail once per address, with any link to ``page``; return each name with its message.
+    """Queue an e-mail once per address, and return each name with its message.
 
     A link that creates a login is logged as ``actor``'s invitation.
     """
     recipients = {address: name for address, name in reminder.names_by_address.items() if may_email(session, address)}
     if not recipients:
         return []
-    personal = {**reminder.personal, **reminder.issue_personal()}
+    personal = reminder.issue_personal()
     sender = get_sender_name(session)
     queued = []
     for address, name in recipients.items():
-        link = reminder.page and issue_link_by_address(session, actor=actor, email=address, target=reminder.page)
-        email = reminder.email.with_paragraphs(personal.get(address, ""), link)
         message = queue_rendered(
             session,
-            email,
+            reminder.email.with_paragraphs(personal.get(address, "")),
             sender=sender,
             address=address,
             name=name,
             subject_type=subject.__tablename__,
             subject_id=subject.id,
-            attachments=attachments,
+            attachments=reminder.attachments,
+            actor=actor,
         )
         queued.append((name, message))
     return queued

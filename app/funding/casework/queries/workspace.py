@@ -19,6 +19,7 @@ from app.funding.rulings.domain import Stage
 from app.kernel.core import clock
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.encryption import hide_tokens
 from app.kernel.mail import outbox
 
 MAX_EVENTS = 100
@@ -127,6 +128,7 @@ def list_messages(session: Session, application: Application) -> list[Message]:
         if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE, INVITATION_SUBJECT)):
             continue
         text = row.body.partition("\n\n")[2].rpartition("\n--\n")[0].strip()
+        text = hide_tokens(text)  # a link that creates one recipient's login must not reach her colleagues
         key = (row.heading, text)
         messages_by_key.setdefault(key, Message(row.heading, row.created_at, text))
     return sorted(messages_by_key.values(), key=lambda message: message.at, reverse=True)

@@ -182,11 +182,13 @@ def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
 
 
 def _build_agreement_reminder(session: Session, agreement: Agreement, offered_on: date, _today: date) -> ReminderEmail:
-    application = agreement.application
+    application, file = agreement.application, agreement.file_version
+    attachments = notifications.screen_attachment(session, application, file) if file and not file.is_erased else []
     email = render_email(
         "funding/casework/email/agreement_reminder.txt",
         name=_get_display_name(application),
         offered_on=offered_on,
         link=build_application_url(application, "/overenskommelse/las"),
+        attachments=attachments,
     )
-    return _build_reminder(session, application, email)
+    return replace(_build_reminder(session, application, email), attachments=attachments)

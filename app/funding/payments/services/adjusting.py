@@ -35,6 +35,7 @@ from app.funding.payments.queries.entries import sum_paid_through
 from app.funding.payments.services.carrying import carry_unused_money
 from app.funding.payments.services.waivers import lower_groundless_waivers, lower_waivers
 from app.funding.reports import services as report_services
+from app.funding.reports.notifications import queue_to_owner
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -138,7 +139,7 @@ def move_between_lines(session: Session, entry: Adjustment, *, source: Key, targ
         ore=ore,
         note=entry.note,
     )
-    notifications.queue_to_owner(session, entry.initiative, email)
+    queue_to_owner(session, entry.initiative, email)
     lower_waivers(session, entry.initiative, waivers_lost)
 
 
@@ -157,7 +158,7 @@ def release_to_frame(session: Session, adjustment: Adjustment, *, amounts: Mappi
         amount=total,
         note=adjustment.note,
     )
-    notifications.queue_to_owner(session, adjustment.initiative, email)
+    queue_to_owner(session, adjustment.initiative, email)
 
 
 def _validate_payment_day(initiative: Initiative, day: date) -> None:
@@ -243,7 +244,7 @@ def record_repayment(
         amount=total,
         note=adjustment.note,
     )
-    notifications.queue_to_owner(session, adjustment.initiative, email)
+    queue_to_owner(session, adjustment.initiative, email)
     return repayments[0]
 
 
@@ -313,7 +314,7 @@ def send_claim(
     email = render_email(
         "funding/payments/email/claim.txt", initiative=initiative, claim=claim, calculation=calculation
     )
-    notifications.queue_to_owner(session, initiative, email)
+    queue_to_owner(session, initiative, email)
 
 
 def waive_debt(session: Session, adjustment: Adjustment, *, ore: int) -> None:
@@ -341,7 +342,7 @@ def _add_waivers(session: Session, adjustment: Adjustment, debt: Debt, ore: int)
     )
     _log_adjustment(session, replace(adjustment, note=""), "waived", f"efterskänkte {format_kronor(ore)}")
     email = render_email("funding/payments/email/debt_waived.txt", initiative=adjustment.initiative, ore=ore)
-    notifications.queue_to_owner(session, adjustment.initiative, email)
+    queue_to_owner(session, adjustment.initiative, email)
 
 
 def _account_for_debt(session: Session, adjustment: Adjustment, claim: Claim | None, *, waives: bool) -> None:
@@ -395,7 +396,7 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
             email = render_email(
                 "funding/payments/email/settled.txt", initiative=adjustment.initiative, text=set_off_text
             )
-            notifications.queue_to_owner(session, adjustment.initiative, email)
+            queue_to_owner(session, adjustment.initiative, email)
     spare = rules.compute_releasable(account, {line.key: line.spare for line in account.lines})
     changes = _add_line_changes(session, adjustment, spare)
     log_text = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
@@ -406,7 +407,7 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
         email = render_email(
             "funding/payments/email/balance_left.txt", initiative=adjustment.initiative, ore=account.left
         )
-        notifications.queue_to_owner(session, adjustment.initiative, email)
+        queue_to_owner(session, adjustment.initiative, email)
 
 
 def on_last_day_changed(session: Session, actor: Actor, initiative: Initiative) -> None:
@@ -415,7 +416,7 @@ def on_last_day_changed(session: Session, actor: Actor, initiative: Initiative) 
     services.record_account_change(session, actor, initiative, "last_day", log_text)
     due_on = report_services.fit_final_deadline(session, initiative)
     email = render_email("funding/payments/email/last_day_changed.txt", initiative=initiative, report_due_on=due_on)
-    notifications.queue_to_owner(session, initiative, email)
+    queue_to_owner(session, initiative, email)
 
 
 def request_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:
@@ -450,7 +451,7 @@ def _queue_voided(session: Session, adjustment: Adjustment, name: str) -> None:
         entry=capfirst(name),
         note=adjustment.note,
     )
-    notifications.queue_to_owner(session, adjustment.initiative, email)
+    queue_to_owner(session, adjustment.initiative, email)
 
 
 def void_waivers(session: Session, adjustment: Adjustment) -> None:

@@ -19,6 +19,7 @@ from app.funding.payments.domain.vat import Transfer, carry_over_vat, compute_ad
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.payments.services import adjusting, waivers
+from app.funding.reports.notifications import queue_to_owner
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import format_kronor
@@ -148,7 +149,7 @@ def _update_claim(
         text = f"Återkravet på {amount} gäller inte längre. {reason}"
         services.register_outgoing_text(session, actor, initiative, title, text, [(claim, "")])
         email = render_email("funding/payments/email/claim_voided.txt", initiative=initiative, text=text)
-        notifications.queue_to_owner(session, initiative, email)
+        queue_to_owner(session, initiative, email)
     if ore:
         disallowed = open_claims[0].unpaid_disallowed if open_claims else {}
         new_claim = RepaymentClaim(

@@ -12,10 +12,11 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.funding.payments import notifications, queries, services
+from app.funding.payments import queries, services
 from app.funding.payments.domain.account import Key
 from app.funding.payments.models import Waiver
 from app.funding.payments.queries import debts
+from app.funding.reports.notifications import queue_to_owner
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
@@ -65,7 +66,7 @@ def lower_waivers(session: Session, initiative: Initiative, amounts: Mapping[Key
     log_text = f"minskade det efterskänkta med {format_kronor(ore)}, som inte längre är utbetalt för mycket"
     services.record_account_change(session, None, initiative, "struck", log_text)
     email = render_email("funding/payments/email/waiver_lowered.txt", initiative=initiative, ore=ore)
-    notifications.queue_to_owner(session, initiative, email)
+    queue_to_owner(session, initiative, email)
 
 
 def require_ground_for_waivers(session: Session, initiative: Initiative) -> None:

@@ -330,6 +330,14 @@ def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> 
     }
 
 
+def list_named_only(session: Session, table_name: str, row_id: int) -> set[str]:
+    """Return the addresses of the contacts who get e-mail about an initiative since it has no report writer."""
+    initiative = session.get(Initiative, row_id) if table_name == Initiative.__tablename__ else None
+    if initiative is None or _list_writers(session, [initiative])[row_id]:
+        return set()
+    return {email.lower() for _, email in list_initiative_recipients(session, initiative)}
+
+
 def list_reports_to_review(session: Session) -> list[tuple[ProgressReport, str]]:
     """List the sent reports that await the office, each with its initiative's name."""
     return [(row, name) for row, name in execute(session, _select_to_review())]

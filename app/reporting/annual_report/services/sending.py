@@ -136,7 +136,6 @@ def _queue_email(
         document,
         db.require(document.adopted_on),
         member_id=recipient.member_id,
-        address=recipient.address,
         message=message,
         seal_note=sealing.explain_seal(files),
     )

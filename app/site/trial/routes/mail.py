@@ -70,7 +70,6 @@ def show(message_id: int) -> ViewResponse:
     return render_template(
         "site/trial/message.html",
         message=message,
-        text=message.body,
         parts=list(iter_parts(message.attachments)),
         has_published_login=bool(login),  # the recipient is a demonstration account that any visitor may use
     )

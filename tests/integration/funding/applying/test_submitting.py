@@ -79,6 +79,7 @@ class TestSubmit:
         assert recipients == {world.director.person.email, world.administrator.person.email}
 
     def test_it_gets_a_case_a_frozen_copy_a_record_and_a_receipt(self, db_session, fatima, applicant, outbox):
+        fatima.password_hash = "chosen"  # or the receipt has a link that creates her login
         application = create_application_for(db_session, fatima)
 
         submission = submissions.submit_application(

@@ -303,7 +303,7 @@ def test_a_letter_with_what_looks_like_a_personnummer_is_attached_when_somebody_
 
     (mail,) = outbox()[before:]
     assert bool(mail.attachments) is bool(reason)
-    assert ("Logga in och läs det" in mail.body) is not bool(reason)
+    assert ("Har du ett konto kan du läsa det" in mail.body) is not bool(reason)
 
 
 def test_nothing_decided_has_no_letter(office, application):

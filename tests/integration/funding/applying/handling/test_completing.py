@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import select
 
+from app.association.accounts.models import EntryLink
 from app.association.register import queries as register
 from app.association.register.domain import RecordDirection
 from app.documents.files import services as files
@@ -39,7 +41,8 @@ class TestRequest:
         assert mail.recipient == "fatima@medlefors.example"
         assert mail.attachments[0]["sha256"] == request.file_version.sha256
         assert "Målgrupp\nAntalet män saknas." in mail.body
-        assert f"/ansokningar/{application.id}/komplettering/1" in mail.body
+        link = db_session.scalars(select(EntryLink)).one()  # she has not chosen a password
+        assert (link.target, "/svara/konto/" in mail.body) == (f"/ansokningar/{application.id}/komplettering/1", True)
         assert files.read_content(request.file_version).startswith(b"PK")
 
     def test_request_document_has_intro_points_case_number_and_handler(self, db_session, make, ask):
@@ -76,7 +79,7 @@ class TestRequest:
         application = create_application(db_session, state=S.SUBMITTED, on_paper=True)
         ask(application)
         assert [mail.recipient for mail in outbox()] == ["fatima@medlefors.example"]
-        assert "Länken kräver ett konto" in outbox()[0].body
+        assert "Svara på det här meddelandet med er komplettering." in outbox()[0].body
 
     def test_paper_application_without_contact_is_emailed_to_organisation(self, db_session, ask, outbox):
         answers = full_answers(organisation={"email": "info@skolan.example"}) | {"contacts": {}}
