@@ -389,7 +389,7 @@ def rebuild_submission_context(session: Session, application: Application, submi
 
 
 _HOW_TO_ANSWER = (
-    ("Ändra i ansökan, i de delar som står ovan, och skicka kompletteringen. Resten av ansökan är låst så länge."),
+    "Ändra i de delar av ansökan som står ovan och skicka kompletteringen. Saknar ni konto svarar ni med e-post.",
     "Den tidigare ansökan sparas som den är. Vi ser vad ni har ändrat.",
     ("Ansökan bereds inte vidare förrän kompletteringen har kommit. Kontakta oss om ni behöver mer tid."),
 )

@@ -27,7 +27,7 @@ night and never twice, and the office follows them under *Väntar på andra*. Su
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import date
 
 from sqlalchemy import delete

@@ -27,7 +27,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
-from tests.factories.people import create_person
+from tests.factories.people import create_login, create_person
 
 PDF = b"%PDF-1.4\n% en liten skanning\n%%EOF\n"
 
@@ -79,7 +79,7 @@ class TestSubmit:
         assert recipients == {world.director.person.email, world.administrator.person.email}
 
     def test_it_gets_a_case_a_frozen_copy_a_record_and_a_receipt(self, db_session, fatima, applicant, outbox):
-        fatima.password_hash = "chosen"  # or the receipt has a link that creates her login
+        create_login(db_session, fatima)
         application = create_application_for(db_session, fatima)
 
         submission = submissions.submit_application(

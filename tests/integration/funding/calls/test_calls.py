@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.accounts.models import Person, User
+from app.association.accounts.models import EntryLink, Person, User
 from app.funding.applications.models import Application, Call, Collaborator
 from app.funding.calls.services import CallFacts, create_call
 from app.kernel.core import clock as kernel_clock
@@ -123,7 +123,8 @@ class TestInviting:
         assert member.person.name == "Asta Forssman"
         assert [mail.recipient for mail in outbox()] == ["asta@kommunen.example"] * 2
         assert "/inbjudan/" in outbox()[0].body
-        assert f"/ansokningar/{application.id}" in outbox()[1].body
+        assert "/svara/konto/" in outbox()[1].body
+        assert db_session.scalars(select(EntryLink.target)).one() == f"/ansokningar/{application.id}"
         assert "Inte ifylld" in office.get(f"{CALLS_URL}/{call.id}").words
         assert office.get(f"/ansokningar/{application.id}").status_code == 404
 
