@@ -259,7 +259,7 @@ def list_grant_cases(session: Session) -> list[set[int]]:
     # An imported grant has its case on the initiative only.
     statement = select(application.id, application.extends_id, application.case_id, Initiative.case_id)
     statement = statement.outerjoin(Initiative, Initiative.application_id == application.id).where(is_linked)
-    first_ids: dict[int, int] = {}
+    first_ids: dict[int | None, int] = {}  # of each chain; an application is stored after the one that it extends
     groups: dict[int, set[int]] = {}
     for application_id, extends_id, *case_ids in session.execute(statement.order_by(application.id)):
         first_ids[application_id] = first_ids.get(extends_id, application_id)
