@@ -197,8 +197,9 @@ def find_user_by_email(session: Session, email: str) -> User | None:
 
 
 def has_login(session: Session, address: str) -> bool:
-    user = find_user_by_email(session, address)
-    return user is not None and user.closed_at is None and bool(user.is_activated)
+    has_address = func.lower(Person.email) == domain.normalize_email(address)
+    statement = select(User.id).join(User.person).where(has_address, User.closed_at.is_(None), User.is_activated)
+    return session.scalar(statement.limit(1)) is not None
 
 
 def get_user(session: Session, user_id: int) -> User:

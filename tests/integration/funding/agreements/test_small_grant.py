@@ -122,4 +122,4 @@ def test_a_changed_letter_stops_both_and_a_file_with_a_personnummer_is_not_attac
 
     (offer,) = outbox()[already_sent:]
     assert len(offer.attachments) == 1
-    assert "Ansökan är inte bifogad" in offer.body
+    assert "Ansökan, som är bilaga 1, är inte bifogad" in offer.body

@@ -84,7 +84,7 @@ class TestTheDecision:
         letters.send_letter(db_session, actor=cycle.office(world), application_id=refused.id)
 
         mail = outbox()[-1].body
-        assert mail.index(url) < mail.index("ryms inte i ramen") < mail.index("Så överklagar man")
+        assert mail.index("/svara/konto/") < mail.index("ryms inte i ramen") < mail.index("Så överklagar man")
         assert mail.count("ryms inte i ramen") == 1
         response = client.get(url)
         assert response.words.index("Insatsen ryms inte i ramen.") < response.words.index("Sök igen")

@@ -6,7 +6,9 @@ from datetime import date
 from functools import partial
 
 import pytest
+from sqlalchemy import select
 
+from app.association.accounts.models import EntryLink
 from app.association.register import queries as register
 from app.association.register.domain import RecordDirection
 from app.documents.files import queries as stored
@@ -85,7 +87,8 @@ def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_ses
     email = outbox()[-1]
     assert email.recipient == "fatima@medlefors.example"
     assert "Ja, skriv den nya" in email.body
-    assert f"{application_url(application)}/fragor" in email.body
+    assert "/svara/konto/" in email.body  # she has not chosen a password
+    assert db_session.scalars(select(EntryLink.target)).one() == url
     assert "Frågan är besvarad." in browser.get(f"{url}/1", follow_redirects=True).text
 
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
+from sqlalchemy import select
 
+from app.association.accounts.models import EntryLink
 from app.association.reminders import services
 from app.association.reminders.services import arrivals
 from app.funding.agreements import services as agreement_services
@@ -63,7 +65,7 @@ def test_a_send_does_not_repeat_the_warning_about_the_mail_server(browser, db_se
     assert (len(outbox()) - earlier, "e-postserver" in sent) == (1, False)
 
 
-def test_each_goes_once_on_working_days_and_never_at_night(make, ask, count_emails_at, outbox):
+def test_each_goes_once_on_working_days_and_never_at_night(db_session, make, ask, count_emails_at, outbox):
     application = make()
     ask(application)  # to be answered on 1 March; the reminder's day, 26 February, is a Sunday
     assert count_emails_at("02-26 12:00", "02-27 05:00", "02-27 09:00", "02-28 09:00") == [1, 1, 2, 2]
@@ -72,7 +74,8 @@ def test_each_goes_once_on_working_days_and_never_at_night(make, ask, count_emai
     first, second = outbox()[1:]
     assert "ska vara hos oss senast den 1 mars 2017" in first.body
     assert "skulle ha kommit senast den 1 mars 2017" in second.body
-    assert f"/ansokningar/{application.id}/komplettering/1" in second.body
+    assert "/svara/konto/" in second.body  # she has not chosen a password
+    assert set(db_session.scalars(select(EntryLink.target))) == {f"/ansokningar/{application.id}/komplettering/1"}
 
 
 def test_nobody_is_reminded_of_what_has_ended(make, ask, count_emails_at):
