@@ -62,7 +62,9 @@ _TITLE = re.compile(
     r"|innehåll(?:sförteckning)?|nr|punkt|paragraf|§|ärenden(?: som behandlas| till behandling)?|ärende|rubrik|dnr"
     r"|bilag(?:a|or)|föredragande|tid|sida|sid|\d{4}-\d\d-\d\d):?\s*)+"
 )
-_PROPOSAL_LEAD = re.compile(r"(?i)(?:\w+ ){1,3}föreslås besluta:?|förslag till beslut:?")
+_PROPOSAL_LEAD = re.compile(
+    r"(?i)(?:\w+ ){1,3}föreslås besluta:?|förslag till beslut:?(?: (?:\w+ ){1,3}(?:beslutar|föreslås besluta):?)?"
+)
 _LIST_LEAD = re.compile(
     r"(?i)(?:(?:\w+ ){1,4}(?:föreslås|beslutar?)|(?:\w+ )?(?:besluts)?förslag(?: till beslut)?)(?: att| följande)?:?"
 )
@@ -125,8 +127,12 @@ class _Numbered(NamedTuple):
 
 
 def read_agenda(text: str) -> list[PastedItem]:
-    """Read an item from each line. In a numbered list, a line without a mark belongs to the item above."""
+    """Read an item from each line. In a numbered list, a line without a mark belongs to the item above.
+
+    So do the proposals and the sentences in an unnumbered agenda that has proposals.
+    """
     lines = _split_lines(text)
+    has_proposals = any(_PROPOSAL_LEAD.match(line.text) or line.text.startswith("att ") for line in lines)
     is_numbered = any(line.number for line in lines)
     is_lettered_list = len(lines) > 1 and all(line.has_letter or _TITLE.fullmatch(line.text) for line in lines)
     items: list[PastedItem] = []
@@ -143,7 +149,8 @@ def read_agenda(text: str) -> list[PastedItem]:
                 group_kind = kind
                 parent = None
                 continue
-            if parent and _continue_item(items[-1], line.text, is_listed=bool(parent[0].number)):
+            is_text = has_proposals and (_is_sentence(line.text) or _PROPOSAL_LEAD.match(line.text))
+            if parent and _continue_item(items[-1], line.text, is_listed=bool(parent[0].number or is_text)):
                 continue
         elif line.has_bullet and not (line.number or line.has_letter) and parent and _add_bullet(items[-1], line.text):
             continue

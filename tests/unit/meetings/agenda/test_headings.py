@@ -243,3 +243,21 @@ def test_quantities_that_happen_to_rise_stay_in_their_headings():
 def test_a_line_that_names_the_presenter_belongs_to_the_item_above():
     (item,) = read_agenda("1. Budget\nFöredragande: Ada Ek")
     assert (item.heading, item.presenter, item.notes) == ("Budget", "Ada Ek", [])
+
+
+@pytest.mark.parametrize(
+    "proposal",
+    [
+        "Förslag till beslut:\natt anta den",
+        "Styrelsen föreslås besluta\natt anta den",
+        "att anta den",
+        "Förslag till beslut: Styrelsen beslutar att anta den",
+    ],
+)
+def test_an_unnumbered_agenda_is_read_like_a_numbered_one(proposal):
+    def read(*numbers):
+        text = f"{numbers[0]}Resepolicy\nPolicyn är från 2019.\n{proposal}\n{numbers[1]}Attestordning\n{proposal}"
+        return [(item.heading, item.notes, [*filter(None, item.clauses)]) for item in read_agenda(text)]
+
+    expected = [("Resepolicy", ["Policyn är från 2019."], ["anta den"]), ("Attestordning", [], ["anta den"])]
+    assert read("", "") == read("5. ", "6. ") == expected
