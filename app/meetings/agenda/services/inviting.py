@@ -10,10 +10,14 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.departures import may_email
 from app.kernel.core.actor import Actor
-from app.meetings.agenda.domain import InviteeOffice, InviteePart
+from app.meetings.agenda.domain import InviteeOffice, InviteePart, MeetingState
 from app.meetings.agenda.models import Invitee, Meeting, UninvitedOfficial
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.meetings import list_meetings_where
+
+_NOT_SUMMONED = (MeetingState.PLANNED, MeetingState.DRAFTING)
 
 
 def _map_offices(session: Session, meeting: Meeting) -> dict[int, InviteeOffice]:
@@ -31,6 +35,19 @@ def invite_office(session: Session, meeting: Meeting) -> None:
         session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part, office=office))
 
 
+def copy_previous_recipients(session: Session, meeting: Meeting) -> None:
+    """Add those who got the previous meeting's summons for information. Guests are invited to one meeting only."""
+    is_earlier = Meeting.body_id == meeting.body_id, Meeting.held_on < meeting.held_on
+    earlier = list_meetings_where(session, *is_earlier, Meeting.state != MeetingState.CANCELLED)
+    if not earlier or earlier[-1].state in _NOT_SUMMONED:  # this is called again when it is summoned
+        return
+    invited_ids = {row.person_id for row in sending.list_invitee_entities(session, meeting.id)}
+    for row in sending.list_invitees(session, earlier[-1]):
+        is_extra = row.part is InviteePart.FOR_INFORMATION and row.office_role is None
+        if is_extra and row.person_id not in invited_ids and may_email(session, row.email):
+            session.add(Invitee(meeting_id=meeting.id, person_id=row.person_id, part=row.part))
+
+
 def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[int, InviteePart]) -> bool:
     """Make exactly these people the invitees, and return whether that changed anything.
 
@@ -44,11 +61,17 @@ def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[
 
 
 def on_summons_sent(session: Session, _actor: Actor | None, meeting: Meeting) -> None:
-    """Write rows for the staff who were invited by default, since exports and personal data extracts read only rows."""
+    """Write rows for the staff who were invited by default, since exports and personal data extracts read only rows.
+
+    Pass the extra recipients on to the next meeting, if that is already planned.
+    """
     current = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
     stored = {row.person_id: row.part for row in sending.list_invitee_entities(session, meeting.id)}
     if current != stored:
         _write_rows(session, meeting, current, current)
+    is_later = Meeting.body_id == meeting.body_id, Meeting.held_on > meeting.held_on
+    if later := list_meetings_where(session, *is_later, Meeting.state.in_(_NOT_SUMMONED)):
+        copy_previous_recipients(session, later[0])
 
 
 def _write_rows(

@@ -84,6 +84,7 @@ def create_meeting(session: Session, *, actor: Actor | None, body_id: int, **val
         except IntegrityError as error:  # somebody else planned the same day at the same moment
             raise DomainError("meeting.same_day", field="held_on") from error
         inviting.invite_office(session, meeting)
+        inviting.copy_previous_recipients(session, meeting)
         add_standing_items(session, meeting)
     _record_audit(session, actor, meeting, "created", f"planerade sammanträdet {day.text}")
     return meeting

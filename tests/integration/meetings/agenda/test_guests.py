@@ -34,6 +34,24 @@ def invite(db_session, director, seed):
     return set_guests
 
 
+@pytest.mark.parametrize("is_planned_first", [True, False])
+@pytest.mark.parametrize("part", InviteePart)
+def test_the_next_meeting_starts_with_the_recipients_for_information(
+    db_session, world, director, seed, guest, part, is_planned_first
+):
+    def plan_next():
+        return make.create_meeting(db_session, world, held_on=seed.held_on + timedelta(days=56))
+
+    planned = plan_next() if is_planned_first else None
+    planning.set_invitees(db_session, actor=director, meeting=seed, invited=[(guest.id, part)])
+    make.send_summons(db_session, world, seed)
+
+    invited = sending.list_invitees(db_session, planned or plan_next())
+
+    expected = [part] if part is InviteePart.FOR_INFORMATION else []
+    assert [row.part for row in invited if row.person_id == guest.id] == expected
+
+
 def test_only_the_added_guest_is_emailed(office, db_session, world, seed, invite, guest, outbox):
     first = make.send_summons(db_session, world, seed)
     reader = world.board_users[2].person_id
