@@ -1,7 +1,7 @@
 """Guess which application or group report an agenda item that the office has typed is about. Pure.
 
-The guess rests on names, case numbers and keywords in the heading and the att-satser. It only leads to a suggestion,
-which the office confirms.
+The guess rests on names, case numbers and keywords in the heading and the att-satser. For an application it only leads
+to a suggestion, which the office confirms. For a report it decides which item gets the annex.
 """
 
 import re

@@ -385,18 +385,6 @@ def list_matters_on_agenda(session: Session, meeting_id: int) -> Sequence[Waitin
     return _list_matters_where(session, WaitingMatter.agenda_item_id.in_(item_ids))
 
 
-def list_report_matters(session: Session, meeting: Meeting) -> Sequence[WaitingMatter]:
-    """List the groups' new reports that wait for the meeting's body, or are on its agenda."""
-    item_ids = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting.id)
-    statement = (
-        select(WaitingMatter)
-        .filter_by(body_id=meeting.body_id, kind=ItemKind.GROUP_REPORT, earlier_item_id=None, dropped_at=None)
-        .where(WaitingMatter.agenda_item_id.is_(None) | WaitingMatter.agenda_item_id.in_(item_ids))
-        .order_by(WaitingMatter.id)
-    )
-    return session.scalars(statement).all()
-
-
 def list_matters_of_item(session: Session, item_id: int) -> Sequence[WaitingMatter]:
     """Return the matters that an agenda item was made from."""
     return _list_matters_where(session, WaitingMatter.agenda_item_id == item_id)

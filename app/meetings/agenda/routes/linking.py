@@ -1,4 +1,4 @@
-"""Suggest linking a typed agenda item to the application or group report that it seems to be about, and link it.
+"""Suggest linking a typed agenda item to the application that it seems to be about, and link it.
 
 An unlinked item lacks the application's proposal and documents. The suggestions are notes, which are shown on the
 agenda and beside the summons. A fully linked item has the application's case and a proposed ruling, which generates its
@@ -25,7 +25,6 @@ from app.meetings.agenda.domain import StandingPart, linking
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import ItemRow
-from app.meetings.agenda.queries.agenda import list_report_matters
 from app.meetings.agenda.routes import get_authorized_meeting, pages, parts
 from app.meetings.agenda.services.linking import collect_ready_case_ids, link_matter, link_report
 
@@ -36,15 +35,9 @@ def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]
     if not ordinary_items or meeting.body.kind is not BodyKind.BOARD:
         return []
     cases = register_hooks.undecided_funding_cases(session)
-    reports = list_report_matters(session, meeting)
     notes = []
     for item in ordinary_items:
         item_notes = _list_application_notes(session, meeting, item, cases)
-        is_linked = item.case_id or any(report.agenda_item_id == item.id for report in reports)
-        for report in reports:
-            if not is_linked and linking.names_report(item.heading, report.heading):
-                title = f"{report.heading}, {report.told}".removesuffix(", ")  # ``told`` is the report's origin, or ""
-                item_notes.append(_build_link_note(meeting, item, title, "rapport", report.id))
         notes += [replace(note, within=f"arende-{item.id}") for note in item_notes]
     return notes
 
@@ -62,7 +55,7 @@ def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, c
     if item.case_id:  # it is about a decided application, or another kind of case
         return []
     notes = [
-        _build_link_note(meeting, item, f"ansökan {case.number}, {case.name}", "arende", case.case_id)
+        _build_link_note(meeting, item, f"ansökan {case.number}, {case.name}", case.case_id)
         for case in linking.list_named_applications(cases, item.heading, item.clauses)
     ]
     granting_clauses = linking.list_granting_clauses(item.clauses)
@@ -72,11 +65,11 @@ def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, c
     return notes
 
 
-def _build_link_note(meeting: Meeting, item: ItemRow, title: str, kind: str, row_id: int) -> Note:
-    """Build a note whose button posts to :func:`link_item`. ``kind`` is its query argument, "arende" or "rapport"."""
-    url = f"{url_for('meetings.link_item', day=meeting.day, item_id=item.id)}?{kind}={row_id}"
+def _build_link_note(meeting: Meeting, item: ItemRow, title: str, case_id: int) -> Note:
+    """Build a note whose button posts to :func:`link_item`."""
+    url = url_for("meetings.link_item", day=meeting.day, item_id=item.id, arende=case_id)
     return Note(
-        f"link:{item.id}:{kind}:{row_id}",
+        f"link:{item.id}:arende:{case_id}",
         NoteKind.WARNING,
         f"Ärende {item.label} är inte kopplat till sina handlingar",
         "Kopplar du ärendet följer handlingarna med. Det behåller sin plats och din text.",
@@ -90,7 +83,7 @@ def _build_link_note(meeting: Meeting, item: ItemRow, title: str, kind: str, row
 def _build_unattached_note(session: Session, meeting: Meeting, item: ItemRow, case: FundingCase) -> Note:
     """Build the note for an item that is linked to an application's case but lacks its proposal."""
     if case.case_id in collect_ready_case_ids(session):
-        return _build_link_note(meeting, item, f"förslaget och handlingarna för {case.name}", "arende", case.case_id)
+        return _build_link_note(meeting, item, f"förslaget och handlingarna för {case.name}", case.case_id)
     return Note(
         f"unprepared:{item.id}",
         NoteKind.WARNING,
@@ -140,7 +133,7 @@ def build_unregistered_note(meeting_id: int, item_key: str, clauses: Sequence[st
 @pages.post("/<day:day>/dagordning/<int:item_id>/koppla")
 @requires(PLAN_MEETINGS)
 def link_item(day: date, item_id: int) -> ViewResponse:
-    """Link an item to the application of the case ``arende``, or to the waiting report ``rapport``."""
+    """Link an item to the application of the case ``arende``, or to the report ``rapport`` as older pages post."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     form = Form()
     arguments: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "item_id": item_id}

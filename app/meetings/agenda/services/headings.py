@@ -39,7 +39,7 @@ class AddedHeadings(NamedTuple):
 def add_headings(
     session: Session, *, actor: Actor | None, meeting: Meeting, lines: Sequence[PastedItem], subordinate: bool = False
 ) -> AddedHeadings:
-    """Add the items that were read, in their order. One that is a fixed item of the agenda is merged with it.
+    """Add the items that were read, in their order. One that names a fixed item or a waiting matter's is merged.
 
     Lines that the agenda has just been given are a double submit, and add nothing.
 
@@ -50,7 +50,8 @@ def add_headings(
     agenda.ensure_agenda_open(session, actor, meeting)
     items = list(item_queries.list_item_entities(session, meeting.id))
     fixed_lines = settings_queries.get_charter(session).fixed_items.casefold().splitlines()
-    fixed_headings = {*map(str.strip, fixed_lines)}
+    taken_up_ids = {matter.agenda_item_id for matter in queries.list_matters_on_agenda(session, meeting.id)}
+    fixed_headings = {*map(str.strip, fixed_lines)} | {i.heading.casefold() for i in items if i.id in taken_up_ids}
     matches = [_find_fixed_item(line, items, fixed_headings) for line in lines]
     index = agenda.find_new_position(session, items, subordinate=subordinate)
     new_headings = [line.heading for line, match in zip(lines, matches, strict=True) if not match]

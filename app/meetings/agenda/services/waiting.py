@@ -22,7 +22,7 @@ from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.domain.linking import only_repeats
+from app.meetings.agenda.domain.linking import names_report, only_repeats
 from app.meetings.agenda.models import (
     AgendaItem,
     Annex,
@@ -100,7 +100,6 @@ def extend_item(
     ruling: MatterRuling | None,
 ) -> None:
     """Add a matter's text and proposal to an item. Of its own text, only att-satser that the ruling repeats go."""
-    added = RichText.from_text(background)
     own_clauses = [text for text in item.free_texts if not (ruling and only_repeats(text, ruling))]
     agenda.edit_item(
         session,
@@ -109,11 +108,16 @@ def extend_item(
         item_id=item.id,
         version=item.version_id,
         kind=ItemKind.DECISION if ruling else item.kind,
-        background=item.background if added.words in item.background.words else item.background.append(*added.blocks),
+        background=_join_backgrounds(item, background),
         presenter=item.presenter or presenter,
         clauses=dict.fromkeys([*own_clauses, *clauses]),
         ruling=ruling,
     )
+
+
+def _join_backgrounds(item: AgendaItem, background: str) -> RichText:
+    added = RichText.from_text(background)
+    return item.background if added.words in item.background.words else item.background.append(*added.blocks)
 
 
 def _find_former_item(session: Session, case_id: int) -> AgendaItem | None:
@@ -211,13 +215,14 @@ def _copy_item(
     *,
     with_annexes: bool,
     paragraph: earlier.ParagraphSummary | None = None,
+    into: AgendaItem | None = None,
 ) -> AgendaItem:
     clauses = [*source.ruling_texts, *(paragraph or source).free_texts]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
     details = replace(agenda.get_item_details(source), secrecy=marks.choose_mark_of_copy(session, source))
     heading, background = (paragraph.heading, paragraph.background) if paragraph else ("", None)
-    item = _add_item_from(session, actor, meeting, source, clauses, details, papers, heading, background)
-    session.add(ItemCopy(agenda_item_id=item.id, original_id=source.id))
+    item = _add_item_from(session, actor, meeting, source, clauses, details, papers, heading, background, into)
+    session.merge(ItemCopy(agenda_item_id=item.id, original_id=source.id))
     text = source.read_text(item_queries.map_annex_numbers(session, source.id))
     references.carry_references(session, item, text, _map_files(papers))
     return item
@@ -237,20 +242,26 @@ def _add_item_from(
     source_annexes: Iterable[Annex],
     heading: str = "",
     background: str | None = None,
+    into: AgendaItem | None = None,
 ) -> AgendaItem:
-    """Add an agenda item copied from another item or a waiting matter, with annexes."""
-    item = agenda.add_item(
-        session,
-        actor=actor,
-        meeting=meeting,
-        heading=heading or source.heading,
-        kind=source.kind,
-        background=source.background if background is None else background,
-        presenter=source.presenter,
-        clauses=clauses,
-        case_id=source.case_id,
-        details=details,
-    )
+    """Copy another item or a waiting matter with its annexes to a new item, or ``into`` one that is already written.
+
+    A written item keeps its place, its heading, its text and its att-satser.
+    """
+    text = source.background if background is None else background
+    values: dict[str, Any] = {"actor": actor, "meeting": meeting, "kind": source.kind, "case_id": source.case_id}
+    if into is None:
+        values |= {"heading": heading or source.heading, "background": text, "presenter": source.presenter}
+        item = agenda.add_item(session, clauses=clauses, details=details, **values)
+    else:
+        values |= {"background": _join_backgrounds(into, text), "presenter": into.presenter or source.presenter}
+        values["case_id"] = into.case_id or source.case_id
+        values["details"] = replace(
+            details, planned_minutes=into.planned_minutes, secrecy=into.secrecy or details.secrecy
+        )
+        item = agenda.edit_item(
+            session, item_id=into.id, version=into.version_id, clauses=into.free_texts or clauses, **values
+        )
     stored_files = [(annex.title, annex.file_version_id, annex.secrecy) for annex in source_annexes]
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=stored_files)
     return item
@@ -344,8 +355,9 @@ def take_up_matter(
 ) -> AgendaItem:
     """Make an item of a waiting matter on the agenda of a meeting of its body.
 
-    Decisions to notify are gathered in one item (rules F17/K16). Any other matter that has been on
-    an agenda returns as it last read there. A group's report goes into ``report_item``, if one is given.
+    If the office has already written an item for it, that item is filled. Decisions to notify are gathered in one item
+    (rules F17/K16). Any other matter that has been on an agenda returns as it last read there. A group's report goes
+    into ``report_item``, if one is given.
 
     Raises:
         NotFound: when the matter waits for another body.
@@ -358,24 +370,25 @@ def take_up_matter(
     is_secret = bool(secrecy.list_grounds(session, matter))
     is_notification = matter.reason is WaitingReason.NOTIFICATION
     latest = next(iter(earlier.list_for_matters(session, [matter.id])), None)
+    written = report_item or _find_written_item(session, meeting, matter)
     if matter.record_id:
         item = reported_item.add_record(session, actor, meeting, matter)
     elif is_notification:
-        item = _add_to_notification_item(session, actor, meeting, matter, is_secret=is_secret)
+        item = _add_to_notification_item(session, actor, meeting, matter, written, is_secret=is_secret)
     elif matter.is_carried:
-        item = _copy_carried_item(session, actor, meeting, db.require(matter.earlier_item))
-    elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter, report_item):
-        item = prepared_item
+        item = _copy_carried_item(session, actor, meeting, db.require(matter.earlier_item), written)
+    elif written and matter.kind is ItemKind.GROUP_REPORT and not matter.earlier_item:
+        item = written
         _add_to_prepared_item(session, actor, item, latest)
     elif latest and not latest.ruling:
-        item = _copy_carried_item(session, actor, meeting, latest)
+        item = _copy_carried_item(session, actor, meeting, latest, written)
     else:
         earlier_item = matter.earlier_item
         details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
         papers = _list_returning_annexes(session, matter)
         is_secret_report = is_secret and matter.reason is WaitingReason.COMMISSION
         heading = f"Redovisning av uppdrag, {matter.told}" if is_secret_report else ""
-        item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers, heading)
+        item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers, heading, into=written)
         if earlier_item:  # the matter has the text of its §, which was written beside these annexes
             numbering = {annex.id: annex.number for annex in papers}
             earlier_text = earlier_item.read_text(numbering)
@@ -391,22 +404,49 @@ def take_up_matter(
     return item
 
 
+def _find_written_item(session: Session, meeting: Meeting, matter: WaitingMatter) -> AgendaItem | None:
+    """Return the item that the office has already written for a matter. Only a report's item takes several matters."""
+    is_report = matter.kind is ItemKind.GROUP_REPORT
+    filled_ids = {other.agenda_item_id for other in queries.list_matters_on_agenda(session, meeting.id)}
+    for item in item_queries.list_item_entities(session, meeting.id):
+        is_taken = (
+            item.ruling or item.case_id not in {None, matter.case_id} or (item.id in filled_ids and not is_report)
+        )
+        if item.standing is not StandingPart.NONE or is_taken:
+            continue
+        if matter.reason is WaitingReason.NOTIFICATION:
+            word = "rättelse" if matter.correction_id else "delegation"
+            is_match = item.kind is ItemKind.NOTIFICATION and word in item.heading.casefold()
+        else:
+            is_match = item.heading.casefold() == matter.heading.casefold()
+        if is_match or (is_report and names_report(item.heading, matter.heading)):
+            return item
+    return None
+
+
 def _list_returning_annexes(session: Session, matter: WaitingMatter) -> Sequence[Annex]:
     if matter.earlier_item:
         return item_queries.list_item_annexes(session, matter.earlier_item)
     return earlier.list_paragraph_annexes(session, matter.paragraph_id) if matter.paragraph_id else ()
 
 
-def _copy_carried_item(session: Session, actor: Actor | None, meeting: Meeting, source: AgendaItem) -> AgendaItem:
+def _copy_carried_item(
+    session: Session, actor: Actor | None, meeting: Meeting, source: AgendaItem, into: AgendaItem | None = None
+) -> AgendaItem:
     """Copy an item that was not treated, as it last read and with its annexes."""
     paragraph = earlier.find_paragraph_summary(session, source)
-    item = _copy_item(session, actor, meeting, source, with_annexes=True, paragraph=paragraph)
+    item = _copy_item(session, actor, meeting, source, with_annexes=True, paragraph=paragraph, into=into)
     _follow_item(session, actor, item, source)
     return item
 
 
 def _add_to_prepared_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem | None) -> None:
-    """Give a standing item what the office had added to the same item at a meeting that did not treat it."""
+    """Make an item a report's, and give it what the office had added at a meeting that did not treat the report."""
+    if not item.clauses:
+        kind = ItemKind.GROUP_REPORT
+        agenda.edit_item(
+            session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, kind=kind
+        )
     if former is None or former is item:
         return
     if not item.background:
@@ -422,21 +462,6 @@ def _attach_added_annexes(session: Session, actor: Actor | None, item: AgendaIte
         (annex.title, annex.file_version_id, annex.secrecy) for annex in earlier.list_added_annexes(session, former)
     ]
     annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=added)
-
-
-def _use_prepared_report_item(
-    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter, chosen: AgendaItem | None
-) -> AgendaItem | None:
-    """Return the item that the agenda already has for a group's report, such as a standing one."""
-    if matter.kind is not ItemKind.GROUP_REPORT or matter.earlier_item:
-        return None
-    items = item_queries.list_item_entities(session, meeting.id)
-    item = chosen or next((item for item in items if item.heading.casefold() == matter.heading.casefold()), None)
-    if item is None or item.clauses:
-        return item
-    return agenda.edit_item(
-        session, actor=actor, meeting=meeting, item_id=item.id, version=item.version_id, kind=ItemKind.GROUP_REPORT
-    )
 
 
 def name_matter(session: Session, matter: WaitingMatter) -> str:
@@ -478,7 +503,13 @@ def replace_notification(session: Session, actor: Actor | None, old: Origin, new
 
 
 def _add_to_notification_item(
-    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter, *, is_secret: bool
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    matter: WaitingMatter,
+    written: AgendaItem | None,
+    *,
+    is_secret: bool,
 ) -> AgendaItem:
     """Add a bullet to the notification item, creating it if needed. Rättelser have an item of their own."""
     is_correction = matter.correction_id is not None
@@ -490,7 +521,7 @@ def _add_to_notification_item(
         and not other.record_id
         and (other.correction_id is not None) == is_correction
     )
-    item_id = next(item_ids, None)
+    item_id = next(item_ids, written.id if written else None)
     if item_id is None:
         return agenda.add_item(
             session,
@@ -509,6 +540,7 @@ def _add_to_notification_item(
         item_id=item.id,
         version=item.version_id,
         background=item.background.append(bullet),
+        clauses=item.free_texts or NOTIFY_CLAUSES,
     )
 
 

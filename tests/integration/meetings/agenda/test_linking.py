@@ -41,6 +41,22 @@ def list_items(session, meeting):
     return agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
 
 
+def list_pasted(session, meeting):
+    return [item for item in list_items(session, meeting) if item.standing == "none" and "Inform" not in item.heading]
+
+
+def take_up(client, matter):
+    (url,) = client.get(f"{DAY}/dagordning").tree.xpath(f"//form[.//*[@value='take:{matter.id}']]/@action")
+    assert client.post(url, data={"do": f"take:{matter.id}"}).status_code == 303
+
+
+def enqueue(session, meeting, heading, reason=WaitingReason.TABLED, **values):
+    common = {"actor": None, "body_id": meeting.body_id, "kind": ItemKind.DECISION}
+    matter = enqueue_matter(session, reason=reason, heading=heading, **common, **values)
+    session.commit()
+    return matter
+
+
 def list_links(client):
     return client.get(f"{DAY}/dagordning").tree.xpath("//button[contains(@formaction, '/koppla')]/@formaction")
 
@@ -92,11 +108,47 @@ def test_a_groups_report_joins_the_pasted_item(client, db_session, world, meetin
     paste(client, f"5. {heading}\n6. Uppföljning av Tidig kontakt")
     post(client, SUPPORTED | {"do": f"agenda:{meeting.id}" if is_on_agenda else "report"})
 
-    client.post(*list_links(client))
+    if not is_on_agenda:
+        take_up(client, db_session.query(WaitingMatter).filter_by(kind=ItemKind.GROUP_REPORT).one())
 
     reports = [item for item in list_items(db_session, meeting) if world.group.name in item.heading]
     assert [(item.heading, len(item.annexes)) for item in reports] == [(heading, 1)]
-    assert list_links(client) == []
+
+
+@pytest.mark.parametrize("is_pasted_first", [True, False])
+def test_a_tabled_matter_and_its_pasted_heading_are_one_item(client, db_session, meeting, is_pasted_first):
+    matter = enqueue(db_session, meeting, "Kommunikationsplan", background="Bordlagd.", clauses=["anta planen"])
+    steps = [lambda: paste(client, "5. Kommunikationsplan\nPlanen är omarbetad."), lambda: take_up(client, matter)]
+
+    for step in steps if is_pasted_first else reversed(steps):
+        step()
+
+    item, following = list_pasted(db_session, meeting)
+    assert (item.id, item.clauses, following.heading) == (matter.agenda_item_id, ("anta planen",), "Lokalfrågan")
+    assert {*item.background.words.split("\n")} - {""} == {"Planen är omarbetad.", "Bordlagd."}
+
+
+def test_a_typed_proposal_replaces_that_of_the_tabled_matter(client, db_session, meeting):
+    matter = enqueue(db_session, meeting, "Kommunikationsplan", clauses=["anta planen"])
+    paste(client, "5. Kommunikationsplan\natt anta den omarbetade planen")
+
+    take_up(client, matter)
+
+    clauses = [item.clauses for item in list_items(db_session, meeting) if item.heading == matter.heading]
+    assert clauses == [("anta den omarbetade planen",)]
+
+
+def test_delegation_decisions_fill_the_pasted_item_that_reports_them(client, db_session, meeting):
+    matters = [enqueue(db_session, meeting, heading, WaitingReason.NOTIFICATION) for heading in ("Inköp", "Resa")]
+    paste(client, "4. Ny delegationsordning\n5. Anmälan av delegationsbeslut")
+
+    for matter in matters:
+        take_up(client, matter)
+
+    _, item, _ = list_pasted(db_session, meeting)
+    assert [matter.agenda_item_id for matter in matters] == [item.id, item.id]
+    assert [block["punkt"] for block in item.background.blocks] == ["Inköp", "Resa"]
+    assert item.clauses == ("lägga anmälan till handlingarna",)
 
 
 def test_a_grant_without_an_application_is_asked_about_until_it_is_answered(db_session, world, meeting, as_user, clock):
