@@ -231,7 +231,6 @@ def _build_report_item(number: int, preparation: Preparation, writers: Sequence[
     application = preparation.application
     clause = format_position_clause(preparation, application.name)
     applied = describe_applied_amount(preparation.seen_ore)
-    recused = [opinion.organisation for opinion in preparation.opinions if opinion.state is OpinionState.RECUSED]
     return {
         "nr": str(number),
         "rubrik": application.name,
@@ -250,9 +249,7 @@ def _build_report_item(number: int, preparation: Preparation, writers: Sequence[
             for opinion in preparation.opinions
             if opinion.state is OpinionState.RECUSED
         ],
-        "berorda": describe_interested_attendees(
-            present.splitlines(), extract_involved_parties(answers), recused=recused
-        )
+        "berorda": describe_interested_attendees(present.splitlines(), extract_involved_parties(answers))
         + describe_participating_writers(writers, present.splitlines(), preparation.opinion_givers),
         "stallning_inledning": f"{preparation.group} föreslår styrelsen" if clause else "",
         "stallning": [clause] if clause else [],

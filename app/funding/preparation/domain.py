@@ -1,7 +1,7 @@
 """Rules for opinions, and detection of possible recusals (PREP, K12). Pure."""
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, time
 from enum import StrEnum
@@ -377,9 +377,7 @@ def list_member_recusal_reasons(member: str, parties: InvolvedParties) -> tuple[
     return (f"{member} är {join_words(dict.fromkeys(roles))}",) if roles else ()
 
 
-def describe_interested_attendees(
-    attendees: Iterable[str], involved: InvolvedParties, *, recused: Collection[str]
-) -> list[str]:
+def describe_interested_attendees(attendees: Iterable[str], involved: InvolvedParties) -> list[str]:
     """Say who of "Gun Berg, Norrsele kommun" represent the applicant or the owner. It judges nobody's jäv."""
     parties = [party for party in involved.organisations if party[0] != "medfinansiär"]
     names_by_organisation: dict[str, list[str]] = {}
@@ -389,11 +387,8 @@ def describe_interested_attendees(
     sentences = []
     for organisation, names in names_by_organisation.items():
         roles = [role for role, party in parties if is_same_organisation(organisation, party)]
-        if not roles:
-            continue
-        sentence = f"{join_words(names)} företräder {organisation}, som är {join_words(roles)}."
-        is_recused = any(is_same_organisation(organisation, member) for member in recused)
-        sentences.append(sentence if is_recused else f"{sentence} {organisation} har inte anmält jäv.")
+        if roles:
+            sentences.append(f"{join_words(names)} företräder {organisation}, som är {join_words(roles)}.")
     return sentences
 
 

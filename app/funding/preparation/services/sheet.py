@@ -74,8 +74,7 @@ class Column:
 
     def describe_interested(self, attendees: Sequence[str]) -> list[str]:
         """Return what the report says of the attendees who represent the applicant or the owner, or write for them."""
-        recused = [row.organisation for row in self.round.opinions if row.state is OpinionState.RECUSED]
-        representatives = describe_interested_attendees(attendees, self.parties, recused=recused)
+        representatives = describe_interested_attendees(attendees, self.parties)
         return representatives + describe_participating_writers(self.writers, attendees, self.round.opinion_givers)
 
     @property

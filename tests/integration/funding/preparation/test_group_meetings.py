@@ -414,7 +414,7 @@ def test_the_report_says_that_the_applicants_official_was_present(db_session, wo
 
     lines = [paragraph.text for paragraph in docx.Document(BytesIO(files.read_content(report))).paragraphs]
     [line] = (line for line in lines if line.startswith(f"Gun Berg företräder {application.organisation}"))
-    assert line.endswith("har inte anmält jäv.")
+    assert line.endswith("som är sökande och insatsägare.")
 
 
 def correct_meeting_day(db_session, world, application, day):

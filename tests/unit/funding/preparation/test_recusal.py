@@ -97,12 +97,9 @@ def test_organisations_match_when_one_name_contains_the_other(first_name, second
     assert is_same_organisation(second_name, first_name) is same
 
 
-def test_an_attendee_of_the_applicant_is_named_with_whether_jav_is_declared():
+def test_an_attendee_of_the_applicant_is_named_without_a_word_on_jav():
     parties = InvolvedParties(organisations=(("sökande", "Älvby kommun"), ("medfinansiär", "Region Norr")))
     attendees = ["Gun Berg, Älvby kommun", "Bo Ek, Region Norr", "Ann Alm"]
     fact = "Gun Berg företräder Älvby kommun, som är sökande."
 
-    assert describe_interested_attendees(attendees, parties, recused=["Älvby kommun"]) == [fact]
-    assert describe_interested_attendees(attendees, parties, recused=[]) == [
-        f"{fact} Älvby kommun har inte anmält jäv."
-    ]
+    assert describe_interested_attendees(attendees, parties) == [fact]
