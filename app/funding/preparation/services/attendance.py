@@ -8,7 +8,7 @@ the meeting to another day clears it.
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, object_session
 
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.seats import SeatRow
@@ -17,7 +17,7 @@ from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 
 _record_audit = audit_log.Recorder("group_meeting")
 
@@ -40,10 +40,15 @@ def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> Attendan
     seated = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
     recorded = f"{meeting.present}\n{meeting.absent}".splitlines()
     unrecorded = [line for line in seated if line not in recorded]
+    known = set(seated)
+    if unrecorded and set(filter(None, recorded)) - known:  # a former member's line is not her successor's old name
+        seated_ids = {seat.person_id for seat in seats}
+        all_seats = seat_queries.list_body_seats(db.require(object_session(meeting)), body_id=meeting.body_id)
+        known.update(_format_attendee(seat) for seat in all_seats if seat.person_id not in seated_ids)
 
     def read_with_current_names(text: str) -> list[str]:
         lines = [line for line in text.splitlines() if line.strip()]
-        return [line if line in seated else _match_renamed_seat(line, unrecorded) for line in lines]
+        return [line if line in known else _match_renamed_seat(line, unrecorded) for line in lines]
 
     return AttendanceLines(seated, read_with_current_names(meeting.present), read_with_current_names(meeting.absent))
 

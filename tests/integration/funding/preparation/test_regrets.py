@@ -1,13 +1,17 @@
 """A group's member declines a meeting: logged in, by her link or from her calendar."""
 
 from dataclasses import replace
+from datetime import date
 
 import pytest
 import vobject
+from sqlalchemy import select
 
+from app.association.organisation.models import Seat
 from app.association.organisation.queries import get_association
 from app.config import ImapSettings
 from app.funding.applications.models import GroupMeeting
+from tests.factories.people import create_person, create_seat
 from tests.integration.association.inbox.test_follow_ups import open_message
 from tests.integration.funding.preparation.test_summoning import GUEST, NEW, OCCASION, PAGE, SUMMONS, find_link, press
 from tests.support.post import build_answer, build_calendar_mail
@@ -97,3 +101,17 @@ def test_a_calendars_regret_is_preselected_only_for_the_present_time(summons, me
     assert answer("DECLINED", 14) == []
     assert answer("DECLINED", 15) == answer("ACCEPTED", 15) == [member.person.name]
     assert register(build_answer(summons, "Jag kommer ändå."), "accepted") == []
+
+
+def test_a_successor_with_the_same_given_name_has_not_declined(summons, member, office, new_client, db_session):
+    new_client().post(f"{find_link(summons)}/svar", data=DECLINE)
+    seat = db_session.scalars(select(Seat).filter_by(person_id=member.person_id)).first()
+    seat.valid_to = date(2017, 2, 14)
+    successor = create_person(db_session, f"{member.person.given_name} Vinterhed", email="ny@alvbygden.example")
+    create_seat(
+        db_session, successor, seat.role, body=seat.body, member=seat.member_organisation, valid_from=date(2017, 2, 15)
+    )
+
+    (box,) = office.get(PAGE).tree.xpath(f"//input[@name='seated'][contains(@value, '{successor.name}')]")
+
+    assert box.checked
