@@ -7,7 +7,7 @@ from datetime import date, time
 from enum import StrEnum
 from typing import Any
 
-from app.funding.applications.domain import STANCE_WORDS, ApplicationState, OpinionState, Stance, budget, form
+from app.funding.applications.domain import STANCE_WORDS, OpinionState, Stance, budget, form
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
@@ -205,14 +205,6 @@ def choose_opinion_tag(state: OpinionState, stance: Stance | None, *, is_round_o
     if state is OpinionState.OPEN or stance is None:
         return ("coming", "Väntar") if is_round_open else ("skipped", "Inte lämnat")
     return {Stance.GRANT: "done", Stance.REJECT: "rejected"}.get(stance, "warning"), STANCE_WORDS[stance]
-
-
-def choose_application_mark(state: ApplicationState) -> str:
-    """Return the style of the state tag of an application that a group's meeting has finished with."""
-    if state in {ApplicationState.IN_PREPARATION, ApplicationState.READY_FOR_BOARD}:
-        return "coming"
-    has_reached_board = state in {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
-    return "done" if has_reached_board else "skipped"
 
 
 class SendingKind(StrEnum):

@@ -20,6 +20,7 @@ from app.funding.preparation.routes import (
     group_meetings,
     meeting_link,
     opinions,
+    reading,
     recording,
     rounds,
     summoning,
@@ -55,7 +56,7 @@ def init_app(app: Flask) -> None:
         stance_words=STANCE_WORDS,
         ground_words=domain.GROUND_WORDS,
         opinion_tag=domain.choose_opinion_tag,
-        application_mark=domain.choose_application_mark,
+        application_status=reading.get_status,
     )
     app.register_blueprint(by_link.pages)
     register_hooks.matter_of_case.subscribe(find_application_matter)

@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
 from app.funding.applications import routes
-from app.funding.applications.domain import OFFICE_WORDS
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
@@ -178,7 +177,6 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
         respondent=None
         if can_edit
         else attendance.find_respondent(session, meeting, person_id=require_actor().person_id),
-        state_words=OFFICE_WORDS,
         **office,
     )
 

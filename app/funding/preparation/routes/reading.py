@@ -14,6 +14,7 @@ from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content,
 from app.funding.applications.domain.in_short import get_one_sentence
 from app.funding.applications.domain.reading import Reading, arrange_for_reading
 from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.forms import StanceForm
 from app.funding.preparation.services.opinions import list_visible_events
@@ -67,6 +68,12 @@ def build_document(
         contacts=[{**person, "role": CONTACT_ROLES.get(person.get("role") or "", "")} for person in people],
         files=files,
     )
+
+
+def get_status(application: Application) -> tuple[str, str]:
+    """Return the application's status as (icon, label) for its group, which follows it as far as the decision."""
+    facts = StatusFacts(application.state, application.outcome, is_declined=application.declined_on is not None)
+    return get_grant_status(facts, for_applicant=False)
 
 
 def _map_money_left(session: Session, application: Application, applied: dict[int, int]) -> dict[int, int]:

@@ -1,8 +1,8 @@
-"""The state tags of opinions, and of applications at a group's meeting."""
+"""The state tags of opinions."""
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance
+from app.funding.applications.domain import OpinionState, Stance
 from app.funding.preparation import domain
 
 
@@ -19,11 +19,3 @@ from app.funding.preparation import domain
 )
 def test_an_opinion_shows_its_stance_only_when_it_is_sent(state, stance, is_round_open, tag):
     assert domain.choose_opinion_tag(state, stance, is_round_open=is_round_open) == tag
-
-
-@pytest.mark.parametrize(
-    ("state", "mark"),
-    [("ready_for_board", "coming"), ("on_agenda", "done"), ("closed", "done"), ("withdrawn", "skipped")],
-)
-def test_an_application_is_done_when_it_has_reached_the_board(state, mark):
-    assert domain.choose_application_mark(ApplicationState(state)) == mark
