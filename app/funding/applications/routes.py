@@ -7,9 +7,10 @@ from functools import wraps
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, Response, flash, make_response, redirect, url_for
+from flask import Blueprint, Response, flash, make_response, redirect, request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.inbox.documents import render_page
 from app.documents.files.domain import DOCX
 from app.documents.files.services import RenderedFile, name_as_draft, render_document
 from app.documents.kinds import DocumentKind
@@ -22,7 +23,8 @@ from app.kernel.core.actor import Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import View, ViewResponse, download, download_stored, redirect_to
+from app.kernel.http.web import View, ViewResponse, download, download_stored, redirect_to, show_inline
+from app.kernel.text.emails import Attachment
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -131,6 +133,15 @@ def redirect_to_workspace_or_back(endpoint: str, application: models.Application
 
 def download_file_or_404(file: FileVersion | None) -> Response:
     return download_stored(db.or_404(file))
+
+
+def send_attachment(file: FileVersion | None) -> Response:
+    """Download an application's attachment, or with ``sida`` in the URL show one of its pages as a picture."""
+    response = download_file_or_404(file)
+    if page := request.args.get("sida", type=int):
+        image, media_type = db.or_404(render_page(Attachment(db.require(file).filename, response.data), page))
+        return show_inline(download(image, filename=f"sida-{page}", media_type=media_type))
+    return response
 
 
 def download_word_file(rendered_file: RenderedFile) -> Response:

@@ -341,7 +341,7 @@ def file(application: Application, access: Access, file_id: int) -> ViewResponse
     visible_files = application_queries.list_effective_attachments(db.session(), access)
     if require_actor().may(COMMENT_APPLICATION, access):
         visible_files += application_queries.list_attachments(db.session(), application.id)
-    return application_routes.download_file_or_404(
+    return application_routes.send_attachment(
         {attachment.id: attachment.file_version for attachment in visible_files}.get(file_id)
     )
 

@@ -13,7 +13,6 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import CasePanel, compute_registration_deadline
 from app.association.register.services.hooks import map_decision_urls
 from app.decisions.matters.routes import list_between_notes
-from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
 from app.funding.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
@@ -42,7 +41,7 @@ from app.funding.casework.routes.home import build_application_home
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.routes import own_opinion
-from app.funding.preparation.routes.reading import build_document, map_backgrounds
+from app.funding.preparation.routes.reading import build_document, list_file_rows, map_backgrounds
 from app.funding.preparation.services import opinions
 from app.funding.preparation.services.passing_on import list_next_groups
 from app.funding.rulings import queries as ruling_queries
@@ -323,12 +322,18 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         and actor.may(policies.READ_PREPARATION, access)
         and opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
     )
+    urls = {
+        file: url_for("applications.file", application_id=application.id, file_id=file.id)
+        for file in queries.list_effective_attachments(session, access)
+    }
+    files = list_file_rows(urls, with_previews=application.is_received_file or task is not None)
     progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
         doubts=() if application.state in domain.UNDECIDED else list_doubts(session, [application.id]),
         application=application,
-        document=build_document(session, application, content, _build_file_rows(session, application, access)),
+        document=build_document(session, application, content, files),
+        completions=completion_requests if rounds else (),
         task=task,
         difference=placed_queries.find_difference(session, application) if can_handle and is_on_agenda else None,
         rounds=rounds,
@@ -368,18 +373,6 @@ def _find_extended_url(session: Session, application: Application, actor: Actor)
     else:
         is_readable = bool(queries.filter_readable_ids(session, actor, [earlier.id]))
     return url_for("applications.workspace", application_id=earlier.id) if is_readable else ""
-
-
-def _build_file_rows(session: Session, application: Application, access: Access) -> list[dict[str, str]]:
-    return [
-        {
-            "href": url_for("applications.file", application_id=application.id, file_id=file.id),
-            "text": file.title,
-            "note": f"{file.file_version.filename}, {format_size(file.file_version.size)}",
-            "when": "" if application.is_received_file else ui.iso_date(file.added_at),
-        }
-        for file in queries.list_effective_attachments(session, access)
-    ]
 
 
 def _find_decision_url(session: Session, application: Application, actor: Actor) -> str:

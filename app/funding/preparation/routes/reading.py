@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from flask import request
 from sqlalchemy.orm import Session
 
+from app.association.inbox.documents import list_previews
+from app.documents.files.domain import format_size
+from app.documents.files.services import read_content
 from app.funding.applications.domain import INHERITING, UNDECIDED, ApplicationState, OpinionState
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content, DisplayTable
 from app.funding.applications.domain.in_short import get_one_sentence
 from app.funding.applications.domain.reading import Reading, arrange_for_reading
-from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.forms import StanceForm
@@ -25,6 +30,8 @@ from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import Event, map_histories
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.http.forms import Form
+from app.kernel.text.emails import Attachment
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,25 +48,38 @@ class Document:
     # Öre that the frame has left for this application, by year, while a group prepares it.
     left: dict[int, int]
     contacts: list[dict[str, Any]]
-    files: Sequence[dict[str, str]]
+    files: Sequence[dict[str, Any]]
 
     @property
     def is_pending(self) -> bool:
         return self.application.state in {*UNDECIDED, ApplicationState.DRAFT}
 
 
+def list_file_rows(urls: Mapping[ApplicationFile, str], *, with_previews: bool = True) -> list[dict[str, Any]]:
+    """Describe the attachments that the reader may download from ``urls``. ``visa`` in the URL shows one as pages."""
+    contents = {}
+    for file in urls if with_previews else ():
+        with suppress(OSError, ValueError):  # a missing or damaged file is only linked
+            contents[file] = Attachment(file.file_version.filename, read_content(file.file_version))
+    previews = dict(zip(contents, list_previews([*contents.values()], request.args.get("visa", type=int)), strict=True))
+    return [
+        {"file": file, "href": href, "size": format_size(file.file_version.size), "preview": previews.get(file)}
+        for file, href in urls.items()
+    ]
+
+
 def build_document(
-    session: Session, application: Application, content: Content, files: Sequence[dict[str, str]]
+    session: Session, application: Application, content: Content, files: Sequence[dict[str, Any]]
 ) -> Document:
-    """Build the document from the answers that its reader may see; ``files`` are rows of a ``link_list``."""
+    """Build the document from the answers that its reader may see; ``files`` come from :func:`list_file_rows`."""
     applied = dict(sorted(read_budget(content.get(BUDGET)).applied.items()))
-    request = ""
+    asked_for = ""
     if application.kind in INHERITING:
-        request = describe_application(ruling_queries.build_matter(application), application.applied_ore)
+        asked_for = describe_application(ruling_queries.build_matter(application), application.applied_ore)
     people = (content.get("contacts") or {}).get("people") or ()
     return Document(
         application=application,
-        request=request,
+        request=asked_for,
         sentence=get_one_sentence(content),
         reading=arrange_for_reading(application.form, content),
         comparison=ruling_queries.build_comparison(session, application),
