@@ -855,7 +855,7 @@ class Opinion(Base):
     by_office: Mapped[bool] = mapped_column(default=False)  # then the next two are set
     received_via: Mapped[opinions.Channel | None]
     received_on: Mapped[date | None]
-    # Reopening leaves what was sent as it is, and gives the member a new row that has the office's reason.
+    # Reopening leaves what was sent as it is, and gives the member a new row, with a reason if the office did it.
     replaced_at: Mapped[datetime | None]
     reopened_for: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att ett yttrande öppnades igen"))
     version_id: Mapped[int] = mapped_column()

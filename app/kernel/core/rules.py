@@ -369,7 +369,8 @@ APPLICATIONS: tuple[Rule, ...] = (
         "En beredande grupp lämnar ett yttrande per medlem: tillstyrkan, delvis tillstyrkan, "
         "avstyrkan, "
         "återremiss eller jäv. Andras yttranden visas när det egna är skickat, och det skickade "
-        "är låst. Gruppens ställningstagande är enigt, delat eller ofullständigt.",
+        "är låst. Medlemmen kan ersätta sitt yttrande tills gruppen har tagit ställning. "
+        "Gruppens ställningstagande är enigt, delat eller ofullständigt.",
         "god ordning",
         (E,),
         "funding.preparation.domain",

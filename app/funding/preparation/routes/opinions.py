@@ -22,7 +22,13 @@ from app.funding.preparation.domain import Ground
 from app.funding.preparation.forms import OpinionForm
 from app.funding.preparation.routes.own_opinion import choose_opinion, list_stops
 from app.funding.preparation.routes.reading import find_next_stop
-from app.funding.preparation.services.opinions import recuse, save_opinion, send_opinion, validate_complete_opinion
+from app.funding.preparation.services.opinions import (
+    recuse,
+    save_opinion,
+    send_opinion,
+    take_back_opinion,
+    validate_complete_opinion,
+)
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
@@ -64,6 +70,10 @@ def opinion(application: Application, access: domain.Access) -> ViewResponse:
     chosen = choose_opinion(own_opinions)
     if request.method != "POST":
         return redirect_to_reviewers_page(access, medlem=chosen.member_organisation_id)
+    if request.form.get("do") == "change":
+        with db.transaction() as session:
+            take_back_opinion(session, actor=actor, opinion_id=chosen.id)
+        return redirect_to_reviewers_page(access, "uppgift", medlem=chosen.member_organisation_id)
     form = OpinionForm.for_opinion(chosen)
     if form.validate_on_submit():
         for _ in form.save_attempts():

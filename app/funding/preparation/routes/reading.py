@@ -22,7 +22,7 @@ from app.funding.applications.models import Application, ApplicationFile, Opinio
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.forms import StanceForm
-from app.funding.preparation.services.opinions import list_visible_events
+from app.funding.preparation.services.opinions import is_changeable, list_visible_events
 from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import describe_application
@@ -30,7 +30,6 @@ from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import Event, map_histories
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.http.forms import Form
 from app.kernel.text.emails import Attachment
 
 
@@ -154,6 +153,10 @@ class OpinionTask:
     @property
     def is_writable(self) -> bool:
         return is_writable(self.round, self.opinion)
+
+    @property
+    def is_changeable(self) -> bool:
+        return is_changeable(self.round, self.opinion)
 
     @property
     def is_late(self) -> bool:

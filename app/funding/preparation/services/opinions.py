@@ -133,6 +133,44 @@ def recuse(
     return opinion
 
 
+def is_changeable(round_: Preparation, opinion: Opinion) -> bool:
+    """Return whether a member may take its opinion back. Only the office undoes a recusal, or its own entry."""
+    is_prepared = round_.open and round_.application.state is ApplicationState.IN_PREPARATION
+    return is_prepared and round_.position is None and opinion.state is OpinionState.SENT and not opinion.by_office
+
+
+def take_back_opinion(session: Session, *, actor: Actor | LinkHolder, opinion_id: int) -> None:
+    """Let a member change its sent opinion. Raises ``opinion.not_yours`` or ``opinion.not_changeable``."""
+    sent, round_ = _get_own_opinion(session, actor, opinion_id)
+    if sent.state is OpinionState.OPEN:  # a second click
+        return
+    if sent.replaced_at or not is_changeable(round_, sent):
+        raise DomainError("opinion.not_changeable")
+    replace_with_draft(session, round_, sent)
+    user, log_text = _attribute_log_entry(actor, f"öppnade yttrandet från {sent.organisation} för att ändra det")
+    record_audit(session, user, round_.application, "opinion_reopened", log_text)
+
+
+def replace_with_draft(session: Session, round_: Preparation, sent: Opinion, reason: str = "") -> Opinion:
+    """Return a new draft with the words of a sent opinion, which stays locked (rule PREP) but no longer counts."""
+    sent.replaced_at = clock.now()
+    session.flush()
+    draft = Opinion(
+        preparation_id=round_.id,
+        member_organisation=sent.member_organisation,
+        position=sent.position,
+        stance=sent.stance,
+        ore=sent.ore,
+        ground=sent.ground,
+        reopened_for=reason,
+    )
+    draft.text = sent.text
+    session.add(draft)
+    session.flush()
+    session.expire(round_, ["opinions"])
+    return draft
+
+
 def can_see_round_opinions(session: Session, *, actor: Actor, access: Access, round_: Preparation) -> bool:
     """Return whether a person may see the organisations' opinions in a round (rule PREP).
 
@@ -198,12 +236,17 @@ def _get_represented_member_ids(session: Session, actor: Actor | LinkHolder, bod
     return queries.map_represented_members(session, actor.person_id, clock.today()).get(body_id, frozenset())
 
 
-def _get_writable_opinion(session: Session, actor: Actor | LinkHolder, opinion_id: int) -> tuple[Opinion, Application]:
-    """Return opinion and application; raise if not the actor's, locked or closed."""
+def _get_own_opinion(session: Session, actor: Actor | LinkHolder, opinion_id: int) -> tuple[Opinion, Preparation]:
     opinion = queries.get_opinion(session, opinion_id)
     preparation = queries.get_round(session, opinion.preparation_id)
     if opinion.member_organisation_id not in _get_represented_member_ids(session, actor, preparation.body_id):
         raise DomainError("opinion.not_yours")
+    return opinion, preparation
+
+
+def _get_writable_opinion(session: Session, actor: Actor | LinkHolder, opinion_id: int) -> tuple[Opinion, Application]:
+    """Return opinion and application; raise if not the actor's, locked or closed."""
+    opinion, preparation = _get_own_opinion(session, actor, opinion_id)
     if opinion.state is not OpinionState.OPEN:
         raise DomainError("opinion.locked")
     return opinion, require_open_round(preparation).application

@@ -182,8 +182,6 @@ def request_with_own_lines(session: Session, actor: Actor, rounds: Sequence[Prep
 def reopen_opinion(session: Session, *, actor: Actor, opinion_id: int, reason: str) -> Opinion:
     """Let a member answer again, starting from what it sent, and tell its people why. Return the new opinion.
 
-    What was sent stays locked (rule PREP), but no longer counts.
-
     Raises:
         DomainError: ``opinion.not_reopenable``, ``preparation.none_open``, or on ``reason``.
     """
@@ -194,21 +192,7 @@ def reopen_opinion(session: Session, *, actor: Actor, opinion_id: int, reason: s
     if not (reason := reason.strip()):
         raise DomainError("opinion.reopen_reason_missing", field="reason")
     outgoing.check_typed_text(session, round_.application, reason=reason)
-    sent.replaced_at = clock.now()
-    session.flush()
-    reopened = Opinion(
-        preparation_id=round_.id,
-        member_organisation=sent.member_organisation,
-        position=sent.position,
-        stance=sent.stance,
-        ore=sent.ore,
-        ground=sent.ground,
-        reopened_for=reason,
-    )
-    reopened.text = sent.text
-    session.add(reopened)
-    session.flush()
-    session.expire(round_, ["opinions"])
+    reopened = opinions.replace_with_draft(session, round_, sent, reason)
     record_audit(
         session, actor, round_.application, "opinion_reopened", f"öppnade yttrandet från {sent.organisation} igen"
     )
