@@ -567,6 +567,7 @@ class GroupMeeting(Base):
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     calendar_uid: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     calendar_sequence: Mapped[int] = mapped_column(default=0, server_default="0")  # 0 until it is summoned
+    is_summoned_elsewhere: Mapped[bool] = mapped_column(default=False, server_default=false())  # not through Klubba
     calendar_organiser: Mapped[str] = mapped_column(
         default="", info=holds.kept("Avsändare av en grupps kalenderinbjudan", holds.Stays.RECIPIENT)
     )
@@ -635,6 +636,7 @@ class Preparation(Base):
     is_due_day_untold: Mapped[bool] = mapped_column(
         default=False, server_default=false()
     )  # changed since they were asked
+    awaits_summons: Mapped[bool] = mapped_column(default=False, server_default=false())  # nobody has been asked yet
     meeting_only: Mapped[bool] = mapped_column(default=False)  # nobody is asked for an opinion
     assigned_at: Mapped[datetime]
     notes = RichTextAttribute(Notation.PASTED)  # what was said in the group's meeting
@@ -852,6 +854,7 @@ class Opinion(Base):
     given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     given_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     sent_at: Mapped[datetime | None]
+    awaits_receipt: Mapped[bool] = mapped_column(default=False, server_default=false())  # it was sent by link
     by_office: Mapped[bool] = mapped_column(default=False)  # then the next two are set
     received_via: Mapped[opinions.Channel | None]
     received_on: Mapped[date | None]

@@ -54,10 +54,11 @@ _CRITERIA_VERSION = 5
 _SUMMONS_COLUMNS = dict.fromkeys(
     (
         *("starts_at", "ends_at", "digital_link", "is_cancelled", "case_id"),
-        *("calendar_uid", "calendar_sequence", "calendar_organiser"),
+        *("calendar_uid", "calendar_sequence", "calendar_organiser", "is_summoned_elsewhere"),
     ),
     exchange.Omitted("belongs to the group's summons, which stays in this installation"),
 )
+_OWN_TASK = exchange.Omitted("a task of this office")
 _FILE_VERSION_BY_FORM = {1: 1, 2: 1, 3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
@@ -231,9 +232,14 @@ APPLICATION = exchange.Format(
         "preparations": _build_child_part(
             models.Preparation,
             "number",
-            omitted={"is_due_day_untold": exchange.Omitted("a task of this office")},
+            omitted=dict.fromkeys(("is_due_day_untold", "awaits_summons"), _OWN_TASK),
             parts={
-                "opinions": exchange.FilePart(model=models.Opinion, parent="preparation_id", order=("position", "id")),
+                "opinions": exchange.FilePart(
+                    model=models.Opinion,
+                    parent="preparation_id",
+                    order=("position", "id"),
+                    omitted={"awaits_receipt": _OWN_TASK},
+                ),
                 "position_years": exchange.FilePart(
                     model=models.PositionYear, parent="preparation_id", order=("year",)
                 ),

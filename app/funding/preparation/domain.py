@@ -212,6 +212,7 @@ class SendingKind(StrEnum):
     SUMMONS = "summons"
     CANCELLATION = "cancellation"
     NOTES = "notes"
+    REPORT = "report"
 
 
 @dataclass(frozen=True, slots=True)
