@@ -10,7 +10,7 @@ from app.association.register.services import hooks as register_hooks
 from app.association.saved_mail.services import follow_ups
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
-from app.funding.preparation import domain
+from app.funding.preparation import domain, notifications
 from app.funding.preparation.queries import select_attached_file_ids
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes import (
@@ -36,6 +36,7 @@ from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.funding.preparation.services.refreshing import follow_names_after_unlocking
 from app.kernel.core import errors
+from app.kernel.jobs import worker
 from app.meetings.agenda.services import (
     annex_offers,
     calendar_entries,
@@ -76,3 +77,4 @@ def init_app(app: Flask) -> None:
     feed_events.subscribe(invitations.list_feed_events)
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     outdated.subscribe(summons_queries.is_email_outdated)
+    worker.periodic_tasks.subscribe(notifications.send_receipts)

@@ -120,6 +120,12 @@ def list_replaced_opinions(session: Session, round_: Preparation) -> Sequence[Op
     return session.scalars(replaced.order_by(Opinion.id)).all()
 
 
+def lock_opinions_awaiting_receipt(session: Session) -> Sequence[Opinion]:
+    return session.scalars(
+        select(Opinion).where(Opinion.awaits_receipt).order_by(Opinion.sent_at).with_for_update()
+    ).all()
+
+
 def list_links(session: Session, token_hash: str) -> Sequence[OpinionLink]:
     """List the rows of the link with this hash, one for each round."""
     return session.scalars(select(OpinionLink).filter_by(token_hash=token_hash).order_by(OpinionLink.id)).all()

@@ -21,8 +21,7 @@ from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import Access, OpinionState
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
-from app.funding.applications.notifications import Recipient
-from app.funding.preparation import notifications, queries
+from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground, LinkHolder
 from app.funding.preparation.models import OpinionLink
 from app.funding.preparation.services import opinions
@@ -158,7 +157,7 @@ def list_files(session: Session, access: Access) -> tuple[list[ApplicationFile],
 def submit_opinion(
     session: Session, /, *, link: LinkAccess, opinion: Opinion, ground: Ground | None, **values: Any
 ) -> None:
-    """Save and lock an opinion, or with ``ground`` a recusal, and e-mail the link's owner a receipt.
+    """Save and lock an opinion, or with ``ground`` a recusal, and have a receipt sent to the link's owner.
 
     It takes the values and raises the errors of ``save_opinion``.
     """
@@ -169,7 +168,7 @@ def submit_opinion(
         opinions.recuse(session, **common, version=opinion.version_id, ground=ground, text=opinion.text)
     else:
         opinions.send_opinion(session, **common, version=opinion.version_id)
-    notifications.queue_receipt(session, link.get_round(opinion), opinion, Recipient(link.holder.name, link.email))
+    opinion.awaits_receipt = True
 
 
 def list_link_kinds() -> list[LinkKind]:

@@ -10,7 +10,7 @@ from app.association.organisation.domain import format_genitive
 from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Application, Opinion, Preparation
-from app.funding.applications.services import IN_OPINION, notify_office, record_audit, require_no_personal_numbers
+from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
     OPINION_MACHINE,
@@ -90,7 +90,7 @@ def save_opinion(
 
 
 def send_opinion(session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int) -> Opinion:
-    """Lock a saved opinion and notify the office; the others' become visible (PREP).
+    """Lock a saved opinion; the others' become visible (PREP).
 
     Raises:
         DomainError: ``opinion.changed``; as :func:`save_opinion`, and on ``stance``, ``ore`` or
@@ -116,7 +116,7 @@ def validate_complete_opinion(opinion: Opinion, application: Application) -> int
 def recuse(
     session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int, ground: Ground | None, text: str = ""
 ) -> Opinion:
-    """Lock the opinion as a recusal, and notify the office (rule K12, rule K13).
+    """Lock the opinion as a recusal (rule K12, rule K13).
 
     Raises:
         DomainError: ``opinion.changed``, ``opinion.ground_missing`` on ``ground``; else as
@@ -279,7 +279,7 @@ def _require_unchanged(opinion: Opinion, version: int) -> None:
 def _lock_opinion(
     session: Session, actor: Actor | LinkHolder, opinion: Opinion, application: Application, event: OpinionEvent
 ) -> None:
-    """Lock an opinion or recusal and notify the office; the log omits its content."""
+    """Lock an opinion or recusal; the log omits its content."""
     opinion.given_by_id, opinion.given_by = actor.person_id, actor.name
     opinion.sent_at = clock.now()
     member = opinion.organisation
@@ -288,5 +288,3 @@ def _lock_opinion(
     user, log_text = _attribute_log_entry(actor, log_text)
     audit_log.Transitioner(OPINION_MACHINE)(session, user, opinion, event, log_text)
     record_audit(session, user, application, f"opinion_{event}", log_text, member=member)
-    subject = "Yttrande" if is_opinion else "Anmälan om jäv"
-    notify_office(session, user, application, f"{subject} från {member}: {application.name}", "/beredning")
