@@ -591,6 +591,12 @@ class GroupMeeting(Base):
         return self.case.number if self.case else ""
 
     @property
+    def is_summons_due(self) -> bool:
+        """Whether it is still to come, and the group is still to be summoned through Klubba."""
+        is_handled = self.calendar_sequence or self.is_summoned_elsewhere or self.is_cancelled
+        return self.held_on > clock.today() and not is_handled
+
+    @property
     def hours(self) -> str:
         return f"kl. {self.starts_at:%H.%M}–{self.ends_at:%H.%M}" if self.starts_at else ""
 

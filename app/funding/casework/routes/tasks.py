@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, timedelta
 from typing import TYPE_CHECKING
 
 from flask import url_for
@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 
 
 _AT_ONCE = "registreras utan dröjsmål, senast nästa arbetsdag"
+_READING_TIME = timedelta(days=7)  # that a group should have for its applications
 
 
 def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -231,9 +232,24 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
         due_rounds = [round_ for round_ in open_rounds if not round_.awaits_group(today) and round_ not in stranded]
         for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):
             tasks.append(_build_meeting_task(meeting, [row for row in open_rounds if row.meeting is meeting], today))
+        tasks += _list_summons_tasks(open_rounds)
         tasks += [_build_position_task(session, round_) for round_ in due_rounds if round_.meeting is None]
         tasks += [_build_untold_task(round_, today) for round_ in open_rounds if _is_due_day_to_tell(round_, today)]
     return tasks
+
+
+def _list_summons_tasks(open_rounds: Sequence[Preparation]) -> list[Task]:
+    """List a task for each meeting with applications that is still to be summoned, due as its most urgent round."""
+    tasks = {}
+    for round_ in sorted(open_rounds, key=lambda row: row.by_when or date.max, reverse=True):
+        if (meeting := round_.meeting) and meeting.is_summons_due:
+            tasks[meeting] = Task(
+                text=f"Skicka kallelsen till {meeting.name} den {format_day(meeting.held_on)}",
+                href=url_for("applications.group_summons", meeting_id=meeting.id),
+                due=max((round_.due_on or meeting.held_on) - _READING_TIME, clock.local_date(round_.assigned_at)),
+                rule="gruppen får ansökningarna med kallelsen",
+            )
+    return list(tasks.values())
 
 
 def _is_left_by_group(round_: Preparation) -> bool:

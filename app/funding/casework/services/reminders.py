@@ -17,6 +17,7 @@ from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applications.notifications import build_application_path, build_application_url
 from app.funding.applying.services.completions import build_email_content
 from app.funding.casework.queries import reminders
+from app.funding.preparation.queries.summonses import find_summons
 from app.funding.preparation.services import requests
 from app.kernel.core import clock
 from app.kernel.mail.templating import Email, render_email
@@ -107,12 +108,15 @@ def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
             if not missing:
                 continue
             waiting = replace(batch, rounds=list(dict.fromkeys(round_ for round_, _ in missing)))
+            meeting = batch.first.meeting
+            summons = find_summons(session, meeting.id) if meeting and meeting.calendar_sequence else None
+            asked_at = max(due_rounds[-1].assigned_at, summons.sent_at) if summons else due_rounds[-1].assigned_at
             yield Awaited(
                 subject=due_rounds[0],  # answered or not, so that an answer does not restart the reminders
                 title=join_words(_get_display_name(round_.application) for round_ in waiting.rounds),
                 thing="yttrandena" if len(waiting.rounds) > 1 else "yttrandet",
                 who=", ".join(dict.fromkeys(opinion.organisation for _, opinion in missing)),
-                since=clock.local_date(due_rounds[-1].assigned_at),
+                since=clock.local_date(asked_at),
                 due_on=due_on,
                 place=build_application_path(waiting.first.application, "/beredning"),
                 build_email=partial(_build_opinion_reminder, session, waiting, due_on),

@@ -82,6 +82,8 @@ def preparation_pass_on(application_id: int) -> ViewResponse:
 def _redirect_after_assigning(assigned: list[Preparation]) -> ViewResponse:
     first = assigned[0]
     subject = pluralize(len(assigned), "Ansökan", "ansökningar")
+    if first.awaits_summons:
+        return _redirect_to_round(first, f"{subject} bereds av {first.group}. Skicka kallelsen, så får gruppen läsa.")
     if first.meeting_only:
         return _redirect_to_round(first, f"{subject} bereds av {first.group}. Ingen e-post har skickats.")
     members = pluralize(len(first.opinions), "en medlem är ombedd", "medlemmar är ombedda")
@@ -120,7 +122,8 @@ def preparation_times(application_id: int) -> ViewResponse:
         if not form.summary_errors:
             move = "" if notified is None else f"Gruppens möte är flyttat. {describe_notified(notified)}"
             return _redirect_to_round(round_, f"Tiden är sparad. {move}".strip())
-    waiting = [row for row in round_.opinions if row.state is OpinionState.OPEN and not round_.meeting_only]
+    is_asked = not (round_.meeting_only or round_.awaits_summons)
+    waiting = [row for row in round_.opinions if row.state is OpinionState.OPEN and is_asked]
     return form.render(
         "funding/preparation/preparation_times.html",
         application=round_.application,

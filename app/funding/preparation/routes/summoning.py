@@ -133,6 +133,15 @@ def _send(meeting: GroupMeeting, *, is_as_shown: bool) -> ViewResponse:
     return redirect_to(".group_summons", meeting_id=meeting.id)
 
 
+@routes.pages.post(f"{_ONE}/kallelse/annat-satt")
+@requires(KEEP_GROUPS)
+def group_summons_skip(meeting_id: int) -> ViewResponse:
+    """Dismiss the task to summon a group."""
+    with db.transaction() as session:
+        summoning.skip_summons(session, actor=require_actor(), meeting_id=meeting_id)
+    return flash_and_redirect("Gruppen kallas på annat sätt.", ".group_meeting", meeting_id=meeting_id)
+
+
 @routes.pages.post(f"{_ONE}/stall-in")
 @requires(KEEP_GROUPS)
 def group_meeting_cancel(meeting_id: int) -> ViewResponse:

@@ -24,7 +24,7 @@ from app.funding.applications.models import Application, ApplicationFile, Opinio
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground, LinkHolder
 from app.funding.preparation.models import OpinionLink
-from app.funding.preparation.services import opinions
+from app.funding.preparation.services import opinions, recipients
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import secrecy
@@ -116,14 +116,25 @@ def describe_drafts(token: str, link: LinkAccess | None) -> dict[str, object]:
 
 
 def resolve_link(session: Session, token: str) -> LinkAccess | None:
-    """Return the rounds and opinions that a token now gives access to, or None."""
-    rows = queries.list_links(session, hash_token(token))
-    open_rounds = queries.list_open_rounds_among(session, [row.preparation_id for row in rows])
-    if not open_rounds or queries.has_closed_login(session, rows[0].person_id):
+    """Return the rounds and opinions that a token now gives access to, or None.
+
+    The token is that of a request, or that of a meeting's summons, which opens the meeting's rounds to a member.
+    """
+    if rows := queries.list_links(session, hash_token(token)):
+        email, person_id, round_ids = rows[0].email, rows[0].person_id, [row.preparation_id for row in rows]
+    elif recipient := recipients.resolve_link(session, token):
+        email, person_id = recipient.email, None
+        round_ids = [round_.id for round_ in queries.list_meeting_rounds(session, recipient.sending.meeting_id)]
+    else:
         return None
-    link = rows[0]
-    group_seats = seat_queries.list_seats_on(session, body_id=open_rounds[0].body_id, day=clock.today())
-    seats = [seat for seat in group_seats if seat.person_id == link.person_id and seat.email.lower() == link.email]
+    if not (open_rounds := queries.list_open_rounds_among(session, round_ids)):
+        return None
+    seats = [s for s in recipients.list_seats(session, open_rounds[0].body_id, email) if s.member_organisation_id]
+    if person_id is None and seats:  # of those who share a mailbox, the link is for the last
+        person_id = seats[-1].person_id
+    seats = [seat for seat in seats if seat.person_id == person_id]
+    if not seats or queries.has_closed_login(session, seats[0].person_id):
+        return None
     member_ids = {seat.member_organisation_id for seat in seats}
     own_rounds = [r for r in open_rounds if any(o.member_organisation_id in member_ids for o in r.opinions)]
     if not own_rounds:
@@ -131,12 +142,12 @@ def resolve_link(session: Session, token: str) -> LinkAccess | None:
     secret_ids = queries.filter_confidential_ids(session, [round_.application_id for round_ in own_rounds])
     rounds = [round_ for round_ in own_rounds if round_.application_id not in secret_ids]
     return LinkAccess(
-        holder=LinkHolder(link.person_id, seats[0].name),
+        holder=LinkHolder(seats[0].person_id, seats[0].name),
         email=seats[0].email,
         rounds=rounds,
         opinions=[o for round_ in rounds for o in round_.opinions if o.member_organisation_id in member_ids],
         secret_rounds=[round_ for round_ in own_rounds if round_.application_id in secret_ids],
-        first_round_id=link.preparation_id,
+        first_round_id=round_ids[0],
     )
 
 
@@ -176,6 +187,8 @@ def list_link_kinds() -> list[LinkKind]:
 
 
 def _find_holder(session: Session, token: str) -> Holder | None:
+    if holder := recipients.find_holder(session, token):
+        return holder
     link = resolve_link(session, token)
     if link is None:
         return None

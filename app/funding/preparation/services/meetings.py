@@ -29,7 +29,7 @@ from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
-from app.funding.preparation.services import recipients, summoning
+from app.funding.preparation.services import recipients, requests, summoning
 from app.funding.preparation.services.opinions import require_open_round
 from app.funding.preparation.services.planning import make_calendar_uid, require_not_cancelled
 from app.funding.preparation.services.sheet import load_sheet
@@ -275,6 +275,7 @@ def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_i
     if round_.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
     _change_meeting(session, actor, round_, require_not_cancelled(meeting))
+    requests.request_unless_summons_is_due(session, [round_])
     _record_audit(session, actor, meeting, "add", f"tog upp ärendet {round_.application.name}")
     return round_
 
@@ -290,6 +291,7 @@ def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparatio
     if round_.meeting_id != meeting.id:
         raise DomainError("group.matter_elsewhere")
     _change_meeting(session, actor, round_, None)
+    requests.request_unless_summons_is_due(session, [round_])
     _record_audit(session, actor, meeting, "remove", f"tog bort ärendet {round_.application.name}")
     return round_
 

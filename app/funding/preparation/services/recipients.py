@@ -26,6 +26,7 @@ from app.funding.preparation.queries import summonses as summons_queries
 from app.kernel.core import clock
 
 if TYPE_CHECKING:
+    from app.association.organisation.queries.seats import SeatRow
     from app.documents.files.models import FileVersion
 
 PATH = "/svara/grupp"  # the proxy does not log paths under /svara/, so the tokens stay out of its log
@@ -77,6 +78,12 @@ def resolve_link(session: Session, token: str) -> GroupRecipient | None:
     return recipient if is_summoned and clock.today() <= last_day else None
 
 
+def list_seats(session: Session, body_id: int, email: str) -> list[SeatRow]:
+    """List today's seats in a group of those who have this address, in lower case. A guest has none."""
+    seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
+    return [seat for seat in seats if seat.email.lower() == email]
+
+
 def list_findings(session: Session, uploads: Iterable[FileVersion]) -> list[FileFinding]:
     """List the possibly sensitive data in the files that nobody has approved for sending."""
     findings = screening.list_file_findings(session, {file.sha256: file.filename for file in uploads})
@@ -90,9 +97,9 @@ def list_withheld(session: Session, uploads: Sequence[FileVersion]) -> set[str]:
 
 
 def list_link_kinds() -> list[LinkKind]:
-    return [LinkKind(LinkShape(f"{PATH}/<token>"), "till mötets handlingar", _find_holder)]
+    return [LinkKind(LinkShape(f"{PATH}/<token>"), "till mötets handlingar", find_holder)]
 
 
-def _find_holder(session: Session, token: str) -> Holder | None:
+def find_holder(session: Session, token: str) -> Holder | None:
     row = resolve_link(session, token)
     return Holder(row.name, row.email, row, partial(replace_token, PATH, row)) if row else None

@@ -24,6 +24,7 @@ from app.funding.rulings.queries.history import load_history
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import db
 from app.kernel.mail.templating import OwnLines, render_email, render_text
 
 if TYPE_CHECKING:
@@ -63,8 +64,8 @@ class Addressee:
 
 
 def list_batches(session: Session) -> list[Batch]:
-    """Group the open rounds that ask for written opinions."""
-    rounds = [round_ for round_ in queries.list_open_rounds(session) if not round_.meeting_only]
+    """Group the open rounds in which the members have been asked for written opinions."""
+    rounds = [r for r in queries.list_open_rounds(session) if not (r.meeting_only or r.awaits_summons)]
     secret_ids = queries.filter_confidential_ids(session, [r.application_id for r in rounds]) if rounds else set()
     batches: dict[tuple[int, int | None, int | None], Batch] = {}
     for round_ in rounds:
@@ -136,7 +137,7 @@ def request_opinions(
     session.flush()
     new_rounds = set(rounds)
     for round_ in new_rounds:
-        round_.is_due_day_untold = False
+        round_.is_due_day_untold = round_.awaits_summons = False
     count = 0
     for batch in (batch for batch in list_batches(session) if new_rounds.intersection(batch.rounds)):
         for addressee in (a for a in list_addressees(session, batch) if new_rounds.intersection(a.waiting)):
@@ -157,16 +158,25 @@ def request_opinions(
     return count
 
 
+def request_unless_summons_is_due(session: Session, rounds: Iterable[Preparation]) -> None:
+    """Ask for opinions in the rounds that await a summons which will not come. Call it when their meeting changes."""
+    waiting = [round_ for round_ in rounds if round_.awaits_summons and round_.position is None]
+    request_opinions(session, [round_ for round_ in waiting if not (round_.meeting and round_.meeting.is_summons_due)])
+
+
 def request_with_own_lines(session: Session, actor: Actor, rounds: Sequence[Preparation], text: str) -> None:
-    """Ask for opinions. Lines of the sender's own are registered in each application's case."""
+    """Ask for opinions. Lines of the sender's own are sent at once, and registered in each application's case."""
+    if not text.strip():
+        for round_ in rounds:
+            round_.awaits_summons = True
+        request_unless_summons_is_due(session, rounds)
+        return
     session.flush()
-    batches = [batch for batch in list_batches(session) if set(rounds) & set(batch.rounds)] if text else []
+    batches = [batch for batch in list_batches(session) if set(rounds) & set(batch.rounds)]
     is_emailed = any(list_addressees(session, batch) for batch in batches)
     about = [row for round_ in rounds for row in (round_.application, round_)]  # a new round has no lasting id yet
-    lines = outgoing.accept_own_lines(session, actor, text, about=about, is_emailed=is_emailed)
+    lines = db.require(outgoing.accept_own_lines(session, actor, text, about=about, is_emailed=is_emailed))
     request_opinions(session, rounds, lines)
-    if lines is None:
-        return
     for round_ in rounds:
         outgoing.register_typed_text(
             session,

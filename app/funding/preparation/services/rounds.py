@@ -219,9 +219,9 @@ def reschedule_round(
     is_new_day = due_on is not None and due_on != round_.due_on
     notified = meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
-    round_.is_due_day_untold = (
-        (is_new_day or round_.is_due_day_untold) and due_on is not None and not round_.meeting_only
-    )
+    is_asked = not (round_.meeting_only or round_.awaits_summons)
+    round_.is_due_day_untold = (is_new_day or round_.is_due_day_untold) and due_on is not None and is_asked
+    requests.request_unless_summons_is_due(session, [round_])
     if tell and round_.is_due_day_untold:
         requests.request_opinions(session, [round_])
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
@@ -378,7 +378,9 @@ def resume_preparation(session: Session, actor: Actor, application: Application,
         advance_application(session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text)
         if round_.due_on and round_.due_on < clock.today():
             round_.due_on = None
-        if not round_.meeting_only and round_.position is None:
+        if round_.awaits_summons:
+            requests.request_unless_summons_is_due(session, [round_])
+        elif not round_.meeting_only and round_.position is None:
             requests.request_opinions(session, [round_], is_resumed=True)
     elif round_.position is not None and not is_referred_back:
         log_text = f"lämnade ansökan till styrelsen igen, beredd i {round_.group}"

@@ -1,8 +1,8 @@
 """Send a preparatory group's summons, cancellation and meeting notes, and register each in its case (rule O2).
 
 A fingerprint of the text and the files identifies a version. Sending an unchanged version again reaches only new
-recipients, while a changed one goes to everybody. An application is named only by its case number, since guests and
-recused members get these e-mails too (rule PREP).
+recipients, while a changed one goes to everybody. The registered text gives an application only its case number, so
+that a later secrecy mark does not concern it. The e-mail names those that are not confidential, and asks for opinions.
 
 A *sending* is one registered version. A *consultation* is a meeting with the member organisations (medlemssamråd).
 ``check_typed_text`` refuses a personnummer, and asks the user about any confidential words.
@@ -21,7 +21,6 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
-from app.association.organisation.queries import seats as seat_queries
 from app.association.outgoing.services import approve_reviewed_file, check_typed_text
 from app.association.personal_links.services import replace_token
 from app.association.register.domain import RecordDirection
@@ -35,7 +34,7 @@ from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupRecipient, GroupSending
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
-from app.funding.preparation.services import links, recipients
+from app.funding.preparation.services import recipients, requests
 from app.funding.preparation.services.invitations import add_invitation, explain_declining
 from app.funding.preparation.services.planning import require_not_cancelled
 from app.kernel.core import clock
@@ -83,13 +82,19 @@ def _build_draft(session: Session, meeting: GroupMeeting, text: str, earlier: Gr
     return Draft(text, recipients.map_names(people), unreachable, fingerprint, earlier)
 
 
-def draft_summons(session: Session, meeting: GroupMeeting) -> Draft:
-    text = render_text(
+def _render_agenda(session: Session, meeting: GroupMeeting, titles: Mapping[str, str]) -> str:
+    """Render the time, the place and the agenda. ``titles`` has the applications to name, by case number."""
+    return render_text(
         "funding/preparation/email/_agenda.txt",
         meeting=meeting,
         points=summons_queries.list_points(session, meeting.id),
         numbers=summons_queries.list_case_numbers(session, meeting.id),
+        titles=titles,
     )
+
+
+def draft_summons(session: Session, meeting: GroupMeeting) -> Draft:
+    text = _render_agenda(session, meeting, {})
     return _build_draft(session, meeting, text, summons_queries.find_summons(session, meeting.id))
 
 
@@ -134,7 +139,14 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
         sending = _register_text(session, actor, meeting, SendingKind.SUMMONS, title, draft.text, draft.fingerprint)
         approve_reviewed_file(session, actor, sending.file_version)
         _register_files(session, actor, meeting)
-    application_links = _issue_application_links(session, meeting, names)
+    rounds = queries.list_meeting_rounds(session, meeting.id)
+    secret_ids = queries.filter_confidential_ids(session, [round_.application_id for round_ in rounds])
+    titles = {r.application.case_number: r.application.title for r in rounds if r.application_id not in secret_ids}
+    agenda = _render_agenda(session, meeting, titles)
+    for round_ in rounds:
+        round_.awaits_summons = False
+    due_days = [r.due_on or meeting.held_on for r in rounds if r.open and not r.meeting_only]
+    due_on = min((day for day in due_days if day >= clock.today()), default=None)
     for address, name in names.items():
         email = render_email(
             "funding/preparation/email/summons.txt",
@@ -142,14 +154,22 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
             day=meeting.held_on,
             is_update=address in already_summoned,
             is_consultation=meeting.is_consultation,
-            agenda=draft.text,
+            agenda=agenda,
             declining=explain_declining(session, meeting, address),
             link=_issue_link(sending, address, name),
-            application_link=application_links.get(address),
+            due_on=due_on,
         )
         _queue(session, sending, email, {address: name})
     _record_audit(session, actor, meeting, "summon", f"skickade kallelsen till {len(names)} mottagare")
     return len(names)
+
+
+def skip_summons(session: Session, *, actor: Actor, meeting_id: int) -> None:
+    """Record that the group is summoned outside Klubba, and send the requests that waited for the summons."""
+    meeting = meeting_queries.lock_group_meeting(session, meeting_id)
+    meeting.is_summoned_elsewhere = True
+    _record_audit(session, actor, meeting, "save", "angav att gruppen kallas på annat sätt")
+    requests.request_unless_summons_is_due(session, queries.list_meeting_rounds(session, meeting.id))
 
 
 def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
@@ -179,6 +199,7 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     for round_ in rounds:
         round_.meeting = None
     meeting.is_cancelled = True
+    requests.request_unless_summons_is_due(session, rounds)
     _record_audit(session, actor, meeting, "cancel", "ställde in mötet")
     summons = summons_queries.find_summons(session, meeting.id)
     if summons is None or meeting.held_on < clock.today():
@@ -333,18 +354,6 @@ def _issue_link(sending: GroupSending, address: str, name: str) -> str:
     link = replace_token(recipients.PATH, recipient)
     sending.recipients.append(recipient)
     return link
-
-
-def _issue_application_links(session: Session, meeting: GroupMeeting, names: Mapping[str, str]) -> dict[str, str]:
-    """Map addresses to personal links to the meeting's applications. Only members' representatives get one."""
-    rounds = [round_ for round_ in queries.list_open_rounds(session) if round_.meeting_id == meeting.id]
-    member_ids = {opinion.member_organisation_id for round_ in rounds for opinion in round_.opinions}
-    return {
-        seat.email.lower(): links.issue_link(session, rounds, seat)
-        for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today())
-        if seat.member_organisation_id in member_ids and seat.email.lower() in names
-        if not queries.has_closed_login(session, seat.person_id)
-    }
 
 
 def _render_cancellation(summons: GroupSending) -> Email:
