@@ -86,7 +86,7 @@ class GroupGuest(Base):
 
 
 class GroupSending(Base):
-    """One version of a group's summons or notes, or its cancellation, with the registered file."""
+    """One version of a group's summons, notes or report, or its cancellation, with the registered file."""
 
     __tablename__ = "group_sending"
     __table_args__ = (enum_check("kind", SendingKind),)
@@ -127,7 +127,12 @@ class GroupRecipient(Base):
 
 # The summonses, the notes and the report repeat each other's words, so a mark on one covers the meeting.
 secrecy.link(GroupMeeting.case_id, GroupMeeting.id)
-secrecy.link(RecordFile.record_id, GroupSending.meeting_id, RecordFile.file_version_id == GroupSending.file_version_id)
+secrecy.link(
+    RecordFile.record_id,
+    GroupSending.meeting_id,
+    RecordFile.file_version_id == GroupSending.file_version_id,
+    GroupSending.kind != SendingKind.REPORT,  # it is registered in the applications' cases too; see the next link
+)
 secrecy.link(
     RecordFile.record_id,
     GroupMeeting.id,

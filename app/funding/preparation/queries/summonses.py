@@ -1,6 +1,6 @@
 """Queries about the summons to a group's meeting: its points (agenda items), guests and recipients.
 
-A *sending* (``GroupSending``) is one e-mailed version of a meeting's summons, cancellation or notes.
+A *sending* (``GroupSending``) is one e-mailed version of a meeting's summons, cancellation, notes or report.
 """
 
 from collections.abc import Sequence
@@ -63,9 +63,9 @@ def is_email_outdated(session: Session, message: OutboxMessage) -> bool:
     if message.subject_type != GroupSending.__tablename__:
         return False
     sending = session.get_one(GroupSending, message.subject_id)
+    kinds = {*SendingKind} - {SendingKind.REPORT} | {sending.kind}  # the report does not replace the notes
     return (
-        sending is not find_sending(session, sending.meeting_id, *SendingKind)
-        or sending.held_on != sending.meeting.held_on
+        sending is not find_sending(session, sending.meeting_id, *kinds) or sending.held_on != sending.meeting.held_on
     )
 
 

@@ -155,13 +155,6 @@ def move_meeting(
     return _notify_group(session, meeting, email, recipients.map_summoned(session, meeting))
 
 
-def announce_report(session: Session, meeting: GroupMeeting) -> None:
-    email = render_email(
-        "funding/preparation/email/report_ready.txt", group=meeting.name, day=meeting.held_on, link=_build_url(meeting)
-    )
-    _notify_group(session, meeting, email)
-
-
 def _build_url(meeting: GroupMeeting) -> str:
     return absolute_url(f"/ansokningar/grupper/{meeting.id}")
 

@@ -40,7 +40,7 @@ from app.funding.preparation.services.planning import require_not_cancelled
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 from app.kernel.mail.outbox import to_attachment
 from app.kernel.mail.templating import Email, queue_rendered, render_email, render_text
 from app.kernel.text.stored_text import spell_out_links
@@ -255,6 +255,17 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
     return len(names)
 
 
+def announce_report(session: Session, meeting: GroupMeeting, names: Mapping[str, str]) -> None:
+    """E-mail the group's members a personal link to the meeting's page, which decides who may read the report."""
+    sending = _add_sending(session, meeting, SendingKind.REPORT, db.require(meeting.file_version), "")
+    for address, name in names.items():
+        link = _issue_link(sending, address, name)
+        email = render_email(
+            "funding/preparation/email/report_ready.txt", group=meeting.name, day=meeting.held_on, link=link
+        )
+        _queue(session, sending, email, {address: name})
+
+
 def _require_unsent_recipients(draft: Draft) -> dict[str, str]:
     if not draft.newcomers:
         raise DomainError("group.already_sent" if draft.is_sent else "group.no_recipients")
@@ -376,5 +387,5 @@ def _queue(
             subject_id=sending.id,
             attachments=[to_attachment(sending.file_version)] if is_notes else (),
         )
-        if not is_notes:
+        if sending.kind in {SendingKind.SUMMONS, SendingKind.CANCELLATION}:
             add_invitation(session, message, sending.meeting, sender=sender, is_cancelled=is_cancelled)
