@@ -37,6 +37,7 @@ from app.funding.preparation.services.offers import offer_group_reports
 from app.funding.preparation.services.refreshing import follow_names_after_unlocking
 from app.kernel.core import errors
 from app.kernel.jobs import worker
+from app.kernel.mail.outbox import quotes_secret
 from app.meetings.agenda.services import (
     annex_offers,
     calendar_entries,
@@ -78,3 +79,4 @@ def init_app(app: Flask) -> None:
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     outdated.subscribe(summons_queries.is_email_outdated)
     worker.periodic_tasks.subscribe(notifications.send_receipts)
+    quotes_secret.subscribe(summons_queries.names_confidential_application)

@@ -96,6 +96,8 @@ class OutboxMessage(Base):
 
 attaching: Hook[[str, str, str], None] = Hook()
 """Called with the SHA-256, name and media type of a file that is about to be attached. It may raise DomainError."""
+quotes_secret: Hook[[Session, OutboxMessage], bool] = Hook()
+"""Subscribers say whether an e-mail quotes a row that is now secret, other than the one that it is filed under."""
 
 
 def to_attachment(file: Any, *, as_stored: bool = False) -> dict[str, str]:
@@ -178,7 +180,7 @@ def has_become_secret(session: Session, message: OutboxMessage) -> bool:
     if message.clearance is not Clearance.OPEN:
         return False
     grounds = secrecy.list_grounds_of(session, message.subject_type, message.subject_id)
-    return bool(grounds) or _has_secret_file(session, message.attachments)
+    return bool(grounds) or any(quotes_secret(session, message)) or _has_secret_file(session, message.attachments)
 
 
 def get_status(message: OutboxMessage) -> statuses.DeliveryStatus:

@@ -13,6 +13,7 @@ from app.association.register.models import Case
 from app.funding.applications.models import Application, GroupMeeting, Preparation
 from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupGuest, GroupPoint, GroupRecipient, GroupSending, PointFile
+from app.funding.preparation.queries import is_confidential
 from app.funding.preparation.queries.group_meetings import HAS_NOTES, select_meetings
 from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
@@ -67,6 +68,14 @@ def is_email_outdated(session: Session, message: OutboxMessage) -> bool:
     return (
         sending is not find_sending(session, sending.meeting_id, *kinds) or sending.held_on != sending.meeting.held_on
     )
+
+
+def names_confidential_application(session: Session, message: OutboxMessage) -> bool:
+    """Return whether a summons names an application that has been marked as confidential since it was queued."""
+    if message.subject_type != GroupSending.__tablename__:
+        return False
+    prepared_now = session.scalars(select(Application).join(Preparation).where(Preparation.closed_at.is_(None)))
+    return any(is_confidential(session, row) for row in prepared_now if f". {row.title}, dnr " in message.body)
 
 
 def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:

@@ -2,7 +2,7 @@
 
 A fingerprint of the text and the files identifies a version. Sending an unchanged version again reaches only new
 recipients, while a changed one goes to everybody. The registered text gives an application only its case number, so
-that a later secrecy mark does not concern it. The e-mail names those that are not confidential, and asks for opinions.
+that a later secrecy mark does not concern it. A member's e-mail also names those that are not confidential.
 
 A *sending* is one registered version. A *consultation* is a meeting with the member organisations (medlemssamråd).
 ``check_typed_text`` refuses a personnummer, and asks the user about any confidential words.
@@ -148,16 +148,17 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     due_days = [r.due_on or meeting.held_on for r in rounds if r.open and not r.meeting_only]
     due_on = min((day for day in due_days if day >= clock.today()), default=None)
     for address, name in names.items():
+        is_member = bool(recipients.list_seats(session, meeting.body_id, address))
         email = render_email(
             "funding/preparation/email/summons.txt",
             group=meeting.name,
             day=meeting.held_on,
             is_update=address in already_summoned,
             is_consultation=meeting.is_consultation,
-            agenda=agenda,
+            agenda=agenda if is_member else draft.text,
             declining=explain_declining(session, meeting, address),
             link=_issue_link(sending, address, name),
-            due_on=due_on,
+            due_on=due_on if is_member else None,
         )
         _queue(session, sending, email, {address: name})
     _record_audit(session, actor, meeting, "summon", f"skickade kallelsen till {len(names)} mottagare")
