@@ -140,7 +140,8 @@ def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(client, sign
     )
     sign_in(client, world.group_users[0])
     page = client.get(page_url(application))
-    links = [a.get("href") for a in page.tree.iter("a") if a.text == "Budget i detalj"]
+    links = [a.get("href") for a in page.tree.iter("a") if a.text == "Hämta filen"]
+    assert page.tree.find_class("inbox-preview")[0].text_content().strip() == "600 000 kr"
 
     assert client.get(links[0]).data == b"600 000 kr"
 
@@ -164,7 +165,7 @@ def test_a_member_writes_reads_through_and_sends(client, sign_in, db_session, wo
     opinion = snapshot_opinion(db_session, application, 0)
     assert (opinion.state, opinion.ore) == (OpinionState.SENT, 45_000_000)
     after = client.get(sent.location)
-    assert "Yttrandet är skickat och låst" in after.words
+    assert "Yttrandet är skickat. Lämnat av" in after.words
     assert "<textarea" not in after.text
 
 

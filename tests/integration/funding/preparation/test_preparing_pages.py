@@ -43,6 +43,8 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
 
     assert response.status_code == 303
     assert "5 utan svar" in client.get(response.location).words
+    assert outbox() == []
+    client.post(f"{response.location}/kallelse/annat-satt")
     mails = outbox()
     assert len(mails) == 5
     assert mails[0].heading == "Att yttra sig om: Vägen vidare, svara senast 20 februari"

@@ -16,6 +16,7 @@ from app.funding.applications.models import Opinion
 from app.funding.applications.services import create_collaborator
 from app.funding.casework.queries.workspace import list_messages
 from app.funding.preparation import queries
+from app.funding.preparation.notifications import send_receipts
 from app.funding.preparation.services import requests, rounds
 from app.funding.rulings.services import frame
 from app.kernel.core.errors import DomainError
@@ -104,7 +105,7 @@ def test_an_application_without_the_sentence_is_introduced_by_its_name(as_user, 
     assert opening == "Medlefors folkhögskola söker 600 000 kr för 2017–2020 till insatsen Vägen vidare."
 
 
-def test_one_email_leads_through_the_meeting_with_a_receipt_for_each(client, as_user, db_session, world, three, outbox):
+def test_one_email_leads_through_the_meeting_with_one_receipt(clock, client, as_user, db_session, world, three, outbox):
     create_in_round(db_session, world, "Senare", meets_on=date(2017, 3, 24))
     send_opinion_for_member(db_session, world, three[1], 2, stance=Stance.REJECT, text=SECRET)
     [url] = ask(db_session, *three)
@@ -132,9 +133,11 @@ def test_one_email_leads_through_the_meeting_with_a_receipt_for_each(client, as_
         ("grant_in_part", 100_000, ""),
         (None, None, "party"),
     ]
+    clock.move(minutes=30)
+    send_receipts(db_session)
     receipts = [mail for mail in outbox() if mail.heading.startswith("Kvitto")]
-    assert [mail.recipient for mail in receipts] == [GUN] * 3
-    assert "Ställningstagande: Tillstyrker delvis Belopp: 1 000 kr Skäl: Dyr." in " ".join(receipts[1].body.split())
+    assert [mail.recipient for mail in receipts] == [GUN]
+    assert "Ställningstagande: Tillstyrker delvis Belopp: 1 000 kr Skäl: Dyr." in " ".join(receipts[0].body.split())
     assert [list_messages(db_session, application) for application in three] == [[], [], []]
     office = as_user(world.director)
     for address in (page_url(three[0]), "/oversikt/nytt"):

@@ -246,8 +246,10 @@ def test_a_mark_closes_one_file_or_the_whole_meeting(summons, office, new_client
 def test_the_preparation_of_an_application_reaches_no_guest(planned, office, new_client, outbox, db_session, world):
     application = create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15), meeting_only=True)
     press(office, SUMMONS, "send")
-    assert ["/svara/yttrande/" in message.body for message in outbox()] == [True] * 5 + [False]
-    assert new_client().get(re.search(r"/svara/yttrande/\S+", outbox()[0].body)[0]).status_code == 200
+    assert [application.name in message.body for message in outbox()] == [True] * 5 + [False]
+    opinion_links = [find_link(message).replace("/grupp/", "/yttrande/") for message in outbox()]
+    assert [new_client().get(url).status_code for url in opinion_links] == [200] * 5 + [410]
+    assert application.name not in new_client().get(find_link(outbox()[5])).text
     mark(application.case)
     press(office, PAGE, note1=f"Om {application.name}", **{"round1-notes": "Gruppen tvekar."})
     assert press(office, NOTES).status_code == 422
