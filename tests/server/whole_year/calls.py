@@ -70,6 +70,7 @@ def ask_the_group(director: Person, applications: list[Application], meets_on: s
     director.start(f"Gå igenom ansökan {first.name}").press("Gå vidare till beredning")
     also = {"others": [application.name for application in others]} if others else {}
     director.press("Be gruppen bereda ansökan", also, meets_on=meets_on)
+    director.follow("Kallelse och punkter").press("Vi kallar på annat sätt")
 
 
 def give_opinions(member: Person, *objections: str) -> None:
