@@ -14,7 +14,6 @@ from app.association.accounts.services.send_check import SendCheck, check_before
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
 from app.documents import kinds
-from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.sealing.services.mailing import can_convert
@@ -62,6 +61,7 @@ from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda.queries import get_meeting
 
 if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
     from app.funding.rulings.models import ApplicationDecision
 
 

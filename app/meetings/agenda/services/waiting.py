@@ -409,10 +409,8 @@ def _find_written_item(session: Session, meeting: Meeting, matter: WaitingMatter
     is_report = matter.kind is ItemKind.GROUP_REPORT
     filled_ids = {other.agenda_item_id for other in queries.list_matters_on_agenda(session, meeting.id)}
     for item in item_queries.list_item_entities(session, meeting.id):
-        is_taken = (
-            item.ruling or item.case_id not in {None, matter.case_id} or (item.id in filled_ids and not is_report)
-        )
-        if item.standing is not StandingPart.NONE or is_taken:
+        is_in_use = item.id in filled_ids or item.standing is not StandingPart.NONE
+        if item.ruling or item.case_id not in {None, matter.case_id} or (is_in_use and not is_report):
             continue
         if matter.reason is WaitingReason.NOTIFICATION:
             word = "rättelse" if matter.correction_id else "delegation"

@@ -9,6 +9,7 @@ import pytest
 from docx import Document
 from sqlalchemy import select
 
+from app.association.accounts.services.entry_links import find_link
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.services import audit
 from app.funding.agreements import queries as agreement_queries
@@ -200,7 +201,8 @@ def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
     assert to_tove[0].heading == "Överenskommelse att underteckna: Vägen vidare"
     assert "tillbaka den till kansli@alvbygden.example" in to_tove[0].body
     assert any("/inbjudan/" in email.body for email in to_tove)
-    assert f"/insatser/{initiative.id}" in to_tove[-1].body
+    token = to_tove[-1].body.partition("/svara/konto/")[2].split()[0]  # she has not chosen a password yet
+    assert find_link(story.session, token).target == f"/insatser/{initiative.id}"
     assert "Inga insatser ännu" in story.owner.get("/insatser").words
     assert "Vägen vidare" not in story.owner.get("/ansokningar/ny").words
     for address in (
