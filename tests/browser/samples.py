@@ -161,7 +161,7 @@ def _sample_paragraph_numbers(session: Session) -> Iterator[Values]:
 
 
 def _sample_postings(session: Session) -> Iterator[Values]:
-    for posting in session.scalars(select(Posting).order_by(Posting.id)):
+    for posting in session.scalars(select(Posting).where(Posting.proof_id.is_not(None)).order_by(Posting.id)):
         yield {"day": posting.meeting_on, "posting_id": posting.id}
 
 

@@ -18,7 +18,7 @@ Values = dict[str, Any]
 
 
 def _sample_closed_postings(session: Session) -> Iterator[Values]:
-    """The last notices that came down: a digital one and a physical one."""
+    """Yield notices with the closing proof that only earlier releases made."""
     rows = select(Posting).where(Posting.closing_proof_id.is_not(None))
     for posting in session.scalars(rows.order_by(Posting.id.desc()).limit(2)):
         yield {"day": posting.meeting_on, "posting_id": posting.id}

@@ -63,3 +63,12 @@ def test_the_audit_finds_them_and_the_office_posts_again(site):
         run_check_if_due()
     site.assert_settled()
     assert run(site.app, "audit", "verify").exit_code == 0
+
+
+@pytest.mark.parametrize(("path", "heading"), [("bevis", "Bevis om anslag, "), ("anslagstid", "Bevis om anslagstid, ")])
+def test_stored_proofs_of_one_board_still_open(site, path, heading):
+    address = f"{MEETING}/anslag/2/{path}"
+
+    assert address in list_links(site.office.get(PAGE), address)
+    assert heading in site.office.get(address).text
+    assert site.office.get(f"{address}.docx").data.startswith(b"PK")

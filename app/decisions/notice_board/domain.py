@@ -18,7 +18,7 @@ SENTENCES = {
     "posting.before_attestation": (
         "Anslaget kan inte ha satts upp före den {day}, då protokollet blev justerat. Kontrollera datumet."
     ),
-    "posting.nothing_posted": "Justeringen är inte anslagen ännu.",
+    "posting.nothing_posted": "Justeringen är inte anslagen på alla anslagstavlor ännu.",
     "posting.in_future": "Datumet ligger i framtiden. Ange det datum då det gjordes.",
     "posting.already_up": "Anslaget sitter redan uppe på {board}.",
     "posting.no_such_board": "Förbundet anslår inte på den anslagstavlan.",
@@ -31,7 +31,7 @@ SENTENCES = {
     "posting.not_broken": "Anslaget har visats hela tiden och behöver inte sättas upp på nytt.",
     "posting.down_too_early": (
         "Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter. "
-        "Är det redan nedtaget väljer du Anslaget har inte suttit uppe hela tiden, under Datum och bevis."
+        "Är det redan nedtaget väljer du Anslaget har inte suttit uppe hela tiden, under Datum och rättelse."
     ),
     "posting.no_last_day": (
         "Sista dag för överklagande är inte bestämd, så anslaget ska sitta kvar. Registrera först de anslag som saknas."
@@ -41,6 +41,7 @@ SENTENCES = {
     "posting.fixed_day": "Dagen kan bara rättas för ett gällande anslag som någon har registrerat för hand.",
     "posting.same_day": "Det är den dag som redan är registrerad. Ange den dag då anslaget sattes upp.",
     "posting.already_down": "Anslaget är redan nedtaget.",
+    "posting.nothing_to_confirm": "Anslagen är redan bekräftade, eller så har överklagandetiden inte gått ut.",
     "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget automatiskt.",
     "posting.no_registrar": ("Registratorns e-postadress saknas för {board}. Ange den under Förbundet."),
 }
@@ -67,7 +68,7 @@ class NoticeFacts:
     reachable: bool = True
     broken: bool = False
     taken_down: bool = False
-    down_on: date | None = None  # as its closing proof states
+    down_on: date | None = None
     at_member: bool = False
     posting_id: int = 0
 
@@ -234,9 +235,11 @@ def must_notify_registrar(notified: date | None, last_day: date | None, today: d
     return notified < last_day and today <= last_day
 
 
-def compute_manual_take_down_day(take_down_on: date) -> date:
-    """Return when somebody takes a notice down by hand: the first working day from that day on."""
-    return days.working_day_on_or_after(take_down_on)
+def describe_instruction(last_day: date | None, today: date) -> str:
+    """Return what applies to a notice that is up: "ska vara uppe tills vidare", until a day, or "kan tas ned"."""
+    if last_day is None:
+        return "ska vara uppe tills vidare"
+    return "kan tas ned" if last_day < today else f"ska vara uppe till och med den {format_day(last_day)}"
 
 
 def compute_posting_deadline(attested_on: date) -> date:

@@ -53,10 +53,13 @@ class Posting(Base):
     # False on the digital board of an installation without a public address (rule K20).
     reachable: Mapped[bool] = mapped_column(default=True)
     taken_down_at: Mapped[datetime | None]
+    # The first day on which it is not known to have been up. ``taken_down_at`` is when that was registered.
+    down_on: Mapped[date | None]
     broken_at: Mapped[datetime | None]  # the notice was not shown for the whole time (K20)
     corrected_on: Mapped[date | None]  # when it replaced a row whose ``posted_on`` was mistyped
+    # The first proof that names this notice. The boards share it, but earlier releases made one for each.
     proof_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    # Made when the notice is taken down: how long it was up, and whether it was shown all the time.
+    # Only earlier releases made this proof of how long the notice was up.
     closing_proof_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
 
     notice_board: Mapped[NoticeBoard] = relationship()
@@ -106,7 +109,7 @@ class BoardWatch(Base):
     longest_pause: Mapped[int] = mapped_column(default=0)
 
 
-_SET_ONCE = ("taken_down_at", "broken_at", "proof_id", "closing_proof_id")
+_SET_ONCE = ("taken_down_at", "down_on", "broken_at", "proof_id", "closing_proof_id")
 
 append_only(RequiredNotice)
 append_only(Posting, mutable=_SET_ONCE)

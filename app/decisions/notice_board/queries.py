@@ -76,6 +76,9 @@ class WaitingBoard:
     number: int | None
     body_id: int
     at_member: bool
+    version_id: int
+    board_id: int
+    is_requested: bool  # the notice has been e-mailed to the board's registrar
 
 
 class NoticeRow(NamedTuple):
@@ -286,12 +289,7 @@ def _select_postings(meeting_id: int) -> Select[Posting]:
         .join(Posting.minutes_version)
         .where(MinutesVersion.meeting_id == meeting_id)
         .order_by(Posting.notice_board_id, Posting.id)
-        .options(
-            joinedload(Posting.notice_board),
-            joinedload(Posting.proof),
-            joinedload(Posting.closing_proof),
-            contains_eager(Posting.minutes_version),
-        )
+        .options(joinedload(Posting.notice_board), joinedload(Posting.proof), contains_eager(Posting.minutes_version))
     )
 
 
@@ -323,6 +321,11 @@ def list_postings_about(session: Session, meeting_id: int, paragraph_id: int | N
     """Return the notices about the whole minutes, or about one § attested at once (rule IMM)."""
     postings = list_meeting_postings(session, meeting_id)
     return [posting for posting in postings if posting.minutes_version.paragraph_id == paragraph_id]
+
+
+def find_newest_proved(postings: Iterable[Posting]) -> Posting | None:
+    """Return a notice that has the newest proof of posting among these."""
+    return max((posting for posting in postings if posting.proof_id), key=attrgetter("proof_id"), default=None)
 
 
 def _select_required_members() -> Select[*tuple[int]]:
@@ -380,13 +383,11 @@ def is_announced(session: Session, version_id: int) -> bool:
 def _build_appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
     """Build the columns of a notice and its version that the appeal period needs."""
     unconfirmed = and_(posting.taken_down_at.is_(None), _is_auto_marked_broken(posting))
-    proof = aliased(FileVersion)
-    down_on = select(proof.data["anslaget_togs_ned"].as_string()).where(proof.id == posting.closing_proof_id)
     board = aliased(NoticeBoard)
     member_boards = select(board.id).where(board.member_organisation_id.is_not(None))
     return [
         posting.id.label("notice_id"),
-        down_on.scalar_subquery().label("notice_down_on"),
+        posting.down_on.label("notice_down_on"),
         posting.notice_board_id.in_(member_boards).label("notice_at_member"),
         _select_required_members().exists().label("by_members"),
         _select_awaited_members().exists().label("awaits_member"),
@@ -409,7 +410,7 @@ def _compute_period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> A
             reachable=row.notice_reachable,
             broken=row.notice_broken and not (public and row.notice_unconfirmed),
             taken_down=row.notice_taken_down,
-            down_on=date.fromisoformat(row.notice_down_on) if row.notice_down_on else None,
+            down_on=row.notice_down_on,
             at_member=row.notice_at_member,
             posting_id=row.notice_id,
         )
@@ -462,9 +463,7 @@ def find_due_take_down_day(session: Session, posting: Posting) -> date | None:
 
 def find_display_end(session: Session, posting: Posting) -> datetime:
     """Return when a digital notice left the public board, or now if it is still there."""
-    if posting.closing_proof and posting.closing_proof.data and not posting.broken_at:
-        return domain.start_of_day(date.fromisoformat(posting.closing_proof.data["anslaget_togs_ned"]))
-    day = find_due_take_down_day(session, posting)
+    day = posting.down_on or find_due_take_down_day(session, posting)
     return domain.start_of_day(day) if day else clock.now()
 
 
@@ -622,6 +621,7 @@ def _select_waiting_boards(*, today: date) -> Statement:
     )
     # Minutes that are being posted again wait too, even if their meeting is final.
     discarded = select(Posting.minutes_version_id).where(_IS_DISCARDED, ~replacement.exists())
+    requests = select(NotifiedDay.id).filter_by(minutes_version_id=MinutesVersion.id, notice_board_id=NoticeBoard.id)
     versions = (
         select(MinutesVersion.id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -636,6 +636,9 @@ def _select_waiting_boards(*, today: date) -> Statement:
             Paragraph.number,
             Meeting.body_id,
             NoticeBoard.member_organisation_id.is_not(None).label("at_member"),
+            MinutesVersion.id.label("version_id"),
+            NoticeBoard.id.label("board_id"),
+            requests.exists().label("is_requested"),
         )
         .select_from(MinutesVersion)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from flask import Flask
 
 from app.association.organisation.services.notice_boards import board_used
+from app.association.reminders.services import awaited
 from app.decisions.after_meeting import services as after_meeting
-from app.decisions.notice_board import domain, queries, routes, services
+from app.decisions.notice_board import domain, notifications, queries, routes, services
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import last_day, proving
 from app.documents.files.services import register_renderer
@@ -29,6 +30,7 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(services.take_down_due_notices)
     worker.periodic_tasks.subscribe(last_day.notify_all_registrars)
     worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
+    awaited.subscribe(notifications.list_awaited)
     public.init_app(app)
     register_renderer("anslagsbevis", proving.render_proof)
     workspace_panels.subscribe(routes.build_notice_panel)

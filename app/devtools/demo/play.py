@@ -290,13 +290,9 @@ class Player:
         """Take down every notice whose appeal period is over, for any meeting."""
         notice_board.take_down_due_notices(self.session)
         for posting in notice_board_queries.list_active_postings(self.session):
-            if notice_board_queries.find_due_take_down_day(self.session, posting):
-                notice_board.register_taken_down(
-                    **self.cast.office,
-                    meeting_id=posting.minutes_version.meeting_id,
-                    posting_id=posting.id,
-                    taken_down_on=clock.today(),
-                )
+            if notice_board.needs_confirmation(self.session, posting):
+                meeting_id = posting.minutes_version.meeting_id
+                notice_board.confirm_stayed_up(**self.cast.office, meeting_id=meeting_id, posting_id=posting.id)
 
 
 def _decision_without_proposal(row: Paragraph) -> list[str]:

@@ -205,6 +205,7 @@ PER_CAPSULAM = DocumentKind(
 )
 
 
+# No new ones are made. Stored proofs and offices' own templates are of this kind.
 ANSLAGSTID = DocumentKind(
     path="publication/anslagstid.docx",
     title="Bevis om anslagstid",

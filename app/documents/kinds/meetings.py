@@ -252,14 +252,13 @@ ANSLAGSBEVIS = DocumentKind(
     path="publication/anslagsbevis.docx",
     title="Bevis om anslag",
     about=Metadata(
-        keywords=("bevis om anslag",),
-        title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}",
-        subject="{organ}, {tavla[namn]}",
+        keywords=("bevis om anslag",), title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}", subject="{organ}"
     ),
     fields={
         **COMMON_FIELDS,
         "inledning": expected("”Protokollet är justerat. Justeringen har tillkännagetts …”"),
-        "tavla": NOTICE_BOARD,
+        "tavlor": Rows("En rad per anslagstavla.", {**NOTICE_BOARD.entries, "uppsatt": expected("Dag för anslaget.")}),
+        "tavla": Group("Alla anslagstavlor på en rad, med dagen för varje anslag.", NOTICE_BOARD.entries),
         **POSTING_FIELDS,
         "justerat": expected("Dag då protokollet justerades."),
         "justerare": optional("De som justerade."),
@@ -279,6 +278,7 @@ ANSLAGSBEVIS = DocumentKind(
         "overklagande",
     ),
     styles=("Heading 1", "Body Text", "Etikett", "Underskrift"),
+    restating=("tavla", "tavlor"),
 )
 
 KINDS = (KALLELSE, PROTOKOLL, PROTOKOLLSUTDRAG, ANSLAGSBEVIS)

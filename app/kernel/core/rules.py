@@ -281,7 +281,7 @@ NOTICES: tuple[Rule, ...] = (
         "F7",
         "Justeringen anslås hos varje kommun och region som är medlem, och på de anslagstavlor "
         "som förbundsordningen anger. Ingen sista dag för överklagande anges förrän alla "
-        "medlemmarna har anslagit. Varje tavla har sitt eget bevis om anslag.",
+        "medlemmarna har anslagit. Beviset om anslag har en rad för varje tavla.",
         "lag (2003:1210) 9 och 19 §§",
         (E, W),
         "decisions.notice_board.services",

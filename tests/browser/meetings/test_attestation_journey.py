@@ -207,4 +207,5 @@ def the_year_is_archived(app, helena, folder):
     assert json.loads(verified.output)
     helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
-    helena.expect_text("Nedtaget")
+    helena.page.locator("summary", has_text="Anslagstavlor").click()
+    helena.expect_text(re.compile("Var uppe till och med"))

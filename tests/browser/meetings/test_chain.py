@@ -250,10 +250,9 @@ def sign(signer, next_page):
 def record_member_postings(helena):
     """The digital board has the notice already; the office records those of the three members."""
     helena.goto(f"/sammantraden/{DAY}", MEETING)
-    helena.expect_text(re.compile("^Anslaget är inte uppsatt på"))
+    helena.expect_text(re.compile("^Anslaget är inte registrerat på"))
     helena.link("Anslå och expediera", "Efter mötet")
     helena.press("Registrera bara anslaget", "Efter mötet")
-    helena.page.get_by_text("Datum och bevis").first.click()
     helena.link("Läs beviset om anslag", "Bevis om anslag")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Visa anslaget", "Efter mötet")

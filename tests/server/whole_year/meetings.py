@@ -154,8 +154,7 @@ class Meeting:
 
     def take_down_notices(self) -> None:
         self.open_page("Efter mötet")
-        for _ in REGISTRARS:
-            self.director.press("Registrera att anslaget är nedtaget")
+        self.director.press("Bekräfta att anslagen har varit uppe")
 
     def download_minutes(self) -> bytes:
         return self.open_page("Efter mötet").download("Hämta protokollet som Word")

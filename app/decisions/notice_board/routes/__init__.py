@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from functools import partial
+from itertools import groupby
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request, url_for
@@ -201,10 +203,18 @@ def was_shown(day: date, posting_id: int) -> ViewResponse:
     return _run_action(day, form, f"visades-{posting_id}", service, message)
 
 
+@pages.post(f"{_ONE}/uppe-hela-tiden")
+@requires(POST_NOTICES)
+def stayed_up(day: date, posting_id: int) -> ViewResponse:
+    """Confirm that the notices of the same minutes as this one were up throughout the appeal period."""
+    service = partial(services.confirm_stayed_up, posting_id=posting_id)
+    return _run_action(day, Form(), f"uppe-{posting_id}", service, "Det är bekräftat att anslagen har varit uppe.")
+
+
 @pages.post(f"{_ONE}/nedtaget")
 @requires(POST_NOTICES)
 def taken_down(day: date, posting_id: int) -> ViewResponse:
-    """Register that the notice was taken down from a physical board."""
+    """Register that the notice was taken down from one board, from a page of an earlier release."""
     form = TakenDownForm(prefix=f"ned-{posting_id}-")
     down_on = _get_day_or_today(form.taken_down_on)
     service = partial(services.register_taken_down, posting_id=posting_id, taken_down_on=down_on)
@@ -235,14 +245,14 @@ def _run_action(day: date, form: Form, form_name: str, service: Callable[..., ob
 @pages.get(f"{_ONE}/bevis")
 @requires(READ_POSTINGS)
 def proof(day: date, posting_id: int) -> ViewResponse:
-    """Show the proof of posting for one board."""
+    """Show the proof of posting that names this notice."""
     return _render_proof(day, posting_id, "proof")
 
 
 @pages.get(f"{_ONE}/anslagstid")
 @requires(READ_POSTINGS)
 def closing(day: date, posting_id: int) -> ViewResponse:
-    """Show the proof of how long the notice was up on one board."""
+    """Show an earlier release's proof of how long the notice was up on one board."""
     return _render_proof(day, posting_id, "closing_proof")
 
 
@@ -263,7 +273,8 @@ def closing_file(day: date, posting_id: int) -> ViewResponse:
 def _render_proof(day: date, posting_id: int, attribute: str) -> ViewResponse:
     meeting, posting, file = _get_proof_or_404(day, posting_id, attribute)
     context = {"meeting": meeting, "posting": posting, "d": file.data, "closing": attribute != "proof"}
-    appeal_until = proving.find_appeal_deadline(db.session(), posting)
+    period = queries.get_appeal_period(db.session(), posting.minutes_version_id)
+    appeal_until = period.day_on_notice(posting.last_day, reachable=True)
     return render_template("decisions/notice_board/proof.html", appeal_until=appeal_until, **context)
 
 
@@ -341,12 +352,15 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
         "period": period,
         "early": describe_early_notices(session, period),
         "may_post": is_office_user,
+        "proved": queries.find_newest_proved(postings),
+        "unconfirmed": [posting for posting in postings if services.needs_confirmation(session, posting)],
         "without_board": queries.list_members_without_board(session, minutes.version_id),
         "notice_text": notifications.format_notice(session, minutes),
         "requests": {
             address: (message.created_at, outbox.get_status(message)) for address, message in requests.items()
         },
         "minutes": minutes,
+        "has_errors": bool(forms),
         "due": due,
         "late": clock.today() > due,
         "rows": [_build_posting_row(posting, postings, period, forms, office=is_office_user) for posting in postings],
@@ -366,24 +380,21 @@ def _build_posting_row(
     office: bool,
 ) -> dict[str, Any]:
     is_down, is_broken = posting.taken_down_at is not None, posting.broken_at is not None
-    is_physical = not posting.notice_board.digital
-    take_down_on = None if is_down else period.take_down_day(posting.last_day)
-    is_over = take_down_on is not None and clock.today() >= take_down_on
-    if take_down_on and is_physical:
-        take_down_on = domain.compute_manual_take_down_day(take_down_on)
+    last_day = period.last_day_up(posting.last_day)
+    is_prolonged = last_day is None or (last_day != posting.last_day and clock.today() <= last_day)
     display = proving.load_display_record(db.session(), posting)
     gaps = services.map_unanswered_gaps(db.session(), [posting]).get(posting.id, ())
     can_repost = office and is_broken and not is_down and not gaps
-    is_manual = office and is_physical and not is_down and not is_broken
+    is_manual = office and not posting.notice_board.digital and not is_down and not is_broken
     same_day = services.list_with_same_day(postings, posting) if office else []
     day_form = _get_or_create_form(forms, PostingDayForm, f"ratta-{posting.id}", posting.posted_on)
     return {
         "posting": posting,
         "day_form": day_form if posting in same_day else None,
         "shares_day": len(same_day) > 1,
-        "appeal_until": period.day_on_notice(posting.last_day, reachable=posting.reachable),
-        "take_down_on": take_down_on,
-        "is_prolonged": is_manual and not is_over and period.last_day_up(posting.last_day) != posting.last_day,
+        "must_notify": is_manual
+        and is_prolonged
+        and not (posting.notice_board.registrar_email and settings().smtp_host),
         "kind": "late" if (is_broken or gaps) and not is_down else _get_state_mark(posting),
         "word": "Visades anslaget hela tiden?" if gaps else _describe_state(posting, period),
         "unseen": domain.describe_pauses(gaps),
@@ -392,7 +403,6 @@ def _build_posting_row(
         "seen": display.sentence if display else "",
         "pauses": _format_pause_rows(display) if display else [],
         "anew": _get_or_create_form(forms, PostingForm, f"anslag-{posting.id}") if can_repost else None,
-        "down": _get_or_create_form(forms, TakenDownForm, f"ned-{posting.id}") if is_manual and is_over else None,
         "may_break": is_manual,
     }
 
@@ -415,12 +425,15 @@ def _describe_state(posting: Posting, period: domain.AppealPeriod) -> str:
     if posting.broken_at is not None:
         return "Ersatt av ett nytt anslag" if posting.taken_down_at else "Måste sättas upp på nytt"
     if posting.taken_down_at is not None:
-        proof = posting.closing_proof.data if posting.closing_proof else None
-        day = date.fromisoformat(proof["anslaget_togs_ned"]) if proof else posting.taken_down_at
-        return f"Nedtaget {ui.short_date(day)}"
+        return (
+            f"Var uppe till och med {ui.short_date(posting.down_on - timedelta(days=1))}"
+            if posting.down_on
+            else "Nedtaget"
+        )
     if not posting.reachable:
         return "Allmänheten når inte anslaget"
-    return public.describe_last_day(period.last_day_up(posting.last_day))
+    last_day = period.last_day_up(posting.last_day)
+    return "Kan tas ned" if last_day and last_day < clock.today() else public.describe_last_day(last_day)
 
 
 def _build_missing_row(
@@ -432,8 +445,7 @@ def _build_missing_row(
 
 def _get_or_create_form(forms: Mapping[str, Form], form_class: type[Form], name: str, day: date | None = None) -> Form:
     """Return the form that was sent, or an empty one with a day, by default today."""
-    defaults = dict.fromkeys(("posted_on", "taken_down_on"), day or clock.today())
-    return forms.get(name) or form_class(formdata=None, prefix=f"{name}-", data=defaults)
+    return forms.get(name) or form_class(formdata=None, prefix=f"{name}-", data={"posted_on": day or clock.today()})
 
 
 _UNREACHABLE_GRACE = timedelta(minutes=15)
@@ -463,7 +475,7 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
             for posting in postings
             if posting.id in gaps_by_posting or (posting.broken_at is not None and posting.taken_down_at is None)
         )
-        + tuple(_build_lack(session, row, href) for row in waiting)
+        + tuple(_build_lack(session, list(rows), href) for _, rows in groupby(waiting, attrgetter("version_id")))
         + ((PanelLack("Ett anslag togs ned för tidigt", href, "late"),) if is_cut_short else ())
         + ((no_board,) if lacks_board else ()),
         next_text=_describe_next_step(waiting),
@@ -488,10 +500,13 @@ def _list_waiting_boards(session: Session, meeting: Meeting, postings: Sequence[
     return [row for row in rows if days.date_slug(row.held_on) == meeting.day.slug]
 
 
-def _build_lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
-    is_late = clock.today() > domain.compute_posting_deadline(row.attested_on)
-    subject = "Anslaget" if row.number is None else f"Anslaget om {_format_paragraph_label(session, row)}"
-    text = f"{subject} är inte uppsatt på {row.board_name}"
+def _build_lack(session: Session, rows: Sequence[queries.WaitingBoard], href: str) -> PanelLack:
+    """Build one line for the boards that lack the same notice."""
+    first = rows[0]
+    is_past_deadline = clock.today() > domain.compute_posting_deadline(first.attested_on)
+    is_late = is_past_deadline and not all(row.is_requested for row in rows)
+    subject = "Anslaget" if first.number is None else f"Anslaget om {_format_paragraph_label(session, first)}"
+    text = f"{subject} är inte registrerat på {join_words(row.board_name for row in rows)}"
     return PanelLack(text, href, "late" if is_late else "missing")
 
 
@@ -502,14 +517,14 @@ def _format_paragraph_label(session: Session, row: queries.WaitingBoard) -> str:
 
 
 def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the office's tasks to post, vouch for, repost or take down notices (K19, K20)."""
+    """List the office's tasks to post, vouch for, repost or confirm notices (K19, K20)."""
     if not actor.may(POST_NOTICES):
         return []
     postings = queries.list_active_postings(session)
     gaps_by_posting = services.map_unanswered_gaps(session, postings)
     tasks = [
         *_iter_unreachable_tasks(),
-        *(_build_put_up_task(session, row) for row in queries.list_waiting_boards(session, today)),
+        *(_build_put_up_task(session, row, today) for row in queries.list_waiting_boards(session, today)),
         *filter(
             None, (_build_posting_task(session, posting, gaps_by_posting.get(posting.id, ())) for posting in postings)
         ),
@@ -535,11 +550,9 @@ def _build_posting_task(session: Session, posting: Posting, gaps: Sequence[domai
         return build_task(
             text, href, day, Topic.NOTICE, clock.local_date(posting.broken_at), "överklagandetiden är bruten"
         )
-    if not posting.notice_board.digital and (take_down_on := queries.find_due_take_down_day(session, posting)):
-        text = f"Ta ned anslaget på {where}"
-        if posting.notice_board.member_organisation_id is not None:
-            text = f"Registrera nedtagna anslag för protokollet från den {ui.long_date(day)}"
-        return build_task(text, href, day, Topic.NOTICE, domain.compute_manual_take_down_day(take_down_on))
+    if services.needs_confirmation(session, posting):  # no due date: a notice that stays up does no harm
+        text = f"Bekräfta att anslagen har varit uppe för protokollet från den {ui.long_date(day)}"
+        return build_task(text, href, day, Topic.NOTICE)
     return None
 
 
@@ -552,17 +565,14 @@ def _iter_unreachable_tasks() -> Iterator[Task]:
         yield Task(text, url_for("notices.index"), clock.local_date(since), rule)
 
 
-def _build_put_up_task(session: Session, row: queries.WaitingBoard) -> Task:
+def _build_put_up_task(session: Session, row: queries.WaitingBoard, today: date) -> Task:
     due = domain.compute_posting_deadline(row.attested_on)
     subject = "protokollet"
     if row.number is not None:
         subject = f"den omedelbart justerade {_format_paragraph_label(session, row)}"
     action = "Registrera medlemmarnas anslag" if row.at_member else f"Sätt upp anslaget på {row.board_name}"
-    return build_task(
-        f"{action} för {subject} från den {ui.long_date(row.held_on)}",
-        url_for("after.index", day=row.held_on),
-        row.held_on,
-        Topic.NOTICE,
-        due,
-        "andra dagen efter justeringen",
-    )
+    text = f"{action} för {subject} från den {ui.long_date(row.held_on)}"
+    href = url_for("after.index", day=row.held_on)
+    if row.is_requested and due < today:  # the office has done its part, and the registrar is reminded
+        return build_task(text, href, row.held_on, Topic.NOTICE)
+    return build_task(text, href, row.held_on, Topic.NOTICE, due, "andra dagen efter justeringen")

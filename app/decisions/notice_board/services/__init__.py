@@ -19,18 +19,16 @@ from app.association.organisation.queries import settings as settings_queries
 from app.decisions.notice_board import domain, notifications, queries
 from app.decisions.notice_board.models import Posting, RequiredNotice
 from app.decisions.notice_board.services.last_day import notify_registrars
-from app.decisions.notice_board.services.proving import create_closing_proof, create_posting_proof, get_posted_minutes
-from app.documents import kinds
-from app.documents.files import services as files
+from app.decisions.notice_board.services.proving import create_proof_if_complete, get_posted_minutes
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.settings import has_public_address
-from app.kernel.database import audit_log, db, memo, write_lock
+from app.kernel.database import audit_log, memo, write_lock
 from app.kernel.database.audit_chain import Finding, Verification
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.services import transition_meeting
@@ -67,10 +65,10 @@ def announce_minutes(session: Session, actor: Actor | None, minutes: AttestedMin
     _store_required_notices(session, minutes)
     for board in queries.list_missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
         if board.digital:
-            posting = _add_posting(session, None, minutes, board, clock.today())
-            create_posting_proof(session, None, posting, minutes)
+            _add_posting(session, None, minutes, board, clock.today())
         elif board.registrar_email:
             _request_posting(session, None, minutes, board)
+    create_proof_if_complete(session, None, minutes)
     _advance_if_fully_posted(session, actor, minutes)
 
 
@@ -165,10 +163,9 @@ def register_postings(
     posted_on: date,
     paragraph_id: int | None = None,
 ) -> list[Posting]:
-    """Register a posting day on several boards with proofs, and advance the meeting.
+    """Register a posting day on several boards, and advance the meeting.
 
-    All or none; raises as ``register_posting``. The proofs are made last, since the last day to
-    appeal depends on every board.
+    All or none; raises as ``register_posting``.
     """
     agenda_queries.lock_meeting(session, meeting_id)
     minutes = get_attested_minutes(session, meeting_id, paragraph_id)
@@ -185,8 +182,7 @@ def register_postings(
         if earlier and posted_on <= earlier[-1].last_day:
             raise DomainError("posting.before_earlier", field="posted_on")
         postings.append(_add_posting(session, actor, minutes, board, posted_on, is_repost=bool(earlier)))
-    for posting in postings:
-        create_posting_proof(session, actor, posting, minutes)
+    create_proof_if_complete(session, actor, minutes)
     notify_registrars(session, minutes.version_id)
     _advance_if_fully_posted(session, actor, minutes)
     return postings
@@ -207,9 +203,8 @@ def repost_notice(
     minutes = get_posted_minutes(session, broken)
     _check_posting_day(minutes, broken.notice_board, posted_on)
     broken.taken_down_at = clock.now()
-    create_closing_proof(session, actor, broken, minutes, down_on=clock.today())
     posting = _add_posting(session, actor, minutes, broken.notice_board, posted_on, is_repost=True)
-    create_posting_proof(session, actor, posting, minutes)
+    create_proof_if_complete(session, actor, minutes)
     notify_registrars(session, minutes.version_id)
     _advance_if_fully_posted(session, actor, minutes)
     return posting
@@ -269,7 +264,7 @@ def _replace_by_copy(session: Session, posting: Posting, **changes: Any) -> Post
     posting.taken_down_at = posting.taken_down_at or clock.now()
     session.flush()
     columns = (column.key for column in inspect(Posting).columns)
-    reset_columns = {"id", "broken_at", "taken_down_at", "closing_proof_id"}
+    reset_columns = {"id", "broken_at", "taken_down_at", "down_on", "closing_proof_id"}
     copy = Posting(**{name: getattr(posting, name) for name in columns if name not in reset_columns} | changes)
     session.add(copy)
     session.flush()
@@ -291,8 +286,7 @@ def correct_posting_day(
     """Correct a mistyped day on one board, or on all that have it. The last day to appeal follows (rule K20).
 
     A notice that is down keeps the day when it came down. If that is within its new period, it must be put up anew,
-    since the period expires only if the notice is up throughout (KL 13:5). The proofs are made last, since the last day
-    to appeal depends on every board.
+    since the period expires only if the notice is up throughout (KL 13:5).
     """
     posting = _lock_posting(session, meeting_id, posting_id)
     minutes, mistyped_day = get_posted_minutes(session, posting), posting.posted_on
@@ -302,23 +296,19 @@ def correct_posting_day(
     if posted_on == mistyped_day:
         raise DomainError("posting.same_day", field="posted_on")
     _check_posting_day(minutes, posting.notice_board, posted_on)
-    copies = {old: _redate(session, actor, old, posted_on) for old in (mistyped if all_boards else [posting])}
-    for old, copy in copies.items():
-        create_posting_proof(session, actor, copy, minutes, mistyped_day=mistyped_day)
-        if copy.taken_down_at and old.closing_proof and (proof := old.closing_proof.data):
-            down_on = date.fromisoformat(proof["anslaget_togs_ned"])
-            create_closing_proof(session, actor, copy, minutes, down_on=down_on, down_by=proof["nedtaget_av"])
+    for old in mistyped if all_boards else [posting]:
+        _redate(session, actor, old, posted_on)
+    create_proof_if_complete(session, actor, minutes, mistyped_day=mistyped_day)
     notify_registrars(session, minutes.version_id)
 
 
-def _redate(session: Session, actor: Actor | None, old: Posting, posted_on: date) -> Posting:
+def _redate(session: Session, actor: Actor | None, old: Posting, posted_on: date) -> None:
     period, taken_down_at = domain.compute_period(posted_on), old.taken_down_at
     copy = _replace_by_copy(session, old, **asdict(period), corrected_on=clock.today(), proof_id=None)
     if taken_down_at:
-        proof = (old.closing_proof and old.closing_proof.data) or {}
-        down_on = date.fromisoformat(proof["anslaget_togs_ned"]) if proof else clock.local_date(taken_down_at)
+        down_on = old.down_on or clock.local_date(taken_down_at)
         if down_on > period.last_day:
-            copy.taken_down_at = taken_down_at
+            copy.taken_down_at, copy.down_on = taken_down_at, down_on
         else:
             copy.broken_at = clock.now()
     sentence = (
@@ -326,7 +316,6 @@ def _redate(session: Session, actor: Actor | None, old: Posting, posted_on: date
         f"så att det ska vara uppe minst till och med {period.last_day}"
     )
     _record_on_meeting(session, actor, old.minutes_version.meeting_id, "posted", sentence, posting=copy.id)
-    return copy
 
 
 def describe_announcement(session: Session, version_id: int) -> str:
@@ -494,7 +483,7 @@ def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Paus
 
 
 def take_down_due_notices(session: Session) -> None:
-    """Take down expired digital notices (K20), make proofs, and finish their meetings.
+    """Take down expired digital notices (K20), and finish their meetings.
 
     One that may not have been displayed waits until somebody has answered; nothing is done right
     after a clock jump.
@@ -512,27 +501,52 @@ def take_down_due_notices(session: Session) -> None:
     for posting in due:
         if posting.id in gaps:
             continue
-        minutes = get_posted_minutes(session, posting)
-        if db.is_read_only(session):  # the worker's try without the lock: compile the proof's template now
-            files.render_example(session, kinds.ANSLAGSTID, minutes.letterhead)
         posting.taken_down_at = clock.now()
         meeting_id = posting.minutes_version.meeting_id
         sentence = f"tog ned anslaget på {posting.notice_board.name}"
         _record_on_meeting(session, None, meeting_id, "taken_down", sentence, posting=posting.id)
         # The page itself shows it no more from midnight, whenever the worker comes to it.
         # A period that was shortened afterwards did not take it off the page before the correction.
-        corrected_days = [row.corrected_on for row in queries.list_version_postings(session, minutes.version_id)]
-        down_on = max(filter(None, [queries.find_due_take_down_day(session, posting), *corrected_days]))
-        create_closing_proof(session, None, posting, minutes, down_on=down_on)
+        siblings = queries.list_version_postings(session, posting.minutes_version_id)
+        corrected_days = [row.corrected_on for row in siblings]
+        posting.down_on = max(filter(None, [queries.find_due_take_down_day(session, posting), *corrected_days]))
         finish_when_all_are_down(session, None, meeting_id)
         if write_lock.is_batch_over(session):
             return  # the next round continues
 
 
+def needs_confirmation(session: Session, posting: Posting) -> bool:
+    """Say whether a notice's last day has passed on a board that Klubba cannot see, and nobody has confirmed it."""
+    if posting.notice_board.digital or posting.taken_down_at or posting.broken_at:
+        return False
+    return queries.find_due_take_down_day(session, posting) is not None
+
+
+def confirm_stayed_up(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
+    """Confirm that this notice and the others of the same minutes were up through their last day (KL 13:5).
+
+    Raises:
+        DomainError: ``posting.nothing_to_confirm``.
+    """
+    version_id = _lock_posting(session, meeting_id, posting_id).minutes_version_id
+    postings = [row for row in queries.list_version_postings(session, version_id) if needs_confirmation(session, row)]
+    if not postings:
+        raise DomainError("posting.nothing_to_confirm")
+    for posting in postings:
+        posting.down_on = queries.find_due_take_down_day(session, posting)
+        posting.taken_down_at = clock.now()
+    boards = join_words(posting.notice_board.name for posting in postings)
+    sentence = f"bekräftade att anslaget om {postings[0].paragraphs} var uppe hela överklagandetiden på {boards}"
+    _record_on_meeting(session, actor, meeting_id, "taken_down", sentence)
+    # The notices can become complete without a registration, as when a board is taken out of use.
+    create_proof_if_complete(session, actor, get_posted_minutes(session, postings[0]))
+    finish_when_all_are_down(session, actor, meeting_id)
+
+
 def register_taken_down(
     session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, taken_down_on: date
 ) -> None:
-    """Register a physical notice as down (K19), make its proof, maybe finish the meeting.
+    """Register the day when one notice came down (K19), from a page of an earlier release.
 
     Raises:
         DomainError: on ``taken_down_on``; ``posting.is_digital``, ``posting.already_down``.
@@ -550,10 +564,9 @@ def register_taken_down(
         raise DomainError("posting.down_too_early", field="taken_down_on", day=last_day.isoformat())
     if taken_down_on > clock.today():
         raise DomainError("posting.in_future", field="taken_down_on")
-    posting.taken_down_at = clock.now()
+    posting.taken_down_at, posting.down_on = clock.now(), taken_down_on
     sentence = f"registrerade att anslaget på {posting.notice_board.name} togs ned {taken_down_on.isoformat()}"
     _record_on_meeting(session, actor, meeting_id, "taken_down", sentence)
-    create_closing_proof(session, actor, posting, get_posted_minutes(session, posting), down_on=taken_down_on)
     finish_when_all_are_down(session, actor, meeting_id)
 
 
@@ -619,8 +632,22 @@ def _iter_posting_problems(posting: Posting, log_sentence: str | None, take_down
     elif posting.last_day.isoformat() not in log_sentence:
         yield "loggen anger en annan sista dag för överklagande."
     proof: dict[str, Any] = (posting.proof.data if posting.proof else None) or {}
-    if "anslaget_tas_ned" not in proof:
-        return
+    if "tavlor" in proof:
+        yield from _iter_proof_problems(posting, proof)
+    elif "anslaget_tas_ned" in proof:
+        yield from _iter_single_proof_problems(posting, proof, take_down_days)
+
+
+def _iter_proof_problems(posting: Posting, proof: dict[str, Any]) -> Iterator[str]:
+    posted_on, stated = posting.posted_on.isoformat(), proof["overklagande_sista_dag"]
+    if posted_on not in [board["uppsatt"] for board in proof["tavlor"]]:
+        yield f"beviset om anslag anger inte dagen {posted_on}."
+    elif posted_on == proof["anslaget_satts_upp"] and stated != posting.last_day.isoformat():
+        yield f"beviset om anslag anger {stated} i stället för {posting.last_day}."
+
+
+def _iter_single_proof_problems(posting: Posting, proof: dict[str, Any], take_down_days: set[date]) -> Iterator[str]:
+    """Compare a notice with a proof that an earlier release made for its board alone."""
     # A proof states the common day, which is that of one of the version's notices, or that it is pending.
     stated = proof["anslaget_tas_ned"]
     is_common = stated == domain.TAKE_DOWN_PENDING or date.fromisoformat(stated) in take_down_days

@@ -36,8 +36,8 @@ def notify_registrars(session: Session, version_id: int) -> None:
         version = minutes_queries.get_version(session, version_id)
         minutes = minutes_services.build_attested_minutes(session, version)
         notifications.queue_last_day(session, minutes, board=board, last_day=period.last_day)
-        until = f"till och med {period.last_day}" if period.last_day else "tills vidare"
-        sentence = f"meddelade {board.registrar_email} att anslaget om {minutes.paragraphs} ska vara uppe {until}"
+        instruction = domain.describe_instruction(period.last_day, clock.today())
+        sentence = f"meddelade {board.registrar_email} att anslaget om {minutes.paragraphs} {instruction}"
         audit_log.Recorder("publication")(session, None, version.meeting, "requested", sentence)
 
 

@@ -1,4 +1,4 @@
-"""Monitoring of the notice board, proofs of display, and outage warnings (K20).
+"""Monitoring of the notice board, the proof of posting, and outage warnings (K20).
 
 The worker does it: when the web server is down, no page can.
 
@@ -27,7 +27,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import records as register_records
 from app.decisions.notice_board import domain, queries
-from app.decisions.notice_board.documents import build_closing_context, build_proof_context
+from app.decisions.notice_board.documents import build_proof_context
 from app.decisions.notice_board.domain import BOARD_PATH
 from app.decisions.notice_board.models import BoardWatch, Posting
 from app.documents import kinds
@@ -37,10 +37,9 @@ from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url, settings
-from app.kernel.database import audit_log, db
+from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import queue_rendered, render_email
-from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
@@ -67,99 +66,44 @@ def load_display_record(session: Session, posting: Posting) -> domain.DisplayRec
     return domain.compute_display_record(spans, posted_at=posting.posted_at, until=until)
 
 
-def find_appeal_deadline(session: Session, posting: Posting) -> date | None:
-    """Return the last day to appeal as printed on a notice and its proofs, or None."""
-    period = queries.get_appeal_period(session, posting.minutes_version_id)
-    return period.day_on_notice(posting.last_day, reachable=posting.reachable)
-
-
-def create_posting_proof(
-    session: Session,
-    actor: Actor | None,
-    posting: Posting,
-    minutes: AttestedMinutes,
-    *,
-    mistyped_day: date | None = None,
+def create_proof_if_complete(
+    session: Session, actor: Actor | None, minutes: AttestedMinutes, *, mistyped_day: date | None = None
 ) -> None:
-    """Make the proof that the notice was put up on this board and register it (rules K19, F7)."""
-    period = queries.get_appeal_period(session, posting.minutes_version_id)
-    postings = queries.list_version_postings(session, posting.minutes_version_id)
+    """Make and register the proof of posting, once every board has the notice and the last day is known (K19, F7).
+
+    A notice that is put up anew, or whose day is corrected, has no proof yet, so a new one is made for all boards.
+    """
+    period = queries.get_appeal_period(session, minutes.version_id)
+    if period.last_day is None or period.restarts:
+        return
+    all_postings = queries.list_version_postings(session, minutes.version_id)
+    postings = [posting for posting in all_postings if not posting.broken_at]
+    unproved = [posting for posting in postings if posting.proof_id is None]
+    if not unproved or queries.list_missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
+        return
     context = build_proof_context(
-        posting,
+        sorted(postings, key=lambda posting: posting.notice_board_id),
         minutes,
         charter=settings_queries.get_charter(session),
         address=get_board_url(),
         signed_by=_resolve_certifier(session, actor),
-        replaces_broken=any(row.notice_board_id == posting.notice_board_id and row.id < posting.id for row in postings),
+        replaces_broken=len(postings) < len(all_postings),
         mistyped_day=mistyped_day,
-        appeal_until=period.day_on_notice(posting.last_day, reachable=posting.reachable),
-        take_down_on=period.take_down_day(posting.last_day),
+        appeal_until=period.last_day,
     )
     name = "Rättat bevis" if mistyped_day else "Bevis"
-    posting.proof_id = register_records.register_document(
+    proof = register_records.register_document(
         session,
         kinds.ANSLAGSBEVIS,
         context,
-        kinds.ANSLAGSBEVIS.properties(context, posting.posted_at),
         actor=actor,
-        filename=f"anslagsbevis-{_build_filename_stem(posting)}.docx",
+        filename=f"anslagsbevis-{minutes.meeting_on.isoformat()}.docx",
         case_id=minutes.case_id,
-        dated=posting.corrected_on or posting.posted_on,
-        content=f"{name} om anslag {minutes.paragraphs}, {posting.notice_board.name}",
+        content=f"{name} om anslag {minutes.paragraphs}",
         is_public=True,
-    ).id
-
-
-def create_closing_proof(
-    session: Session,
-    actor: Actor | None,
-    posting: Posting,
-    minutes: AttestedMinutes,
-    *,
-    down_on: date,
-    down_by: str = "",
-) -> None:
-    """Make the proof of how long the notice was up and that it was shown, and register it (K20).
-
-    ``down_on`` is the day when it came down. Of a broken notice, the proof says that it was broken.
-    """
-    context = build_closing_context(
-        posting,
-        minutes,
-        down_on=down_on,
-        down_by=down_by or (actor.name if actor else audit_log.SYSTEM_NAME),
-        address=get_board_url(),
-        signed_by=_resolve_certifier(session, actor),
-        appeal_until=find_appeal_deadline(session, posting),
-        display=load_display_record(session, posting),
-        tolerance=timedelta(hours=settings_queries.get_charter(session).board_shown_tolerance_hours),
-        vouched=_describe_vouches(session, posting) if posting.notice_board.digital else (),
     )
-    posting.closing_proof_id = register_records.register_document(
-        session,
-        kinds.ANSLAGSTID,
-        context,
-        actor=actor,
-        filename=f"anslagstid-{_build_filename_stem(posting)}.docx",
-        case_id=minutes.case_id,
-        dated=down_on,
-        content=f"Bevis om anslagstid {minutes.paragraphs}, {posting.notice_board.name}",
-        is_public=True,
-    ).id
-
-
-def _describe_vouches(session: Session, posting: Posting) -> list[str]:
-    """Describe in Swedish who has vouched for the notice's unmonitored periods."""
-    return [
-        f"{row.by} har den {format_day(clock.local_date(row.at))} intygat att "
-        f"anslaget visades {domain.describe_pauses([domain.Pause(row.begins, row.ends)])}."
-        for row in queries.list_vouched_periods(session, posting.posted_at)
-        if row.begins < queries.find_display_end(session, posting)
-    ]
-
-
-def _build_filename_stem(posting: Posting) -> str:
-    return f"{posting.meeting_on.isoformat()}-{posting.notice_board_id}"
+    for posting in unproved:
+        posting.proof = proof
 
 
 def _resolve_certifier(session: Session, actor: Actor | None) -> tuple[str, str]:
@@ -178,8 +122,8 @@ def render_proof(session: Session, day: date, _paragraph: int | None) -> files.R
         DomainError: ``posting.nothing_posted``.
     """
     meeting = agenda_queries.get_meeting_on(session, day)
-    postings = queries.list_postings_about(session, meeting.id)
-    file = postings[-1].proof if postings else None
+    newest = queries.find_newest_proved(queries.list_postings_about(session, meeting.id))
+    file = newest.proof if newest else None
     if file is None:
         raise DomainError("posting.nothing_posted")
     return files.RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))

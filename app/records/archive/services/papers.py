@@ -376,31 +376,33 @@ def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper
 
 def _list_posting_proof_papers(session: Session, version: MinutesVersion) -> Iterator[Paper]:
     period = notice_board.get_appeal_period(session, version.id)
+    postings_by_file: dict[FileVersion, list[Posting]] = {}
     for posting in notice_board.list_version_postings(session, version.id):
-        last_day = None if posting.broken_at else period.last_day_up(posting.last_day)
-        for file in (posting.proof, posting.closing_proof):
-            if file is not None:
-                yield _build_posting_proof_paper(posting, file, last_day or posting.last_day)
+        for file in filter(None, (posting.proof, posting.closing_proof)):
+            postings_by_file.setdefault(file, []).append(posting)
+    for file, postings in postings_by_file.items():
+        yield Paper(
+            key=f"posting {postings[0].id} file {file.id}",
+            kind=domain.RecordKind.PROOF,
+            title=file.document.title,
+            decided_on=max(posting.posted_on for posting in postings),
+            source=file,
+            sealed=False,
+            others=(CompanionFile(file, "original", "Beviset i original (Word)"),),
+            created=file.created_at,
+            acts=tuple(_build_posting_act(posting, period.last_day_up(posting.last_day)) for posting in postings),
+        )
 
 
-def _build_posting_proof_paper(posting: Posting, file: FileVersion, last_day: date) -> Paper:
-    period = domain.ActFacts(
+def _build_posting_act(posting: Posting, last_day: date | None) -> domain.ActFacts:
+    if last_day is None or posting.broken_at:
+        last_day = posting.last_day
+    return domain.ActFacts(
         text=f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
         + (". Anslaget visades inte hela tiden." if posting.broken_at else "")
         + ("" if posting.reachable else ". Allmänheten nådde inte anslaget, så det räknas inte."),
         kind="anslag",
         days=(("start", posting.posted_on), ("end", last_day)),
-    )
-    return Paper(
-        key=f"posting {posting.id} file {file.id}",
-        kind=domain.RecordKind.PROOF,
-        title=file.document.title,
-        decided_on=posting.posted_on,
-        source=file,
-        sealed=False,
-        others=(CompanionFile(file, "original", "Beviset i original (Word)"),),
-        created=file.created_at,
-        acts=(period,),
     )
 
 

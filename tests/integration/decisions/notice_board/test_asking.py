@@ -7,7 +7,7 @@ from datetime import date, timedelta
 import pytest
 
 from app.association.organisation.models import Setting
-from app.decisions.notice_board import queries, services
+from app.decisions.notice_board import domain, queries, services
 from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.routes.public import get_window
 from app.kernel.core import clock as kernel_clock
@@ -104,7 +104,7 @@ def test_rule_k20_display_gap_is_shown_to_the_office_but_not_the_public(
         assert "inte visats" not in client.get(page).text
 
 
-def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(app, db_session, world, posted, clock, as_user):
+def test_rule_k20_vouched_notice_counts_and_the_log_names_the_voucher(app, db_session, world, posted, clock, as_user):
     add_watch_span(db_session, clock.stop("2016-11-23T09:00"), clock.stop("2016-12-12T23:55"))
     clock.stop("2016-12-13T00:05")
     run_worker_round(app, db_session)
@@ -123,9 +123,10 @@ def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(app, db_
 
     notice = get_latest_posting(db_session, posted)
     assert notice.broken_at is None
-    assert notice.closing_proof.data["visning"][-1] == (
-        f"{world.director.person.name} har den 13 december 2016 intygat att anslaget visades "
-        "mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00."
+    (vouched,) = queries.list_vouched_periods(db_session, notice.posted_at)
+    assert vouched.by == world.director.person.name
+    assert domain.describe_pauses([domain.Pause(vouched.begins, vouched.ends)]) == (
+        "mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00"
     )
     assert notice.minutes_version.meeting.state is MeetingState.FINAL
 

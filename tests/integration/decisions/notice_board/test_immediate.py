@@ -58,7 +58,7 @@ def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(db_session,
     db_session.flush()
     db_session.expire_all()
     assert paragraph_posting.taken_down_at is not None
-    assert paragraph_posting.closing_proof.data["paragrafspann"] == "§ 5"
+    assert paragraph_posting.down_on == paragraph_posting.take_down_on
     assert meeting.state is MeetingState.POSTED
     cycle.record_board_watch(db_session, clock.stop("2016-12-15T00:00"), clock.move(days=-2))
     clock.move(days=2)
@@ -112,8 +112,8 @@ def test_rule_imm_the_meetings_page_tells_the_two_notices_apart(
 
     words = as_user(world.director).get(DAY).words
 
-    assert "Anslaget om § 5 är inte uppsatt på Kansliets anslagstavla" in words
-    assert "Anslaget är inte uppsatt på Kansliets anslagstavla" in words
+    assert "Anslaget om § 5 är inte registrerat på Kansliets anslagstavla" in words
+    assert "Anslaget är inte registrerat på Kansliets anslagstavla" in words
     page = as_user(world.director).get(f"{DAY}/efter").words
     assert "Digital anslagstavla: § 5" in page
     assert "Digital anslagstavla: §§ 1–8" in page

@@ -3,9 +3,11 @@
 from datetime import date
 
 import pytest
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
-from app.decisions.notice_board import queries, services
+from app.association.register.models import Record
+from app.association.reminders.services import send_due_reminders
+from app.decisions.notice_board import queries, routes, services
 from app.decisions.notice_board.models import NotifiedDay
 from app.decisions.notice_board.services.last_day import iter_early_notices, notify_all_registrars
 from app.kernel.core.errors import DomainError
@@ -52,7 +54,10 @@ def take_down(session, meeting, posting, day):
 
 
 def list_new_days(outbox):
-    return [mail.heading.partition("ska vara uppe ")[2] for mail in list_posting_requests(outbox)[3:]]
+    return [
+        mail.heading.removeprefix("Låt anslaget vara uppe ").partition(" (")[0]
+        for mail in list_posting_requests(outbox)[3:]
+    ]
 
 
 @pytest.mark.both_databases
@@ -71,11 +76,7 @@ def test_rule_k20_no_notice_comes_down_before_the_common_last_day(db_session, me
     for posting in postings:
         take_down(db_session, meeting, posting, date(2016, 12, 15))
 
-    proofs = [posting.closing_proof.data for posting in queries.list_meeting_postings(db_session, meeting.id)]
-    assert {(proof["overklagande_sista_dag"], proof["anslaget_togs_ned"]) for proof in proofs} == {
-        ("2016-12-14", "2016-12-15")
-    }
-    assert proofs[0]["visning"][1].startswith("Visad 24 dagar av 24")
+    assert {row.down_on for row in queries.list_meeting_postings(db_session, meeting.id)} == {date(2016, 12, 15)}
     assert meeting.state is MeetingState.FINAL
     assert ["till och med den 14 december 2016" in mail.body for mail in list_posting_requests(outbox)] == [True] * 3
     assert list(iter_early_notices(db_session)) == []
@@ -122,3 +123,97 @@ def test_registrars_who_were_asked_before_the_upgrade_get_the_common_day(db_sess
     db_session.execute(delete(NotifiedDay))
     run_worker("2016-12-01")
     assert list_new_days(outbox) == ["till och med den 14 december 2016"] * 2
+
+
+@pytest.fixture
+def list_due_days(app, db_session, world, clock):
+    def list_on(day):
+        clock.stop(f"{day}T10:00")
+        db_session.commit()
+        with app.test_request_context():
+            return [task.due for task in routes.list_notice_tasks(db_session, cycle.office(world), day)]
+
+    return list_on
+
+
+def test_only_the_silent_registrar_is_reminded_once_after_the_posting_day(db_session, boards, post_on, clock, outbox):
+    post_on(21, 22)
+    reminded = []
+    for day in range(23, 31):
+        sent = len(outbox())
+        clock.stop(f"2016-11-{day}T10:00")
+        send_due_reminders(db_session)
+        reminded += [(day, mail.recipient, mail.heading[:20]) for mail in outbox()[sent:]]
+
+    assert reminded == [(24, boards[2].registrar_email, "Meddela när anslaget")]
+
+
+def test_the_silent_registrar_is_listed_among_those_awaited(world, boards, post_on, as_user):
+    post_on(21, 22)
+
+    words = as_user(world.director).get("/oversikt/vantar-pa-andra").words
+
+    assert [board.name in words for board in boards] == [False, False, True]
+
+
+def test_nobody_is_told_to_wait_for_a_day_that_has_passed(db_session, meeting, boards, post_on, run_worker, outbox):
+    post_on(21, 22)
+    run_worker("2016-12-09")
+    run_worker("2016-12-21")
+
+    post(db_session, meeting, boards[2], date(2016, 11, 23))
+
+    assert list_new_days(outbox) == ["tills vidare"] * 3 + ["Ta ned anslaget"] * 3
+    assert "kan tas ned" in list_posting_requests(outbox)[-1].body
+
+
+def test_waiting_for_a_registrar_is_not_overdue(post_on, run_worker, list_due_days):
+    post_on(21, 22)
+    run_worker("2016-11-24")
+
+    assert list_due_days(date(2016, 11, 23)) == [date(2016, 11, 23)]
+    assert list_due_days(date(2016, 11, 24)) == [None]
+
+
+def test_a_notice_that_nobody_was_asked_to_post_is_overdue(db_session, meeting, run_worker, list_due_days):
+    run_worker("2016-11-24")
+    db_session.execute(delete(NotifiedDay))
+
+    assert list_due_days(date(2016, 11, 24)) == [date(2016, 11, 23)]
+
+
+@pytest.mark.parametrize(
+    ("days", "last_day"),
+    [
+        ((21, 23, 22), date(2016, 12, 14)),  # three weeks from the last board (kommunallagen 13 kap. 5 §)
+        ((26, 21, 21), date(2016, 12, 19)),  # a Saturday gives way to the Monday (lag 1930:173, 2 §)
+    ],
+)
+def test_rule_k20_one_proof_has_every_board_and_the_statutory_last_day(db_session, meeting, post_on, days, last_day):
+    post_on(*days)
+
+    (proof,) = {posting.proof for posting in queries.list_meeting_postings(db_session, meeting.id)}
+    assert [line["uppsatt"] for line in proof.data["tavlor"]] == [f"2016-11-{day}" for day in (21, *days)]
+    assert proof.data["anslaget_satts_upp"] == f"2016-11-{max(days)}"
+    assert proof.data["overklagande_sista_dag"] == last_day.isoformat()
+    assert len(db_session.scalars(select(Record).where(Record.content.startswith("Bevis"))).all()) == 1
+
+
+def test_rule_k20_the_office_confirms_once_after_the_last_day_and_is_never_late(
+    db_session, world, meeting, post_on, run_worker, list_due_days, as_user
+):
+    postings = post_on(21, 22, 23)
+    action = f"/sammantraden/2016-11-18/anslag/{postings[0].id}/uppe-hela-tiden"
+    run_worker("2016-12-14")
+    assert list_due_days(date(2016, 12, 14)) == []
+    assert as_user(world.director).post(action).status_code == 422
+
+    run_worker("2017-02-01")
+    assert list_due_days(date(2017, 2, 1)) == [None]
+    office = as_user(world.director)
+    assert len(office.get("/sammantraden/2016-11-18/efter").tree.xpath(f"//form[@action='{action}']")) == 1
+    assert [office.post(action).status_code for _ in range(2)] == [303, 422]
+
+    db_session.expire_all()
+    assert {posting.down_on for posting in postings} == {date(2016, 12, 15)}
+    assert (meeting.state, list_due_days(date(2017, 2, 1))) == (MeetingState.FINAL, [])

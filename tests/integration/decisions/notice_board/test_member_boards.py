@@ -48,9 +48,9 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
 
     mails = list_posting_requests(outbox)
     assert [mail.recipient for mail in mails] == [board.registrar_email for board in (region, alvby, norrsele)]
-    assert mails[0].heading.endswith("sätt upp senast 23 november 2016")
+    assert mails[0].heading.startswith("Sätt upp anslag senast 23 november 2016")
     assert "Paragrafer: §§ 1–8\nJusteringsdatum: 2016-11-21" in mails[0].body
-    assert digital_posting.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+    assert digital_posting.proof is None
 
     clock.stop("2016-11-24T10:00")
     post(db_session, meeting, region, date(2016, 11, 22))
@@ -107,12 +107,12 @@ def test_rule_k20_a_board_without_a_public_address_starts_no_appeal_period(db_se
 
     assert (digital_posting.reachable, meeting.state) == (False, MeetingState.ATTESTED)
     assert last_day(db_session, version) is None
-    assert digital_posting.proof.data["tavla"]["plats"] == "Ingen publik adress"
-    assert digital_posting.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+    assert digital_posting.proof is None
 
     wall = create_notice_board(db_session, "Entrén", digital=False)
     post(db_session, meeting, wall, date(2016, 11, 21))
     assert last_day(db_session, version) == date(2016, 12, 12)
+    assert digital_posting.proof.data["tavlor"][0]["plats"].startswith("Ingen publik adress")
 
 
 def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(

@@ -65,7 +65,7 @@ def post(db_session, world, clock, as_user):
 
 
 @pytest.mark.both_databases
-def test_rule_k20_one_correction_gives_every_board_a_true_proof(post):
+def test_rule_k20_one_correction_gives_one_true_proof(post):
     notices = post(25)
     assert len(notices.sign_in().get(PAGE).tree.xpath("//button[normalize-space()='Rätta dagen']")) == 3
 
@@ -76,7 +76,7 @@ def test_rule_k20_one_correction_gives_every_board_a_true_proof(post):
         proof = posting.proof.data
         assert (proof["anslaget_satts_upp"], proof["overklagande_sista_dag"]) == ("2016-11-22", "2016-12-13")
         assert proof["avbrott"] == "Beviset ersätter ett tidigare, där dagen var felskriven som den 25 november 2016."
-        assert (posting.broken_at, posting.closing_proof) == (None, None)
+        assert (posting.broken_at, posting.proof) == (None, notices.typed[0].proof)
     assert services.verify_postings(notices.session)[0].findings == ()
 
 
@@ -103,10 +103,7 @@ def test_notices_that_are_down_keep_that_day(post):
     notices.correct(22)
 
     assert notices.last_day == date(2016, 12, 13)
-    proofs = [posting.closing_proof.data for posting in notices.typed]
-    assert {(proof["anslaget_satts_upp"], proof["anslaget_togs_ned"]) for proof in proofs} == {
-        ("2016-11-22", "2016-12-19")
-    }
+    assert {(row.posted_on, row.down_on) for row in notices.typed} == {(date(2016, 11, 22), date(2016, 12, 19))}
     assert services.verify_postings(notices.session)[0].findings == ()
 
 
@@ -130,7 +127,7 @@ def test_klubbas_own_notice_is_not_said_to_have_come_down_before_the_correction(
     notices.correct(22)
     services.take_down_due_notices(notices.session)
 
-    assert notices.postings[0].closing_proof.data["anslaget_togs_ned"] == "2016-12-16"
+    assert notices.postings[0].down_on == date(2016, 12, 16)
 
 
 def test_an_impossible_day_a_replaced_notice_and_the_digital_board_are_refused(post):
@@ -141,3 +138,15 @@ def test_an_impossible_day_a_replaced_notice_and_the_digital_board_are_refused(p
     assert notices.correct(22, digital) == 422
     assert (notices.correct(23, first), notices.correct(22, first)) == (303, 422)
     assert notices.last_day == date(2016, 12, 14)
+
+
+def test_rule_k20_a_confirmation_does_not_cover_a_period_that_turns_out_longer(post):
+    notices = post(22)
+    notices.clock.stop("2016-12-20T10:00")
+    services.confirm_stayed_up(
+        notices.session, actor=None, meeting_id=notices.meeting.id, posting_id=notices.typed[0].id
+    )
+
+    notices.correct(25)
+
+    assert notices.last_day is None

@@ -73,24 +73,25 @@ def test_rule_k19_digital_board_with_notices_cannot_become_physical(client, db_s
     assert "§§ 1–8" in client.get("/anslagstavla").words
 
 
-def test_rule_f7_each_board_has_its_own_registered_proof(db_session, world, physical):
+def test_rule_f7_the_boards_share_one_registered_proof(db_session, world, physical):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     put_up(db_session, meeting, physical, actor=cycle.office(world))
 
     digital, other = list_postings(db_session, meeting)
 
-    assert digital.proof.data["tavla"]["plats"].endswith("/anslagstavla")
-    assert digital.proof.data["underskrift"] == {"namn": "Maj Lindell", "roll": "förbundschef"}
-    assert other.proof.data["tavla"] == {"namn": "Kansliets anslagstavla", "plats": "Kansliets entré"}
+    assert digital.proof is other.proof
+    first, second = other.proof.data["tavlor"]
+    assert first["plats"].endswith("/anslagstavla")
+    assert second == {"namn": "Kansliets anslagstavla", "plats": "Kansliets entré", "uppsatt": "2016-11-21"}
+    assert other.proof.data["tavla"]["namn"] == (  # for an office's own template from before the list
+        "Digital anslagstavla (uppsatt 2016-11-21) och Kansliets anslagstavla (uppsatt 2016-11-21)"
+    )
     assert other.proof.data["underskrift"] == {"namn": "Maj Lindell", "roll": "förbundschef"}
     assert other.proof.data["overklagande_sista_dag"] == "2016-12-12"
     contents = list(
         db_session.scalars(select(Record.content).where(Record.content.startswith("Bevis")).order_by(Record.id))
     )
-    assert contents == [
-        "Bevis om anslag §§ 1–8, Digital anslagstavla",
-        "Bevis om anslag §§ 1–8, Kansliets anslagstavla",
-    ]
+    assert contents == ["Bevis om anslag §§ 1–8"]
 
 
 def test_the_command_line_gives_the_newest_proof(db_session, world):
@@ -100,7 +101,7 @@ def test_the_command_line_gives_the_newest_proof(db_session, world):
 
     proof = proving.render_proof(db_session, meeting.held_on, None)
 
-    assert proof.filename == f"anslagsbevis-2016-11-18-{world.notice_board.id}.docx"
+    assert proof.filename == "anslagsbevis-2016-11-18.docx"
     assert proof.rendered.content.startswith(b"PK")
     with pytest.raises(DomainError) as refused:
         proving.render_proof(db_session, draft.held_on, None)

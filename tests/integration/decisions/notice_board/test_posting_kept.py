@@ -52,20 +52,7 @@ def test_rule_k20_the_worker_takes_down_and_finishes_in_its_rounds(app, db_sessi
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.FINAL
 
 
-def test_the_office_takes_a_notice_down_on_a_working_day(app, db_session, world, physical, clock):
-    meeting, _ = cycle.create_attested_minutes(db_session, world)
-    clock.stop("2016-11-25T12:00")  # a Friday, so the last day is one too
-    posting = services.register_posting(
-        db_session, actor=None, meeting_id=meeting.id, board_id=physical.id, posted_on=date(2016, 11, 25)
-    )
-    cycle.record_board_watch(db_session, clock.stop("2016-12-17T08:00"))
-    with app.test_request_context():
-        answers = tasks(db_session, cycle.office(world), kernel_clock.today())
-        due = [task.due for answer in answers for task in answer if task.text.startswith("Ta ned anslaget")]
-    assert (posting.take_down_on, due) == (date(2016, 12, 17), [date(2016, 12, 19)])
-
-
-def test_office_gets_tasks_to_post_repost_and_take_down(app, db_session, world, physical, clock):
+def test_office_gets_tasks_to_post_repost_and_confirm(app, db_session, world, physical, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     office = cycle.office(world)
 
@@ -73,7 +60,7 @@ def test_office_gets_tasks_to_post_repost_and_take_down(app, db_session, world, 
         db_session.flush()
         with app.test_request_context():
             answers = tasks(db_session, actor, kernel_clock.today())
-            return [(task.text, task.due) for answer in answers for task in answer if "anslaget" in task.text.lower()]
+            return [(task.text, task.due) for answer in answers for task in answer if "anslag" in task.text.lower()]
 
     words = "Kansliets anslagstavla för protokollet från den 18 november 2016"
     assert list_notice_tasks() == [(f"Sätt upp anslaget på {words}", date(2016, 11, 23))]
@@ -84,7 +71,8 @@ def test_office_gets_tasks_to_post_repost_and_take_down(app, db_session, world, 
     )
     assert list_notice_tasks() == []
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T08:00"))
-    assert list_notice_tasks() == [(f"Ta ned anslaget på {words}", date(2016, 12, 13))]
+    confirm = "Bekräfta att anslagen har varit uppe för protokollet från den 18 november 2016"
+    assert list_notice_tasks() == [(confirm, None)]
 
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     assert list_notice_tasks() == [(f"Anslaget måste sättas upp på nytt på {words}", date(2016, 12, 13))]

@@ -216,7 +216,7 @@ def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, w
     assert "Inte uppsatt" not in after.words
     physical = queries.list_meeting_postings(db_session, meeting.id)[1]
     proof = office.get(f"{DAY}/anslag/{physical.id}/bevis")
-    assert proof.heading == "Bevis om anslag, Kansliets anslagstavla"
+    assert proof.heading == "Bevis om anslag"
     assert "Inga Stolt" in proof.words
     word = office.get(f"{DAY}/anslag/{physical.id}/bevis.docx")
     assert word.data == files.read_content(physical.proof)
@@ -259,7 +259,7 @@ def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user,
     assert "Anslaget till och med ons 14 dec 2016" in page.words
 
 
-def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, as_user, clock):
+def test_a_page_of_an_earlier_release_registers_that_a_notice_is_down(db_session, world, as_user, clock):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = services.register_posting(
@@ -272,9 +272,9 @@ def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, 
     clock.stop("2016-12-13T09:00")
     office = as_user(world.director)
 
-    office.post(action, data=office.get(f"{DAY}/efter").form(action))
+    office.post(action, data={f"ned-{posting.id}-taken_down_on": "2016-12-13"})
 
-    assert "Nedtaget tis 13 dec 2016" in office.get(f"{DAY}/efter").words
+    assert "Var uppe till och med mån 12 dec 2016" in office.get(f"{DAY}/efter").words
 
 
 def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user, clock):

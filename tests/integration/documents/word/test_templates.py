@@ -165,7 +165,7 @@ def test_every_text_of_the_data_is_in_the_document(kind: DocumentKind) -> None:
 def _texts(value: Any, kind: DocumentKind, path: str = "") -> Iterator[str]:
     unused = {"nr", "titel", "text", "organisation", "roll", "namn", "initialer", "utseende"}
     unused |= {"diagram"}  # a part of its own
-    unused |= {"justeras_senast"}  # for an office's own template
+    unused |= {"justeras_senast", "tavla"}  # for an office's own template
     if isinstance(value, dict):
         for key, inner in value.items():
             if key not in unused and path + key not in {"forbund", "organ", "datum"}:

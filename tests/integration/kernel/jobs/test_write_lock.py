@@ -206,7 +206,7 @@ def test_each_subscriber_gets_one_email_however_many_rounds_it_takes(
         assert [email.recipient for email in outbox()[before:]] == expected
 
 
-def test_a_notice_is_taken_down_with_its_proof_after_the_try_without_the_lock(as_worker, db_session, world, clock):
+def test_a_notice_is_taken_down_after_the_try_without_the_lock(as_worker, db_session, world, clock):
     clock.stop(cycle.AFTERNOON)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     cycle.post_at_members(db_session, world, meeting)
@@ -215,4 +215,4 @@ def test_a_notice_is_taken_down_with_its_proof_after_the_try_without_the_lock(as
     with as_worker():
         worker.run_in_transaction(notice_board.take_down_due_notices)
 
-    assert db_session.scalar(select(func.count(Posting.closing_proof_id))) == 1
+    assert db_session.scalar(select(func.count(Posting.down_on))) == 1

@@ -66,6 +66,7 @@ def make_pdfs(session, bundles) -> None:
 def year(db_session, world, clock):
     """2016: a meeting with attested and posted minutes, and a delegated decision."""
     meeting, version = cycle.create_attested_minutes(db_session, world)
+    cycle.post_at_members(db_session, world, meeting)
     register_delegated_decision(db_session, world, date(2016, 11, 20))
     db_session.commit()
     return meeting, version

@@ -8,6 +8,8 @@ import pytest
 from lxml import etree
 
 from app.association.organisation.models import Setting
+from app.decisions.notice_board import queries as notice_queries
+from app.decisions.notice_board import services as notice_board
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.decisions.per_capsulam.services import QuestionFacts
@@ -24,7 +26,7 @@ from app.meetings.signing.queries import find_attested_document
 from app.records.archive import services
 from app.records.archive.services.papers import list_bundles
 from tests.factories import cycle, immediately
-from tests.factories.people import PASSWORD, actor_for
+from tests.factories.people import PASSWORD, actor_for, create_member_boards
 from tests.integration.records.archive.conftest import make_pdfs
 from tests.support import tampering
 from tests.support.second_factor import build_signing_credentials, code_for
@@ -96,6 +98,16 @@ def year(db_session, world):
     meeting, _ = immediately.create_attested_paragraph(db_session, world)
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     sign_on_paper(db_session, world, meeting, version)
+    board_ids = [board.id for board in create_member_boards(db_session, world)]
+    for attested in notice_queries.list_attested_versions(db_session, meeting.id):
+        notice_board.register_postings(
+            db_session,
+            actor=None,
+            meeting_id=meeting.id,
+            board_ids=board_ids,
+            posted_on=kernel_clock.today(),
+            paragraph_id=attested.paragraph_id,
+        )
     correct_paragraph(db_session, world, meeting)
     decide_per_capsulam(db_session, world)
     db_session.commit()

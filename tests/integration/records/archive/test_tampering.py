@@ -26,7 +26,8 @@ pytestmark = pytest.mark.thorough(reason="it tests the check of a package, which
 @pytest.fixture
 def attested_session(db_session, world):
     """Minutes that everybody has signed, put up on the board; returns the session."""
-    cycle.create_attested_minutes(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    cycle.post_at_members(db_session, world, meeting)
     db_session.commit()
     return db_session
 
@@ -171,7 +172,7 @@ def test_untouched_data_has_no_findings(app, attested_session):
     verification = verify(app)
 
     assert verification.exit_code == 0, verification.output
-    for checked_count in ("1 låst protokoll", "3 underskrifter", "1 anslag"):
+    for checked_count in ("1 låst protokoll", "3 underskrifter", "4 anslag"):
         assert f"  {checked_count}" in verification.output
 
 

@@ -59,20 +59,6 @@ def test_k20_the_appeal_period_ends_on_a_working_day(posted_on: str, last_day: s
     assert days.posted_on == date.fromisoformat(posted_on)
 
 
-@pytest.mark.parametrize(
-    ("posted_on", "by_hand"),
-    [
-        ("2027-01-08", "2027-02-01"),  # the last day is a Friday: Monday
-        ("2026-12-02", "2026-12-28"),  # the day before julafton: past the weekend
-        ("2027-01-07", "2027-01-29"),
-    ],
-)
-def test_k20_a_notice_is_taken_down_by_hand_on_a_working_day(posted_on: str, by_hand: str) -> None:
-    days = domain.compute_period(date.fromisoformat(posted_on))
-    assert days.take_down_on == days.last_day + timedelta(days=1)
-    assert domain.compute_manual_take_down_day(days.take_down_on) == date.fromisoformat(by_hand)
-
-
 def test_k20_the_eves_are_holidays_by_the_act_of_1930() -> None:
     """Lag (1930:173), 2 §: Saturday, midsommarafton, julafton and nyårsafton count as Sundays."""
     for day in ("2026-06-19", "2026-12-24", "2026-12-31", "2026-04-04", "2026-05-24"):

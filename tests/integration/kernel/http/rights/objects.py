@@ -85,6 +85,11 @@ def add_finished_jobs(session):
     insert_row(session, "paper_recheck", scan_id=1, locked_id=1, claimed_until=clock.now(), **compared)
 
 
+def add_closing_proofs(session):
+    """Give the notices that are down the second proof, which only earlier releases made."""
+    session.execute(text("UPDATE posting SET closing_proof_id = proof_id WHERE taken_down_at IS NOT NULL"))
+
+
 def add_missing_objects(session):
     director, owner = (actor_of(session, find_user(session, key)) for key in ("helena", "fatima"))
     file = {"filename": "Underlag.pdf", "content": one_page_pdf("Underlag")}
@@ -185,8 +190,9 @@ def store_pdf(session, actor, data=None):
 
 
 def add_meeting_objects(session, director):
-    insert_row(session, "exposure", key="prov", reference="§ 1 den 1 mars 2026", found_at=clock.now())
     """Add a removed item, a packet, PDF copies, a public meeting and minutes that were imported."""
+    add_closing_proofs(session)
+    insert_row(session, "exposure", key="prov", reference="§ 1 den 1 mars 2026", found_at=clock.now())
     add, now, pdf = partial(insert_row, session), clock.now(), store_pdf(session, director)
     drafting, summoned = (
         session.scalar(select(Meeting).filter_by(state=state))
