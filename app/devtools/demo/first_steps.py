@@ -12,7 +12,6 @@ from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.services import confirm
 from app.funding.agreements.services import choose_payment_rhythm
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.assumed import STANDING_WORDINGS
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.assumed import summarize_roster
 from app.meetings.minutes.queries import load_minutes
@@ -35,7 +34,6 @@ def prepare_first_steps(player: Player) -> None:
     confirm(**cast.office, subject=f"minutes:{meeting.id}", key="attendance", value=roster)
     convener = f"{cast.people['ingrid'].name}, ordförande"
     confirm(**cast.office, subject=ASSOCIATION, key=f"convener:{cast.board.id}", value=convener)
-    confirm(**cast.office, subject=ASSOCIATION, key="standing_proposals", value=STANDING_WORDINGS)
     confirm(**cast.office, subject=ASSOCIATION, key="general_clauses", value="")
     confirm(**cast.office, subject=ASSOCIATION, key="report_dates", value="")
     choose_payment_rhythm(**cast.office, rhythm=PaymentRhythm.YEAR_IN_ADVANCE)

@@ -15,21 +15,18 @@ from tests.factories.people import create_world
 def load_summons_with_many_notes(session):
     meeting = make.create_seed_meeting(session, create_world(session))
     for number in range(1, 9):
-        clauses = [f"Styrelsen antar plan {number}."]
-        agenda.add_item(
-            session, actor=None, meeting=meeting, heading=f"Plan {number}", kind=ItemKind.DECISION, clauses=clauses
-        )
+        agenda.add_item(session, actor=None, meeting=meeting, heading=f"Plan {number}", kind=ItemKind.DECISION)
 
 
 def test_notes_are_seen_with_their_marks_and_an_answer_leads_to_the_next(live_server, clock, open_page, enter):
     page = open_page(live_server(load_summons_with_many_notes))
     enter(page, Role.DIRECTOR)
     page.goto("/sammantraden/2017-02-24/kallelse")
-    sentences = page.locator(".paper-note[data-note^='sentence:']")
-    keys = [note.get_attribute("data-note") for note in sentences.all()]
+    questions = page.locator(".paper-note[data-note^='item:']")
+    keys = [note.get_attribute("data-note") for note in questions.all()[1:]]  # the first is the seed meeting's
     assert len(keys) == 8
     note = page.locator(f"[data-note='{keys[5]}']")
-    mark = page.locator(f"mark[data-marks~='{keys[5]}']").last
+    mark = page.locator(".paper-sheet h3:has-text('Plan 6')")
 
     expect(page.locator(".paper-sheet .paper-note")).to_have_count(0)
     extents = [measure(each) for each in page.locator(".paper-margin .paper-note").all()]
@@ -44,7 +41,7 @@ def test_notes_are_seen_with_their_marks_and_an_answer_leads_to_the_next(live_se
         expect(page.locator(".paper-gathered")).to_have_count(int(width == 1280))
         page.locator(f"[data-note='{keys[answered]}']").get_by_role("button", name="Låt det stå").press("Enter")
         note = page.locator(f"[data-note='{keys[following]}']")
-        mark = page.locator(f"mark[data-marks~='{keys[following]}']").last
+        mark = page.locator(f".paper-sheet h3:has-text('Plan {following + 1}')")
         expect(page.locator(f"[data-note='{keys[answered]}']")).to_have_count(0)
         expect(note).to_be_focused()
         expect(note).to_be_in_viewport()

@@ -9,7 +9,7 @@ from tests.server.whole_year.association import REGISTRARS
 from tests.server.whole_year.person import File, Person
 from tests.support import paper
 
-ANSWERS = "Det stämmer|Villkoren stämmer|Använd förslagen|Varje år i förskott|15 januari och 15 augusti"
+ANSWERS = "Det stämmer|Villkoren stämmer|Varje år i förskott|15 januari och 15 augusti"
 
 
 class Meeting:

@@ -186,13 +186,6 @@ def default_proposal(standing: StandingPart, previous_meeting: str) -> tuple[str
     return ()
 
 
-def is_default_proposal(standing: StandingPart, clause: str) -> bool:
-    """Return whether an att-sats of a standing item is worded as ``default_proposal`` words it."""
-    if standing is StandingPart.PREVIOUS_MINUTES:
-        return _PREVIOUS_MINUTES_CLAUSE.fullmatch(clause) is not None
-    return clause in default_proposal(standing, "")
-
-
 def strip_heading_number(heading: str) -> str:
     """Remove a typed leading number from a heading; items and §§ are numbered by position."""
     text = heading.strip()
@@ -311,11 +304,6 @@ def format_starting_times(starts_at: time, minutes: Sequence[int | None]) -> tup
         labels.append(f"ca kl. {item_start:%H.%M}" if planned else "")
         item_start += timedelta(minutes=planned or 0)
     return tuple(labels)
-
-
-def compute_overrun_minutes(available_minutes: int, minutes: Sequence[int | None]) -> int:
-    """Return by how many minutes the items exceed the meeting's length; 0 or more."""
-    return max(0, sum(planned or 0 for planned in minutes) - available_minutes)
 
 
 class WaitingReason(StrEnum):

@@ -136,7 +136,6 @@ class ItemFacts:
     kind: ItemKind = ItemKind.DECISION
     has_proposal: bool = True
     fixed: bool = False
-    elects: bool = True  # an election names the position to be filled
     numbered: bool = False  # the heading has what looks like a personnummer
     text: str = ""
     has_annex: bool = False
@@ -229,10 +228,7 @@ def _check_paper_recipients(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
-    """Yield findings on a bare agenda, personnummer in headings and missing proposals.
-
-    An election without a proposal is reported only if it does not name the position either.
-    """
+    """Yield findings on a bare agenda, personnummer in headings and missing proposals."""
     if not facts.items:
         yield Lack("Dagordningen är tom", "agenda", "missing")
     elif facts.state is not _S.SUMMONED and all(item.fixed for item in facts.items):
@@ -243,8 +239,6 @@ def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
             text = f"{item_name} ser ut att ha ett personnummer i rubriken. Skriv om den"
             yield Lack(text, place, topic="personal_number")
         yield from _check_proposal(item)
-        if item.kind is ItemKind.ELECTION and not (item.elects or item.has_proposal):
-            yield Lack(f"{item_name} säger inte vad valet gäller", place, basis="no position")
 
 
 def _check_proposal(item: ItemFacts) -> Iterator[Lack]:

@@ -75,7 +75,6 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
         kind=domain.ItemKind.INFORMATION if item.is_close else item.kind,
         has_proposal=bool(item.clauses),
         fixed=item.standing is not domain.StandingPart.NONE or (item.heading in fixed_headings and is_empty),
-        elects=bool(item.details.election_of),
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
         has_annex=bool(item.annexes),

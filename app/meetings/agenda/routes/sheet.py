@@ -23,7 +23,7 @@ from app.kernel.http.forms import Form
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain, forms, queries, services
 from app.meetings.agenda.domain import PanelLack, journey
-from app.meetings.agenda.domain.agenda import KIND_WORDS, compute_overrun_minutes
+from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.domain.offers import OfferButton
 from app.meetings.agenda.domain.withdrawing import STATUS_WORDS
 from app.meetings.agenda.models import AgendaItem, Meeting
@@ -169,10 +169,6 @@ def _list_checks(session: Session, whole: MeetingWhole, facts: journey.AgendaFac
         return parts.add_fix_links(meeting, journey.check_before_meeting(facts))
     checks = parts.add_fix_links(meeting, journey.summarize_before_sending(facts))
     renumbered = parts.add_fix_links(meeting, journey.list_renumbered_references(facts))
-    minutes = [item.details.planned_minutes for item in whole.items]
-    if overrun := compute_overrun_minutes(meeting.hours.minutes, minutes):
-        text = f"Ärendena beräknas ta {overrun} minuter längre än sammanträdet"
-        checks.append(PanelLack(text, url_for("meetings.edit", day=meeting.day), "warning"))
     return [*checks, *renumbered, *_check_recipients(session, whole)]
 
 

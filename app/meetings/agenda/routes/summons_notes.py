@@ -14,11 +14,12 @@ from flask import url_for
 from app.documents.confirmations.domain import ASSOCIATION
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.sensitive import SensitiveFinding
-from app.meetings.agenda.domain import PanelLack, assumed, journey
+from app.meetings.agenda.domain import PanelLack, journey
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.answers import build_question
 from app.meetings.agenda.routes import parts
+from app.meetings.agenda.services.conveners import build_convener_key
 
 _TIME_AND_PLACE = "tid-och-plats"  # like every ``within``, the HTML id of the part that a note is shown beside
 _GIVE_REASON = Answer("Ange ett skäl", "#release_reason")
@@ -32,10 +33,10 @@ _LINK_LABELS = {  # by the page that fixes a problem
 
 
 def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator[Note]:
-    """Yield a note for each default that Klubba may have filled in, and for each proposal that is a whole sentence."""
+    """Yield a note on the convener, which Klubba may have filled in."""
     convener = context["sammankallande"]
     yield Note(
-        assumed.build_convener_key(meeting.body_id),
+        build_convener_key(meeting.body_id),
         NoteKind.ASSUMED,
         "Stämmer sammankallande?",
         "Klubba har föreslagit vem som kallar. Svaret gäller också kommande kallelser.",
@@ -46,30 +47,6 @@ def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator
         value=convener,
         subject=ASSOCIATION,
     )
-    if clauses := assumed.list_standing_proposals(context["arenden"]):
-        yield Note(
-            "standing_proposals",
-            NoteKind.ASSUMED,
-            "Klubba har skrivit förslagen i de fasta ärendena",
-            "Svaret gäller också kommande kallelser.",
-            passages=tuple(f"att {clause}" for clause in clauses),
-            answers=(Answer("Ändra förslagen", url_for("meetings.agenda", day=meeting.day)),),
-            confirm_label="Använd förslagen",
-            value=assumed.STANDING_WORDINGS,
-            subject=ASSOCIATION,
-        )
-    for item, number, clause in assumed.list_whole_sentences(context["arenden"]):
-        yield Note(
-            f"sentence:{item['id']}:{number}",
-            NoteKind.WARNING,
-            f"Förslaget i ärende {item['nr']} är en hel mening",
-            "Det skrivs ut efter ordet ”att”. Börja hellre med ett verb, som i ”att anta planen”.",
-            passages=(f"att {clause}",),
-            within=f"arende-{item['id']}",
-            answers=(Answer("Skriv om förslaget", parts.item_url(meeting.day, item["id"])),),
-            confirm_label="Låt det stå",
-            value=clause,
-        )
 
 
 def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[Note]:

@@ -17,12 +17,16 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import audit_log
 from app.meetings.agenda.documents import format_convener
 from app.meetings.agenda.domain import UNSENT
-from app.meetings.agenda.domain.assumed import build_convener_key
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import find_last_planned_meeting, list_meetings_of_body
 
 _record_audit = audit_log.Recorder("meeting")
+
+
+def build_convener_key(body_id: int) -> str:
+    """Return the key under which the office's choice of a body's convener is stored."""
+    return f"convener:{body_id}"
 
 
 def find_carried_convener_id(session: Session, body_id: int) -> int | None:

@@ -358,22 +358,13 @@ def _has_only_heading(paragraph: ParagraphFacts) -> bool:
 
 
 def _check_closing_and_attestation(facts: MinutesFacts) -> Iterator[Problem]:
-    """Report no §§ or no closing time; warn of an incomplete or late attestation appointment."""
+    """Report no §§ or no closing time; warn of a late attestation appointment."""
     if not facts.paragraphs:
         sentence = "Protokollet har inga paragrafer."
         yield Problem("freeze.no_paragraphs", None, sentence, FixLocation.NEW_PARAGRAPH)
     if facts.closed_at is None:
         sentence = "Det saknas klockslag för när sammanträdet avslutades."
         yield Problem("freeze.not_closed", None, sentence, FixLocation.CLOSING)
-    # The first page has this line only if an appointment is made, and then it should be whole.
-    is_appointed = bool(facts.attestation_place or facts.attestation_on or facts.attestation_time)
-    if is_appointed and not facts.attestation_place:
-        sentence = "Platsen för justeringen saknas. Den står på protokollets första sida."
-        yield Problem("freeze.no_attestation_place", None, sentence, weight=Severity.WARNING)
-    if is_appointed and (facts.attestation_on is None or facts.attestation_time is None):
-        missing = "Klockslaget" if facts.attestation_on else "Dagen"
-        sentence = f"{missing} för justeringen saknas på protokollets första sida."
-        yield Problem("freeze.no_attestation_time", None, sentence, weight=Severity.WARNING)
     last_day = attestation_dates(facts.hours.last_day, facts.charter).last_day
     if facts.attestation_on is not None and facts.attestation_on > last_day:
         sentence = (

@@ -88,7 +88,6 @@ def list_notes(
         paragraph.case_id for paragraph in editable if paragraph.case_id and list_recusals_at(facts, paragraph.place)
     }
     hints_by_case = map_recusal_hints(session, case_ids)
-    accepted_sentences = _collect_accepted_sentences(session, facts, editable)
     notes = list(_list_problem_notes(facts, problems))
     if not is_confirmed(session, build_subject(facts), _ROLL_TAKEN, _summarize_board(facts)):
         notes.append(_build_roster_note(facts))
@@ -99,7 +98,7 @@ def list_notes(
             for open_hint in list_open_hints(facts, paragraph, hints_by_case)
             if open_hint.replaces_recused
         ]
-        notes += _list_sentence_notes(facts, paragraph, accepted_sentences)
+        notes += _list_sentence_notes(facts, paragraph)
         notes += list_text_notes(facts, paragraph)
         notes += _list_unregistered_notes(session, facts, paragraph)
         if assumed.notes_unnamed_information(paragraph):
@@ -245,26 +244,9 @@ def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hin
     )
 
 
-def _collect_accepted_sentences(
-    session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
-) -> set[str]:
-    """Return the proposals that are whole sentences, but which the office already accepted on the summons page."""
-    # Rebuild that page's notes, with the same keys and values, only to look up their confirmations.
-    questions = [
-        Note(f"sentence:{paragraph.agenda_item_id}:{number}", NoteKind.WARNING, "", confirm_label=_KEEP, value=clause)
-        for paragraph in paragraphs
-        for number, clause in enumerate(paragraph.proposal, start=1)
-        if is_whole_sentence(clause)
-    ]
-    notes = list_with_answers(session, f"summons:{facts.meeting_id}", questions)
-    return {note.value.removesuffix(".") for note in notes if not note.is_open}
-
-
-def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts, accepted: set[str]) -> list[Note]:
+def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
     """Warn about att-satser that are written as whole sentences, and so read badly after "att"."""
-    clauses = tuple(
-        clause for clause in paragraph.clauses if is_whole_sentence(clause) and clause.removesuffix(".") not in accepted
-    )
+    clauses = tuple(clause for clause in paragraph.clauses if is_whole_sentence(clause))
     if not clauses:
         return []
     note = Note(

@@ -29,8 +29,6 @@ ANCHORS = {
     "no_attester": "attesters",
     "two_roles": "attesters",
     "nobody_to_attest": "attesters",
-    "no_attestation_place": "attestation_place",
-    "no_attestation_time": "attestation_on",
     "no_decision": "clauses",
     "annex": "background",
     "annex_in_clause": "clauses",

@@ -164,7 +164,6 @@ class TestKindsAndTimes:
 
         words = office.get(f"{DAY}/dagordning").words
         assert "6 Budget 2018 Spara rubriken till ärende 6 ca kl. 10.15" in words
-        assert "115 minuter längre än sammanträdet" in words
         assert "ca kl. 10.15" in office.get(f"{DAY}/kallelse").words
 
     def test_an_election_says_what_how_many_and_for_what_term(self, office, db_session, meeting):

@@ -11,17 +11,15 @@ from sqlalchemy import update
 
 from app.association.organisation.models import Setting
 from app.association.register.domain import RecusalHint
-from app.documents.confirmations.services import confirm
 from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
 from app.kernel.text.notes import format_unanswered
-from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.models import Attendance, Paragraph
 from app.meetings.minutes.routes import notes, outcomes, sheet
-from app.meetings.minutes.services import access, session, writing
+from app.meetings.minutes.services import access, writing
 from tests.factories import cycle
 from tests.factories.minutes import mark_present
 from tests.support.page_lint import text_of
@@ -154,21 +152,6 @@ def test_a_refused_lock_keeps_the_corrected_start(db_session, world, as_user, cl
     db_session.expire_all()
     facts = cycle.load_minutes_facts(db_session, meeting)
     assert (refused.status_code, facts.opened_at, facts.closed_at) == (422, time(6), None)
-
-
-@pytest.mark.parametrize("is_answered", [False, True])
-def test_a_sentence_that_was_let_stand_on_the_summons_is_not_asked_about(db_session, world, as_user, is_answered):
-    meeting = cycle.create_summoned_meeting(db_session, world)
-    item = next(each for each in list_item_entities(db_session, meeting.id)[4:] if each.clauses)
-    item.clauses[0].text = "Styrelsen antar planen."
-    db_session.commit()
-    office = as_user(world.director)
-    if is_answered:
-        subject, key = f"summons:{meeting.id}", f"sentence:{item.id}:1"
-        confirm(db_session, actor=cycle.office(world), subject=subject, key=key, value="Styrelsen antar planen.")
-    session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
-
-    assert any(key.startswith("whole_sentence") for key in map_notes(office.get(LOCK).text)) != is_answered
 
 
 def test_the_att_satser_are_printed_before_the_conditions(db_session, world):

@@ -106,10 +106,10 @@ def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world
 
 @snapshot
 def draft_incomplete_minutes(db_session, world):
-    """Draft minutes that lack an attester, a decision and a place of attestation."""
+    """Draft minutes that lack an attester and a decision, and are to be signed too late."""
     meeting = cycle.create_closed_meeting(db_session, world)
     db_session.execute(update(Attendance).values(attests=False))
-    db_session.execute(update(Minutes).values(attestation_place=""))
+    db_session.execute(update(Minutes).values(attestation_on=date(2017, 1, 1)))
     paragraph = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
     writing.save_paragraph(
         db_session,
@@ -155,7 +155,7 @@ def test_rule_k6_errors_and_warnings_are_shown_separately(db_session, world, as_
     assert "Att se över" in words
     assert "Ingen är utsedd att justera." in words
     assert "Inget saknas" not in words
-    assert (notes["no_attester"].kind, notes["no_attestation_place"].kind) == ("blocking", "warning")
+    assert (notes["no_attester"].kind, notes["late_attestation"].kind) == ("blocking", "warning")
     assert notes["no_attester"].text.startswith("Ingen är utsedd att justera.")
 
 

@@ -103,14 +103,6 @@ def test_once_the_meeting_began_the_agenda_lacks_nothing():
     assert check_before_meeting(build_facts(state=S.IN_SESSION, items=[], regulars=0)) == ()
 
 
-def test_an_election_that_does_not_say_what_it_is_to_is_a_warning():
-    election = ItemFacts(7, "7", ItemKind.ELECTION, has_proposal=False, elects=False)
-
-    assert "Ärende 7 säger inte vad valet gäller" in [
-        lack.text for lack in check_before_meeting(build_facts(items=[election]))
-    ]
-
-
 def test_a_past_meeting_that_was_never_summoned_lacks_only_members():
     past = {"today": date(2017, 2, 25), "items": []}
 

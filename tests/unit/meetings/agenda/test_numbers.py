@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import time
 
-from app.meetings.agenda.domain.agenda import compute_item_labels, compute_overrun_minutes, format_starting_times
+from app.meetings.agenda.domain.agenda import compute_item_labels, format_starting_times
 
 NOT_SUBORDINATE = [False] * 9
 
@@ -44,8 +44,3 @@ def test_starting_times_accumulate_and_appear_only_for_timed_items():
     times = format_starting_times(time(9), [15, None, 60, 30])
 
     assert times == ("ca kl. 09.00", "", "ca kl. 09.15", "ca kl. 10.15")
-
-
-def test_the_minutes_beyond_the_end_of_the_meeting_are_counted():
-    assert compute_overrun_minutes(60, [45, None, 30]) == 15
-    assert compute_overrun_minutes(180, [45]) == 0

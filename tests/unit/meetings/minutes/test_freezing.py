@@ -147,13 +147,8 @@ def test_an_earlier_meeting_that_was_never_held_is_to_be_cancelled_or_held():
     assert problem.sentence.startswith("Sammanträdet den 29 januari 2017 har inte hållits. Ställ in")
 
 
-def test_rule_k6_place_and_time_of_attestation_are_only_pointed_out():
-    problems = freezing_problems(build_facts(attestation_place="", attestation_time=None))
-
-    assert list_codes(problems) == ["no_attestation_place", "no_attestation_time"]
-    assert problems[1].sentence.startswith("Klockslaget för justeringen")
-    assert {problem.weight for problem in problems} == {Severity.WARNING}
-    assert filter_blocking(problems) == []
+def test_rule_k6_place_and_time_of_attestation_may_be_left_out():
+    assert freezing_problems(build_facts(attestation_place="", attestation_time=None)) == []
 
 
 def test_rule_k6_an_item_of_the_agenda_without_a_paragraph_is_pointed_out():

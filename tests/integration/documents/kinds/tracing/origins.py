@@ -117,7 +117,7 @@ ORIGINS = {
         **each("sekretess arenden.sekretess arenden.andrad arenden.tid arenden.val arenden.foredragande", UNUSED),
         **under("arenden.bakgrund", PROSE | {"stycke": BACKGROUND}),
         "arenden.foreslas_inledning": standing("Styrelsen föreslås besluta"),
-        "arenden.att.text": GRANT + assumed("standing_proposals", STANDING_PROPOSALS, f"utse en ledamot {ATTESTS}"),
+        "arenden.att.text": GRANT + standing(STANDING_PROPOSALS, f"utse en ledamot {ATTESTS}"),
         "arenden.punkter.text": TYPED,
         **under("arenden.bilagor", ANNEXES),
     },
