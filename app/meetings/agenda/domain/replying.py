@@ -2,13 +2,11 @@
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from datetime import date, timedelta
+from datetime import date
 
 from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, ReplyAnswer
 
 COMING = frozenset({ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE})
-# this close to the meeting, the office is warned of a missing quorum
-QUORUM_WARNING_PERIOD = timedelta(days=7)
 
 
 def describe_answer(answer: ReplyAnswer | None) -> tuple[str, str]:
@@ -181,11 +179,6 @@ def forecast_quorum(people: Iterable[SummonedPerson], seats: int) -> Forecast:
         seats=max(seats, sum(person.regular for person in summoned)),
         silent=sum(person.answer is None for person in counted),
     )
-
-
-def is_quorum_at_risk(quorum: Forecast, held_on: date, today: date) -> bool:
-    """Return whether the quorum is not reached and is either out of reach or due soon."""
-    return not quorum.reached and (not quorum.possible or held_on - today <= QUORUM_WARNING_PERIOD)
 
 
 def accepts_replies(state: MeetingState, held_on: date, today: date) -> bool:

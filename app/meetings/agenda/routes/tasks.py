@@ -137,7 +137,7 @@ def _iter_offline_reading_tasks(rows: list[AheadRow], actor: Actor, today: date)
 
 
 def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task]:
-    """Yield a task for each meeting whose quorum is at risk (rule F13/K11), until its end."""
+    """Yield a task for each meeting where refusals have made a quorum impossible (rule F13/K11), until its end."""
     now = (today, clock.local_now().time())
     ahead = (row for row in rows if now < (row.ends_on or row.held_on, row.ends_at))
     for _, group in groupby(ahead, key=lambda row: row.meeting_id):
@@ -146,7 +146,7 @@ def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> I
         seats = seat_queries.list_seats_on(session, body_id=body_id, day=held_on)
         size = settings_queries.count_body_seats(session, meeting_replies[0].body_kind, held_on)
         quorum = replying.forecast_quorum(build_summoned_from_seats(seats, meeting_replies), size.seats)
-        if replying.is_quorum_at_risk(quorum, held_on, today):
+        if not quorum.possible:
             body = format_mid_sentence(meeting_replies[0].body_name)
             yield Task(
                 text=f"Se till att {body} blir beslutsför {ui.short_date(held_on)}",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
+from sqlalchemy import update
 
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
@@ -12,6 +13,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.todo import tasks
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.models import Reply
 from app.meetings.agenda.services import agenda, replying, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
@@ -237,11 +239,18 @@ class TestOffice:
         assert "Sammanträdet är inställt" in office.get(f"{DAY}/svar").words
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
 
-    def test_missing_quorum_is_flagged_close_to_the_meeting(self, office, as_user, world, summoned, clock):
-        assert "Styrelsen är inte beslutsför" not in office.get(DAY).words
+    def test_the_quorum_is_flagged_only_when_refusals_make_it_impossible(
+        self, db_session, as_user, world, summoned, clock
+    ):
         clock.stop("2017-02-20T09:00")
-        later = as_user(world.director)
-        assert "Styrelsen är inte beslutsför än: 0 av 5" in later.get(DAY).words
+        office = as_user(world.director)
+        assert "Styrelsen är inte beslutsför" not in office.get(DAY).words
+        decline_for_everybody(db_session)
+        assert "Styrelsen är inte beslutsför: 0 av 5" in office.get(DAY).words
+
+
+def decline_for_everybody(session):
+    session.execute(update(Reply).values(answer=ReplyAnswer.ABSENT, answered_at=Reply.asked_at))
 
 
 class TestTasks:
@@ -264,9 +273,10 @@ class TestTasks:
         assert task.mine
         assert task.href == f"{DAY}#svar"
 
-    def test_office_gets_a_task_a_week_ahead_when_the_quorum_is_missing(self, app, db_session, director, summoned):
-        early = self.list_tasks(app, db_session, director, date(2017, 2, 16))
-        late = self.list_tasks(app, db_session, director, date(2017, 2, 17))
+    def test_office_gets_a_task_when_the_quorum_is_impossible(self, app, db_session, director, summoned):
+        early = self.list_tasks(app, db_session, director, date(2017, 2, 23))
+        decline_for_everybody(db_session)
+        late = self.list_tasks(app, db_session, director, date(2017, 2, 23))
 
         assert not [task for task in early if "beslutsför" in task.text]
         (task,) = [task for task in late if "beslutsför" in task.text]
@@ -274,6 +284,7 @@ class TestTasks:
         assert task.href == f"{DAY}/svar"
 
     def test_the_quorum_is_no_task_when_the_meeting_has_ended(self, app, db_session, director, summoned, clock):
+        decline_for_everybody(db_session)
         for moment, count in ((summoned.starts_at, 1), (summoned.ends_at, 0)):
             clock.stop(f"2017-02-24T{moment:%H:%M}")
             listed = self.list_tasks(app, db_session, director, date(2017, 2, 24))

@@ -18,7 +18,6 @@ from app.meetings.agenda.domain.replying import (
     accepts_replies,
     compute_substitute_changes,
     forecast_quorum,
-    is_quorum_at_risk,
     next_substitute,
 )
 
@@ -168,17 +167,9 @@ def test_forecast_text_gives_the_count_and_quorum():
     assert Forecast(1, 9, 2).text == "inte beslutsför: 1 av 9 har svarat att de kommer"
 
 
-@pytest.mark.parametrize(
-    ("quorum_forecast", "today", "worried"),
-    [
-        (Forecast(5, 9, 4), date(2017, 2, 23), False),
-        (Forecast(0, 9, 9), date(2017, 2, 16), False),
-        (Forecast(4, 9, 5), date(2017, 2, 17), True),
-        (Forecast(1, 9, 2), date(2017, 1, 1), True),
-    ],
-)
-def test_missing_quorum_is_flagged_when_the_day_is_near_or_it_is_unreachable(quorum_forecast, today, worried):
-    assert is_quorum_at_risk(quorum_forecast, DAY, today) is worried
+def test_a_quorum_is_possible_until_half_of_the_seats_are_refused():
+    assert Forecast(coming=0, seats=8, silent=5).possible
+    assert not Forecast(coming=1, seats=8, silent=3).possible
 
 
 @pytest.mark.parametrize("state", list(MeetingState))
