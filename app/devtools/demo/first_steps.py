@@ -25,15 +25,13 @@ _BACKGROUNDS = {
 
 
 def prepare_first_steps(player: Player) -> None:
-    """Complete today's minutes, and confirm the margin notes on the minutes, summonses and agreements."""
+    """Complete today's minutes, and confirm the margin notes on the minutes and agreements."""
     cast = player.cast  # the demonstration's people; ``cast.office`` and ``cast.on`` make a call as the director
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
     set_distance(**cast.on(meeting), basis=_DISTANCE_BASIS)
     player.decide_as_proposed(meeting, backgrounds=_BACKGROUNDS)
     roster = summarize_roster(load_minutes(cast.session, meeting.id))
     confirm(**cast.office, subject=f"minutes:{meeting.id}", key="attendance", value=roster)
-    convener = f"{cast.people['ingrid'].name}, ordförande"
-    confirm(**cast.office, subject=ASSOCIATION, key=f"convener:{cast.board.id}", value=convener)
     confirm(**cast.office, subject=ASSOCIATION, key="general_clauses", value="")
     confirm(**cast.office, subject=ASSOCIATION, key="report_dates", value="")
     choose_payment_rhythm(**cast.office, rhythm=PaymentRhythm.YEAR_IN_ADVANCE)

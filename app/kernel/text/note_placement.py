@@ -17,7 +17,7 @@ from typing import NamedTuple, TypeAlias
 from lxml import etree, html
 from markupsafe import Markup
 
-from app.kernel.text.notes import Note
+from app.kernel.text.notes import Note, NoteKind
 
 Element: TypeAlias = etree._Element  # noqa: SLF001 -- lxml has no public name for it
 
@@ -97,6 +97,7 @@ def annotate(document: str, notes: Sequence[Note], render_note: Callable[[Note, 
     root = _parse(f"<div>{document}</div>")
     runs = list(_list_runs(root))
     places = _sort_in_reading_order([_find_place(root, runs, note) for note in notes], root, runs)
+    places.sort(key=lambda place: place.note.kind is NoteKind.REMARK)  # last, so that the questions are 1, 2, 3 …
     # Backwards, since each note is put directly after its block.
     for number, place in reversed(list(enumerate(places, start=1))):
         _insert_note(root, place, _parse(render_note(place.note, number)))

@@ -10,11 +10,15 @@ _COUNTS = ("En", "Två", "Tre", "Fyra", "Fem", "Sex", "Sju", "Åtta", "Nio", "Ti
 
 
 class NoteKind(StrEnum):
-    """Why a passage is marked. Only a blocking note prevents the next step, such as locking or sending."""
+    """Why a passage is marked. Only a blocking note prevents the next step, such as locking or sending.
+
+    A remark is only shown. It cannot be confirmed, and is not counted as an unanswered question.
+    """
 
     BLOCKING = "blocking"
     ASSUMED = "assumed"
     WARNING = "warning"
+    REMARK = "remark"
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +73,7 @@ class Note:
 
     @property
     def can_be_confirmed(self) -> bool:
-        return bool(self.confirm_label) and self.kind is not NoteKind.BLOCKING
+        return bool(self.confirm_label) and self.kind in {NoteKind.ASSUMED, NoteKind.WARNING}
 
     @property
     def is_open(self) -> bool:

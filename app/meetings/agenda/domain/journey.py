@@ -112,7 +112,8 @@ def next_step(state: MeetingState, *, is_office: bool, cancellation_sent: bool =
 class Lack:
     """A missing prerequisite; ``place`` says where it is fixed, such as item:<id>, agenda or invitees.
 
-    ``kind`` is missing (must), warning (should), late or coming. ``topic`` tells it from others at the same place.
+    ``kind`` is missing (must), warning (should), late, coming or info.
+    ``topic`` tells it from others at the same place.
     An answer holds while ``basis`` is the same, or without one the text.
     """
 
@@ -222,9 +223,9 @@ def _check_has_regulars(facts: AgendaFacts) -> Iterator[Lack]:
 
 def _check_paper_recipients(facts: AgendaFacts) -> Iterator[Lack]:
     """Yield one finding with the number of people who have no e-mail address."""
-    if count := len(_drop_answered(facts, _check_email_addresses(facts))):
+    if count := len(facts.without_address):
         subject = pluralize(count, "En person", "personer")
-        yield Lack(f"{subject} saknar e-postadress och får kallelsen på papper", "invitees")
+        yield Lack(f"{subject} saknar e-postadress och får kallelsen på papper", "invitees", "info")
 
 
 def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
@@ -321,7 +322,7 @@ def _check_email_addresses(facts: AgendaFacts) -> Iterator[Lack]:
     """Yield one finding for each person who has no e-mail address."""
     for person_id, name in facts.without_address:
         text = f"{name} saknar e-postadress och får kallelsen på papper"
-        yield Lack(text, f"person:{person_id}")
+        yield Lack(text, f"person:{person_id}", "info")
 
 
 _UNSCANNED_KEYS = {"id", "sekretess", "sha256", "dnr", "bilagor"}

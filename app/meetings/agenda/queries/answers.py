@@ -10,7 +10,6 @@ from itertools import chain
 
 from sqlalchemy.orm import Session
 
-from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.queries import list_with_answers
 from app.kernel.text.notes import Note, NoteKind
 from app.meetings.agenda.domain import AGENDA_OPEN, journey
@@ -20,7 +19,7 @@ from app.meetings.agenda.queries.meetings import ItemRow
 
 def build_question(lack: journey.Lack) -> Note:
     """Build the note for a problem with the agenda. The caller adds its links and its position on the page."""
-    place = lack.place.partition(":")[0]  # where the problem is: "item" from "item:12", "person", "agenda" …
+    place = lack.place.partition(":")[0]  # where the problem is: "item" from "item:12", "agenda" …
     if lack.kind in {"missing", "late"}:
         confirm_label = ""  # a note without this label cannot be accepted
     elif place == "item":
@@ -33,7 +32,6 @@ def build_question(lack: journey.Lack) -> Note:
         lack.text,
         confirm_label=confirm_label,
         value=lack.basis or lack.text,  # the office is asked again when this changes
-        subject=ASSOCIATION if place == "person" else "",  # an answer about a person holds for every meeting
     )
 
 

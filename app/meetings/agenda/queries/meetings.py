@@ -448,6 +448,11 @@ def find_last_planned_meeting(session: Session, body_id: int) -> Meeting | None:
     return session.scalar(own_meetings.order_by(Meeting.id.desc()).limit(1))
 
 
+def has_sent_summons(session: Session, body_id: int) -> bool:
+    summoned = select(Summons.id).join(Meeting, Meeting.id == Summons.meeting_id).where(Meeting.body_id == body_id)
+    return session.scalar(summoned.limit(1)) is not None
+
+
 def list_meetings_in_states(session: Session, states: Iterable[MeetingState]) -> Sequence[Meeting]:
     return list_meetings_where(session, Meeting.state.in_(states))
 

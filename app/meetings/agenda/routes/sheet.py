@@ -183,4 +183,4 @@ def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLa
         yield PanelLack(f"Alla {len(convenees)} kallade kan öppna handlingarna", "", "done")
     if check.locked_out:
         subject = pluralize(len(check.locked_out), "En kallad", "kallade")
-        yield PanelLack(f"{subject} kan inte öppna handlingarna", review_url, "warning")
+        yield PanelLack(f"{subject} kan inte öppna handlingarna", review_url, "info")

@@ -40,7 +40,7 @@ from app.meetings.agenda.queries.occasions import get_announced_time
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
 from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts, summons_notes
 from app.meetings.agenda.routes.linking import list_link_notes
-from app.meetings.agenda.services import by_link, reminders, resending, summoning
+from app.meetings.agenda.services import by_link, conveners, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
 
@@ -217,7 +217,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         *summons_notes.list_annex_notes(meeting, annex_pages.list_failed_conversions(whole.annexes), withdrawn),
     ]
     if changed:
-        notes += [*summons_notes.list_wording_notes(meeting, context), *summons_notes.list_lack_notes(meeting, facts)]
+        notes += summons_notes.list_lack_notes(meeting, facts)
         notes += list_link_notes(session, meeting, whole.items)
         if summons_findings:
             has_links = bool(link_reader_ids)
@@ -229,6 +229,8 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
             )
         if unscreened:
             notes.append(summons_notes.build_unscreened_note(unscreened, whole.annexes))
+    if changed and conveners.is_assumed(session, meeting, context["sammankallande"]):
+        notes.append(summons_notes.build_convener_note(meeting, context["sammankallande"]))
     subject = f"summons:{meeting.id}"
     return form.render(
         "meetings/agenda/summons.html",

@@ -1,17 +1,14 @@
 """Build the questions and warnings shown in the margin of a summons before it is sent (ADR 77).
 
 A ``Note`` is shown beside the ``passages`` that it quotes, and its ``answers`` are links to pages that fix the problem.
-With a ``confirm_label`` the office can accept it instead. That holds until the note's ``value`` changes, and for all
-meetings if its ``subject`` is ``ASSOCIATION``.
+With a ``confirm_label`` the office can accept it instead. That holds until the note's ``value`` changes.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import Any
 
 from flask import url_for
 
-from app.documents.confirmations.domain import ASSOCIATION
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.sensitive import SensitiveFinding
 from app.meetings.agenda.domain import PanelLack, journey
@@ -32,20 +29,14 @@ _LINK_LABELS = {  # by the page that fixes a problem
 }
 
 
-def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator[Note]:
-    """Yield a note on the convener, which Klubba may have filled in."""
-    convener = context["sammankallande"]
-    yield Note(
+def build_convener_note(meeting: Meeting, convener: str) -> Note:
+    return Note(
         build_convener_key(meeting.body_id),
-        NoteKind.ASSUMED,
-        "Stämmer sammankallande?",
-        "Klubba har föreslagit vem som kallar. Svaret gäller också kommande kallelser.",
+        NoteKind.REMARK,
+        "Klubba har föreslagit vem som kallar",
         passages=(f"Sammankallande {convener}",),
         within=_TIME_AND_PLACE,
         answers=(Answer("Ändra sammankallande", url_for("meetings.edit", day=meeting.day, _anchor="convener_id")),),
-        confirm_label="Det stämmer",
-        value=convener,
-        subject=ASSOCIATION,
     )
 
 
@@ -57,13 +48,11 @@ def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[No
         place, _, row_id = lack.place.partition(":")  # that page, as in "agenda", "item:12" or "person:7"
         if place == "send":  # a late summons, which the form itself asks about
             continue
-        note = replace(
-            build_question(lack),
-            kind=NoteKind.BLOCKING if place == "agenda" and not facts.items else NoteKind.WARNING,
-            answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),),
-        )
+        note = replace(build_question(lack), answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),))
+        if place == "agenda" and not facts.items:
+            note = replace(note, kind=NoteKind.BLOCKING)
         if place == "person":  # a summoned person without an e-mail address
-            yield replace(note, passages=(names[lack.place],), within="sammankallade")
+            yield replace(note, kind=NoteKind.REMARK, passages=(names[lack.place],), within="sammankallade")
         elif row_id:  # an agenda item
             yield replace(note, within=f"arende-{row_id}")
         else:

@@ -1,7 +1,7 @@
 """Propose a convener for a new meeting, and reuse the office's choice for the body's later meetings.
 
 The convener is the person in whose name the summons is sent. A meeting without one is convened by the association. The
-office's choice is stored as a confirmation of the convener's name, so that the summons page does not ask about it. If
+office's choice is stored as a confirmation of the convener's name, so that the summons page does not remark on it. If
 the confirmed name is the association's, a missing convener is intended.
 """
 
@@ -19,7 +19,7 @@ from app.meetings.agenda.documents import format_convener
 from app.meetings.agenda.domain import UNSENT
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.invited import find_convener
-from app.meetings.agenda.queries.meetings import find_last_planned_meeting, list_meetings_of_body
+from app.meetings.agenda.queries.meetings import find_last_planned_meeting, has_sent_summons, list_meetings_of_body
 
 _record_audit = audit_log.Recorder("meeting")
 
@@ -53,6 +53,13 @@ def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | N
         return None
     seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
     return next((seat.person_id for seat in seats if seat.role is Role.CHAIR), actor.person_id)
+
+
+def is_assumed(session: Session, meeting: Meeting, convener: str) -> bool:
+    """Return whether the office has neither sent a summons for the meeting's body nor chosen this convener."""
+    if has_sent_summons(session, meeting.body_id):
+        return False
+    return not is_confirmed(session, ASSOCIATION, build_convener_key(meeting.body_id), convener)
 
 
 def remember_choice(session: Session, actor: Actor, meeting: Meeting) -> None:

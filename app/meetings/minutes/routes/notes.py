@@ -1,6 +1,6 @@
 """Build the questions and warnings shown in the margin of minutes before they are locked (rule K6).
 
-A note is blocking, a warning, or a question about a default that Klubba has assumed. The office's answers are stored as
+A note is blocking, a warning, a remark, or a question about a default that Klubba has assumed. Answers are stored as
 confirmations under the meeting's *subject* key, and each holds until its note's ``value`` changes. A note's
 ``passages`` are the printed words to highlight, ``within`` is the § to look in, and ``answers`` are its buttons.
 """
@@ -166,6 +166,8 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
     )
     if problem.code in {"freeze.earlier_not_frozen", "freeze.earlier_not_held"} and problem.held_on:
         return replace(note, title=f"{note.title}: {format_day(problem.held_on)}")
+    if problem.code == "freeze.empty":
+        return replace(note, kind=NoteKind.REMARK)
     if problem.code == "freeze.link_unused":  # the meeting had a video link, but nobody is recorded as remote
         url = url_for("minutes.answer_link", day=facts.held_on)
         nobody = Answer("Ange att ingen deltog på distans", url, is_post=True, fields={"remote": "none"})
@@ -245,20 +247,18 @@ def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hin
 
 
 def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
-    """Warn about att-satser that are written as whole sentences, and so read badly after "att"."""
+    """Remark on att-satser that are written as whole sentences, and so read badly after "att"."""
     clauses = tuple(clause for clause in paragraph.clauses if is_whole_sentence(clause))
     if not clauses:
         return []
     note = Note(
         key=f"whole_sentence:{paragraph.id}",
-        kind=NoteKind.WARNING,
+        kind=NoteKind.REMARK,
         title="Går det att läsa efter ”att”?",
         text="Att-satsen ser ut som en hel mening. Börja gärna med ett verb, till exempel ”anta planen”.",
         passages=clauses,
         within=label_to_anchor(paragraph.label),
         answers=(Answer("Ändra", build_editor_url(facts.held_on, paragraph.place, "clauses")),),
-        confirm_label=_KEEP,
-        value=str(clauses),
     )
     return [note]
 
@@ -284,14 +284,12 @@ def _build_empty_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
     write = Answer("Skriv", build_editor_url(facts.held_on, paragraph.place, "background"))
     return Note(
         key=f"nothing_noted:{paragraph.id}",
-        kind=NoteKind.ASSUMED,
+        kind=NoteKind.REMARK,
         title="Ingenting är antecknat",
         text="Paragrafen säger inte vad som togs upp.",
         passages=(NOTED_CLAUSE,),
         within=label_to_anchor(paragraph.label),
         answers=(write,) if paragraph.numbered else (remove, write),  # a § whose number is final stays
-        confirm_label=_KEEP,
-        value=paragraph.heading,
     )
 
 

@@ -53,7 +53,7 @@ def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_sessi
     assert shown["closed_at"].title == "Sluttiden är klockan just nu"
     assert shown["closed_at"].marked == ("Plats och tid", closing, f"Ordföranden avslutar sammanträdet kl. {closing}.")
     assert page.form()["closed_at"] == closing
-    assert f"{format_unanswered(len(map_notes(page.text)))} Visa den första Avsluta sammanträdet, lås" in page.words
+    assert f"{format_unanswered(2)} Visa den första Avsluta sammanträdet, lås" in page.words
     cover_marks = page.tree.xpath("//*[@class='document-present']//mark[@data-marks='attendance']")
     assert len(cover_marks) == len(page.tree.xpath("//*[@class='document-present']//tbody/tr")) + 1  # and the heading
     assert "closed_at" not in press(office, shown["closed_at"], "Det stämmer")
@@ -86,6 +86,7 @@ def test_a_note_about_nothing_and_a_whole_sentence_are_marked(db_session, world,
 
     assert shown[f"whole_sentence:{worded.id}"].marked[0].startswith("Styrelsen antar planen")
     assert shown[f"nothing_noted:{empty.id}"].marked == (NOTED_CLAUSE,)
+    assert {shown[f"whole_sentence:{worded.id}"].kind, shown[f"nothing_noted:{empty.id}"].kind} == {"remark"}
     after = press(office, shown[f"nothing_noted:{empty.id}"], "Ta bort paragrafen")
     assert f"whole_sentence:{worded.id}" in after
     assert not any(key.startswith("item_left_out") for key in after)

@@ -56,7 +56,7 @@ def test_an_annex_that_is_named_but_not_there_is_pointed_out(text):
 
 def test_everybody_without_an_address_is_named():
     assert list_warnings(without_address=[(4, "Rut Boman")]) == [
-        ("Rut Boman saknar e-postadress och får kallelsen på papper", "person:4", "warning")
+        ("Rut Boman saknar e-postadress och får kallelsen på papper", "person:4", "info")
     ]
 
 

@@ -51,7 +51,7 @@ def is_traced(value, origin, typed, notes):
     match = re.fullmatch(origin.pattern.replace("<typed>", match_any(typed)), " ".join(value.split()))
     if not match or not origin.note:
         return bool(match)
-    questions = [note for note in notes if note.kind == "assumed" and re.match(origin.note, note.key)]
+    questions = [note for note in notes if note.kind in {"assumed", "remark"} and re.match(origin.note, note.key)]
     return set(match.groups() or [match[0]]) <= {words for note in questions for words in note.marked}
 
 
