@@ -167,7 +167,6 @@ def record_budget_item(maj: Visitor) -> None:
     maj.link(re.compile("^Reservation$"), "Anteckna en reservation")
     maj.choose("Mats Lundvall")
     maj.select("Till förmån för", "Mats Lundvall")
-    maj.fill("Anmäldes kl.", "14:20")
     maj.press(re.compile("^Spara reservationen$"), "Mötesläge")
     maj.link("Ajournering", "Ajournera sammanträdet")
     maj.fill("Ajourneras kl.", "11:30")

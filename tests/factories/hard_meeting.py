@@ -265,7 +265,7 @@ def record_budget_item(play: MeetingScript) -> None:
     play.do(
         deliberating.save_dissent,
         paragraph_id=paragraph_id,
-        dissent=DissentFacts(0, rows["Mats"], time(14, 20), motion_id=rejection_motion_id),
+        dissent=DissentFacts(0, rows["Mats"], motion_id=rejection_motion_id),
     )
     adjourned = {"starts_at": time(11, 30), "ends_at": time(12, 30)}
     play.do(adjourn, paragraph_id=paragraph_id, **adjourned)
@@ -369,11 +369,7 @@ def record_dissent_reasons(play: MeetingScript) -> None:
         paragraph_id=paragraph_id,
         version=editing.content_version(dissent),
         dissent=DissentFacts(
-            dissent.id,
-            dissent.attendee_id,
-            dissent.notified_at,
-            dissent.motion_id,
-            "Utbildningen bör bekostas av medlemmarna var för sig.",
+            dissent.id, dissent.attendee_id, dissent.motion_id, "Utbildningen bör bekostas av medlemmarna var för sig."
         ),
     )
 

@@ -1,6 +1,6 @@
 """What happens at the demonstration's §§ besides the decisions: a vote, a dissent, commissions."""
 
-from datetime import time, timedelta
+from datetime import timedelta
 from typing import Any
 
 from sqlalchemy import select
@@ -75,5 +75,5 @@ def _play_vote(cast: Cast, meeting: Meeting) -> None:
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
     deliberating.save_ballot(ballot=ballot, **paragraph_args)
     reason = "Medlen gör större nytta i de insatser som redan pågår."
-    dissent = DissentFacts(0, goran, time(12, 30), against.id, reason)
+    dissent = DissentFacts(0, goran, against.id, reason)
     deliberating.save_dissent(dissent=dissent, **paragraph_args)

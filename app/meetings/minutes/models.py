@@ -482,7 +482,7 @@ class Dissent(Base):
     attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"))
     motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))  # "till förmån för"
     is_for_proposal: Mapped[bool] = mapped_column(default=False, server_default=false())  # instead of a motion
-    notified_at: Mapped[time]
+    notified_at: Mapped[time | None]  # neither asked for nor printed; older rows and imported files have it
     # may come until attestation
     motivation: Mapped[str] = mapped_column(default="", info=holds.minuted("Reservation", personal=True))
 

@@ -273,7 +273,6 @@ SENTENCES = {
     ),
     "dissent.not_taking_part": ("Bara den som har deltagit i beslutet kan reservera sig. Det har inte {name}."),
     "dissent.twice": "Personen har redan reserverat sig mot beslutet. Ändra den reservationen.",
-    "dissent.late": ("En reservation ska anmälas medan sammanträdet pågår, {when}. Ange klockslaget då den anmäldes."),
     "dissent.motion_gone": "Yrkandet finns inte längre. Välj ett annat eller inget.",
     "statement.text_missing": "Skriv yttrandet eller anteckningen.",
     "minutes.no_sub_item": "Underpunkten hör inte längre till paragrafen.",

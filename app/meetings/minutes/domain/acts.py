@@ -3,12 +3,10 @@
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import time
 from typing import Any
 
 from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.domain import minutes_between
 from app.meetings.minutes.domain import ballots, counting, motions, options, questions
 from app.meetings.minutes.domain.facts import (
     NO_DELIBERATION,
@@ -107,19 +105,6 @@ def list_beaten_postponers(facts: MinutesFacts, place: int) -> set[int]:
                 losing = Choice.YES if answer.act.yes == answer.loser else Choice.NO
                 ids.update(attendee_id for attendee_id, choice in answer.act.votes if choice is losing)
     return ids
-
-
-def is_dissent_in_time(facts: MinutesFacts, notified_at: time) -> bool:
-    """Return whether a dissent was notified during the meeting (rule K2).
-
-    Always true for a meeting of several days, where a time alone does not identify the day.
-    """
-    if facts.hours.several_days:
-        return True
-    opened_at = facts.opened_at or time()
-    minutes_after_opening = minutes_between(opened_at, notified_at)
-    meeting_minutes = minutes_between(opened_at, facts.closed_at) if facts.closed_at else None
-    return minutes_after_opening is not None and (meeting_minutes is None or minutes_after_opening <= meeting_minutes)
 
 
 def dissent_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -388,16 +373,11 @@ def _check_non_participants(facts: MinutesFacts, paragraph: ParagraphFacts) -> I
 
 
 def _check_dissent(facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts) -> Iterator[Problem]:
-    """Check that the dissenter took part, and dissented before the meeting closed (rule K2)."""
+    """Check that the dissenter took part in the decision (rule K2)."""
     person = facts.attendee(dissent.attendee_id)
     name = person.name if person else "–"
     if person not in list_possible_dissenters(facts, paragraph.place):
         yield paragraph.problem(
             "dissent_not_taking_part",
             f"{name} har reserverat sig men deltog inte i beslutet. Rätta närvaron eller ta bort reservationen.",
-        )
-    if not is_dissent_in_time(facts, dissent.notified_at):
-        yield paragraph.problem(
-            "dissent_late",
-            f"{name} reserverade sig utanför sammanträdets tid. Rätta klockslaget eller ta bort reservationen.",
         )

@@ -139,7 +139,6 @@ class DissentFacts:
     part: ClassVar = ActKind.DISSENT
     id: int
     attendee_id: int
-    notified_at: time
     motion_id: int | None = None
     motivation: str = ""
     is_for_proposal: bool = False

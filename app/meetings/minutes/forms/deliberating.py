@@ -14,7 +14,6 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
 from app.association.organisation.domain.offices import Office
-from app.kernel.core import clock
 from app.kernel.database import db, editing
 from app.kernel.http import forms, ui
 from app.kernel.http.added_fields import AddedFields
@@ -28,7 +27,6 @@ from app.kernel.http.forms import (
     TimeField,
     WholeNumberField,
 )
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain import acts, ballots, counting, options, outcomes, terms
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY
@@ -255,26 +253,25 @@ def _coerce_favoured(value: Any) -> int:
 
 
 class DissentForm(ActForm):
-    """Who dissents, when it was notified, and why."""
+    """Who dissents, and why."""
 
     text_owner = "dissent"
-    person = RadioField("Reservanter", [InputRequired("Välj vem som reserverar sig.")], coerce=forms.coerce_id)
-    motion = SelectField("Till förmån för", [Optional()], coerce=_coerce_favoured)
-    notified_at = TimeField(
-        "Anmäldes kl.",
-        "Skriv när reservationen anmäldes.",
+    person = RadioField(
+        "Reservanter",
+        [InputRequired("Välj vem som reserverar sig.")],
         description="Reservationen anmäls innan sammanträdet avslutas.",
+        coerce=forms.coerce_id,
     )
+    motion = SelectField("Till förmån för", [Optional()], coerce=_coerce_favoured)
     motivation = LongTextField(
         "Skriftlig motivering", plain="statement", description="Får lämnas fram till justeringen."
     )
 
     @classmethod
     def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts | None) -> Self:
-        """Return the form for a dissent; during the meeting a new one defaults to now."""
+        """Return the form for a dissent, or an empty one."""
         if dissent is None:
-            now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
-            form = cls.filled(paragraph, None, notified_at=now if now and acts.is_dissent_in_time(facts, now) else None)
+            form = cls.filled(paragraph, None)
         else:
             motion_id = _FOR_PROPOSAL if dissent.is_for_proposal else dissent.motion_id or NOBODY
             form = cls.filled(paragraph, dissent, person=dissent.attendee_id, motion=motion_id)
@@ -292,7 +289,6 @@ class DissentForm(ActForm):
         return DissentFacts(
             id=dissent_id,
             attendee_id=self.person.data,
-            notified_at=self.notified_at.data,
             motion_id=None if self.motion.data == _FOR_PROPOSAL else self.motion.data or None,
             is_for_proposal=self.motion.data == _FOR_PROPOSAL,
             motivation=self.motivation.data or "",

@@ -66,7 +66,6 @@ _TITLES = {
     "freeze.annex_in_clause": "Stämmer bilagan i att-satsen?",
     "freeze.proposal_changed": "Förslaget har ändrats",
     "freeze.frame_exceeded": "Räcker medlen?",
-    "freeze.dissent_late": "Reservationens klockslag stämmer inte",
     "freeze.earlier_not_frozen": "Ett tidigare protokoll är inte låst",
     "freeze.earlier_not_held": "Ett tidigare sammanträde har inte hållits",
 }

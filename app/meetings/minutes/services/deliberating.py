@@ -18,7 +18,7 @@ from app.association.register.domain.rulings import CONDITIONS, Verdict, ruling_
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import editing
-from app.kernel.text.swedish import format_day, format_time, join_words
+from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda.domain.agenda import move_in_order
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import acts, ballots, counting, motions, options
@@ -586,13 +586,11 @@ def save_dissent(
 ) -> models.Dissent:
     """Create or update a dissent (rule K2, KL 4:27).
 
-    Only by one who took part in the decision, notified while the meeting went on; the motivation
-    may come later, as long as the minutes are written.
+    Only by one who took part in the decision; the motivation may come later, as long as the minutes are written.
 
     Raises:
         EditConflict: when somebody else changed it since ``version``.
-        DomainError: ``dissent.not_taking_part`` or ``dissent.twice`` on ``person``,
-            ``dissent.late`` on ``notified_at``; ``minutes.not_open``.
+        DomainError: ``dissent.not_taking_part`` or ``dissent.twice`` on ``person``; ``minutes.not_open``.
     """
     locked = lock_paragraph(session, meeting, paragraph_id)
     cleaned = replace(dissent, motivation=dissent.motivation.strip())
@@ -601,13 +599,13 @@ def save_dissent(
     def write(row: models.Dissent) -> None:
         row.attendance_id, row.motion_id = cleaned.attendee_id, cleaned.motion_id
         row.is_for_proposal = cleaned.is_for_proposal and cleaned.motion_id is None
-        row.notified_at, row.motivation = cleaned.notified_at, cleaned.motivation
+        row.motivation = cleaned.motivation
 
     return locked.save(session, actor, cleaned, version, write)
 
 
 def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
-    """Refuse an ineligible, duplicate or late dissent, or one for a removed motion."""
+    """Refuse an ineligible or duplicate dissent, or one for a removed motion."""
     facts, deliberation = locked.facts, locked.happened
     possible_dissenters = acts.list_possible_dissenters(facts, locked.place)
     _require_eligible("dissent.not_taking_part", "person", facts, [dissent.attendee_id], possible_dissenters)
@@ -616,11 +614,6 @@ def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
     ]
     if dissent.attendee_id in other_dissenter_ids:
         raise DomainError("dissent.twice", field="person")
-    if not acts.is_dissent_in_time(facts, dissent.notified_at):
-        hours_text = f"från kl. {format_time(facts.opened_at or facts.starts_at)}"
-        if facts.closed_at:
-            hours_text = f"{hours_text.removeprefix('från ')}–{format_time(facts.closed_at)}"
-        raise DomainError("dissent.late", field="notified_at", when=hours_text)
     if dissent.motion_id not in {None, *(motion.id for motion in deliberation.motions)}:
         raise DomainError("dissent.motion_gone", field="motion")
 

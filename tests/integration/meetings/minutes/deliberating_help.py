@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import time
 from typing import Any
 
 from app.association.organisation.domain import Charter
@@ -61,9 +60,9 @@ def save_ballot(seed_meeting: SeedMeeting, choices: dict[str, Choice], **values:
     return call_for_paragraph(seed_meeting, deliberating.save_ballot, ballot=fact, version=version)
 
 
-def save_dissent(seed_meeting: SeedMeeting, key: str, at: time = time(10), **values: Any) -> Any:
+def save_dissent(seed_meeting: SeedMeeting, key: str, **values: Any) -> Any:
     version = values.pop("version", 0)
-    fact = DissentFacts(values.pop("id", 0), seed_meeting.attendee(key), at, **values)
+    fact = DissentFacts(values.pop("id", 0), seed_meeting.attendee(key), **values)
     return call_for_paragraph(seed_meeting, deliberating.save_dissent, dissent=fact, version=version)
 
 

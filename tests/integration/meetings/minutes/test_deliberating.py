@@ -10,7 +10,7 @@ from sqlalchemy import insert
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.kernel.core.errors import DomainError, EditConflict, NotFound, format_error
+from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
@@ -158,24 +158,20 @@ def test_rule_k2_a_dissent_is_refused_outside_the_meeting_and_twice(opened: Seed
     save_dissent(opened, "karin")
     with pytest.raises(DomainError, match=r"dissent\.twice"):
         save_dissent(opened, "karin")
-    with pytest.raises(DomainError, match=r"dissent\.late") as late:
-        save_dissent(opened, "goran", time(4))
-    assert "medan sammanträdet pågår, från kl. 09.00. Ange" in format_error(late.value)
     with pytest.raises(DomainError, match=r"dissent\.motion_gone"):
         save_dissent(opened, "goran", motion_id=99999)
 
 
-def test_rule_k2_after_closing_only_dissents_notified_in_time_are_accepted(db_session: Session) -> None:
+def test_rule_k2_a_dissent_is_written_after_closing_and_a_stored_time_is_kept(db_session: Session) -> None:
     seed_meeting = seed_minutes_closed(db_session)
-    closed = seed_meeting.facts.closed_at
-    assert closed is not None
-    with pytest.raises(DomainError, match=r"dissent\.late"):
-        save_dissent(seed_meeting, "karin", time(23, 59))
-    row = save_dissent(seed_meeting, "karin", closed)
+    row = save_dissent(seed_meeting, "karin")
+    assert row.notified_at is None
+    row.notified_at = time(23, 59)  # as an earlier release stored it
     version = get_content_version(seed_meeting, ActKind.DISSENT)
-    save_dissent(seed_meeting, "karin", closed, id=row.id, motivation="Skälen följer här.", version=version)
-    save_dissent(seed_meeting, "karin", closed, id=row.id, motivation="Skälen följer här.", version=0)
+    save_dissent(seed_meeting, "karin", id=row.id, motivation="Skälen följer här.", version=version)
+    save_dissent(seed_meeting, "karin", id=row.id, motivation="Skälen följer här.", version=0)
     assert get_deliberation(seed_meeting).dissents[0].motivation == "Skälen följer här."
+    assert row.notified_at == time(23, 59)
 
 
 def test_rule_k2_once_the_minutes_are_frozen_nothing_is_written(db_session: Session) -> None:

@@ -230,7 +230,7 @@ def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: Se
     karin = opened.attendee("karin")
     submit_form(office, "yrkande", movers=[karin], kind="rejection")
     motion = get_deliberation(opened).motions[0]
-    values = {"person": karin, "motion": motion.id, "notified_at": "10:30"}
+    values = {"person": karin, "motion": motion.id}
     assert submit_form(office, "reservation", **values).status_code == 303
     words = office.get(PARAGRAPH_URL, follow_redirects=True).words
     assert "reserverar sig mot beslutet till förmån för sitt eget yrkande." in words

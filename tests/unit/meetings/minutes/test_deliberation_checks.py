@@ -113,11 +113,10 @@ def test_non_participant_must_be_a_serving_member():
     assert list_problem_codes(not_taking_part=(KARIN, 99)) == []
 
 
-def test_rule_k2_a_dissent_by_one_who_was_not_there_or_too_late_stops_the_freezing():
-    dissent = DissentFacts(1, KARIN, time(13))
+def test_rule_k2_a_dissent_by_one_who_was_not_there_stops_the_freezing():
+    dissent = DissentFacts(1, KARIN)
     assert list_problem_codes(dissents=(dissent,), closed_at=time(14)) == []
     assert list_problem_codes(person(KARIN, present=False), dissents=(dissent,)) == ["dissent_not_taking_part"]
-    assert list_problem_codes(dissents=(dissent,), closed_at=time(12)) == ["dissent_late"]
     (problem,) = list_problems(dissents=(replace(dissent, attendee_id=99),))
     assert problem.sentence.startswith("§ 57: – har reserverat sig")
 
@@ -145,7 +144,7 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
                     propositions=(first,),
                     ballots=(ALL_YES,),
                     not_taking_part=(),
-                    dissents=(DissentFacts(1, GORAN, time(10), motivation="För dyrt."),),
+                    dissents=(DissentFacts(1, GORAN, motivation="För dyrt."),),
                     statements=(StatementFacts(1, StatementKind.NOTE, "Noterat."),),
                 ),
             ),

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-from datetime import date, time
-
 from app.meetings.minutes.domain.acts import (
     dissent_sentences,
-    is_dissent_in_time,
     list_possible_dissenters,
     reservation_heading,
     reservation_sentences,
@@ -30,8 +26,6 @@ from tests.unit.meetings.minutes.people import (
     person,
 )
 
-NOTIFIED_AT = time(10, 15)
-
 
 def build_minutes(*others, **values):
     people = board(*(other for other in others))
@@ -51,23 +45,6 @@ def test_rule_k2_only_one_who_took_part_in_the_decision_may_dissent():
     assert not {KARIN, GORAN, ANNELI, ROLF, MAX} & allowed_ids
 
 
-def test_rule_k2_a_dissent_is_notified_while_the_meeting_goes_on():
-    going_on = minutes(board())
-    assert is_dissent_in_time(going_on, time(15))
-    closed = replace(going_on, closed_at=time(14))
-    assert is_dissent_in_time(closed, time(14))
-    assert not is_dissent_in_time(closed, time(14, 1))
-    assert not is_dissent_in_time(closed, time(8, 59))
-    assert is_dissent_in_time(replace(closed, opened_at=None), time(8))
-
-
-def test_rule_k2_a_dissent_past_midnight_is_in_time():
-    night = replace(build_minutes(), opened_at=time(18), closed_at=time(1, 30), closed_on=date(2016, 11, 19))
-    assert is_dissent_in_time(night, time(0, 20))
-    assert not is_dissent_in_time(night, time(1, 31))
-    assert not is_dissent_in_time(night, time(17))
-
-
 def test_rule_k2_dissent_text_names_the_motion_it_supports():
     motions = (
         MotionFacts(1, MotionKind.REJECTION, (KARIN,)),
@@ -78,24 +55,24 @@ def test_rule_k2_dissent_text_names_the_motion_it_supports():
     def describe(*dissents):
         return dissent_sentences(build_minutes(motions=motions, dissents=dissents), 1)
 
-    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT)) == ["Karin Wallmark reserverar sig mot beslutet."]
-    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 1)) == [
+    assert describe(DissentFacts(1, KARIN)) == ["Karin Wallmark reserverar sig mot beslutet."]
+    assert describe(DissentFacts(1, KARIN, 1)) == [
         "Karin Wallmark reserverar sig mot beslutet till förmån för sitt eget yrkande."
     ]
-    assert describe(DissentFacts(1, GORAN, NOTIFIED_AT, 1)) == [
+    assert describe(DissentFacts(1, GORAN, 1)) == [
         "Göran Lidgren reserverar sig mot beslutet till förmån för Karin Wallmarks yrkande."
     ]
-    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 3)) == ["Karin Wallmark reserverar sig mot beslutet."]
-    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 2), DissentFacts(2, GORAN, NOTIFIED_AT, 2)) == [
+    assert describe(DissentFacts(1, KARIN, 3)) == ["Karin Wallmark reserverar sig mot beslutet."]
+    assert describe(DissentFacts(1, KARIN, 2), DissentFacts(2, GORAN, 2)) == [
         ("Karin Wallmark och Göran Lidgren reserverar sig mot beslutet till förmån för sitt gemensamma yrkande.")
     ]
 
 
 def test_a_motivation_follows_its_own_dissent_line_by_line():
     dissents = (
-        DissentFacts(1, KARIN, NOTIFIED_AT),
-        DissentFacts(2, GORAN, NOTIFIED_AT, motivation="Beloppet är för högt.\n\nDet räcker med hälften.\n"),
-        DissentFacts(3, ANNELI, NOTIFIED_AT),
+        DissentFacts(1, KARIN),
+        DissentFacts(2, GORAN, motivation="Beloppet är för högt.\n\nDet räcker med hälften.\n"),
+        DissentFacts(3, ANNELI),
     )
     assert dissent_sentences(build_minutes(dissents=dissents), 1) == [
         "Karin Wallmark och Anneli Nyhlén reserverar sig mot beslutet.",
@@ -107,7 +84,7 @@ def test_a_motivation_follows_its_own_dissent_line_by_line():
 
 def test_rule_k1_dissent_non_participation_and_abstention_are_worded_differently():
     facts = build_minutes(
-        dissents=(DissentFacts(1, KARIN, NOTIFIED_AT),),
+        dissents=(DissentFacts(1, KARIN),),
         not_taking_part=(GORAN,),
         ballots=(BallotFacts(1, votes=((ANNELI, Choice.ABSTAINS), (CHAIR, Choice.YES))),),
     )
@@ -119,7 +96,7 @@ def test_rule_k1_dissent_non_participation_and_abstention_are_worded_differently
 
 
 def test_rule_k1_the_heading_calls_an_abstention_no_dissent():
-    dissents = (DissentFacts(1, KARIN, NOTIFIED_AT),)
+    dissents = (DissentFacts(1, KARIN),)
     assert reservation_heading(build_minutes(), 1) == ""
     assert reservation_heading(build_minutes(dissents=dissents), 1) == "Reservationer"
     assert reservation_heading(build_minutes(not_taking_part=(GORAN,)), 1) == "Deltagande i beslutet"
@@ -149,13 +126,7 @@ def test_statements_and_notes_name_their_author():
     ]
 
 
-def test_rule_k2_over_several_days_a_time_alone_is_never_late():
-    days = replace(build_minutes(), closed_at=time(12), ends_on=date(2016, 11, 19), closed_on=date(2016, 11, 19))
-    assert is_dissent_in_time(days, time(8))
-    assert is_dissent_in_time(days, time(16))
-
-
 def test_rule_k2_a_dissent_may_support_the_proposal():
-    facts = build_minutes(dissents=(DissentFacts(1, KARIN, NOTIFIED_AT, is_for_proposal=True),))
+    facts = build_minutes(dissents=(DissentFacts(1, KARIN, is_for_proposal=True),))
 
     assert dissent_sentences(facts, 1) == ["Karin Wallmark reserverar sig mot beslutet till förmån för förslaget."]
