@@ -180,6 +180,6 @@ def test_every_page_of_attendance_is_accessible(writing: Any, axe: Any) -> None:
     for path in ("narvaro", "narvaro/uppdrag", "narvaro/ny", "narvaro/1", "narvaro/avsluta"):
         page.goto(f"{PAGE}/{path}")
         axe(page)
-    for path in ("4", "ny", "6/ta-bort", "6/kom-eller-gick"):
+    for path in ("4", "ny", "6/kom-eller-gick"):
         page.goto(f"{WRITE}/{path}")
         axe(page)

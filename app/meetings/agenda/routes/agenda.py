@@ -211,16 +211,18 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
 @routes.pages.route(f"{_ITEM}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def remove_item(day: date, item_id: int) -> ViewResponse:
-    """Confirm, then remove an item from the agenda."""
+    """Remove an item from the agenda. The row's button asks first only if the item has been shared."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     item_row = _get_item_row_or_404(meeting, item_id)
     stored_item = item_queries.get_item(db.session(), meeting_id=meeting.id, item_id=item_id)
     exposures = withdrawing.list_removal_exposures(db.session(), meeting, stored_item)
+    if exposures and request.form.get("do") == "ask_if_shared":
+        return web.redirect_to("meetings.remove_item", day=day, item_id=item_id)
     if request.method == "POST":
         with db.transaction() as session:
             agenda_services.remove_item(session, actor=require_actor(), meeting=meeting, item_id=item_id)
             is_withdrawn = _withdraw_ticked(session, exposures)
-        message = f"Ärendet ”{item_row.heading}” är borttaget från dagordningen."
+        message = f"Ärendet ”{item_row.heading}” är borttaget från dagordningen. Det kan återställas under Borttaget."
         if is_withdrawn:
             message += " De valda bilagorna är återkallade."
         return web.flash_and_redirect(message, "meetings.agenda", day=day)

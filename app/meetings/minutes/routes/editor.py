@@ -32,7 +32,7 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.routes import decisions, deliberating, immediate, outcomes
 from app.meetings.minutes.routes.notes import confirm_left_out
-from app.meetings.minutes.routes.sheet import load_hints, render_in_paragraph, render_sheet
+from app.meetings.minutes.routes.sheet import load_hints, render_sheet
 from app.meetings.minutes.services import sub_items, writing
 from app.meetings.minutes.services.access import paragraph_autosaved
 from app.meetings.minutes.services.decisions import LockedMinutes, lock_and_read
@@ -286,21 +286,21 @@ def separate_sub_item(day: date, place: int) -> ViewResponse:
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/ta-bort", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def remove_paragraph(day: date, place: int) -> ViewResponse:
-    """Confirm, then remove a § that has no number yet."""
+    """Remove a § that has no number yet. A GET leads to the §, where the button is."""
     meeting, facts = routes.load_for_writer(day)
     has_paragraph_id = "paragraph" in request.form  # another § may have taken its place meanwhile
     paragraph = routes.find_posted_paragraph(facts) if has_paragraph_id else routes.get_paragraph_or_404(facts, place)
     if paragraph is None:
         return flash_and_redirect("Paragrafen är redan borttagen.", "minutes.edit", day=day)
-    if request.method == "POST":
-        actor = require_actor()
-        is_answer = routes.is_from_lock() and actor.may(FREEZE_MINUTES, meeting)
-        with db.transaction() as session:
-            writing.remove_paragraph(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
-            if is_answer:
-                confirm_left_out(session, actor, facts, paragraph)
-        message = f"Paragrafen ”{paragraph.heading}” är borttagen."
+    if request.method != "POST":
+        return routes.see_other(routes.build_editor_url(day, paragraph.place))
+    actor = require_actor()
+    is_answer = routes.is_from_lock() and actor.may(FREEZE_MINUTES, meeting)
+    with db.transaction() as session:
+        writing.remove_paragraph(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
         if is_answer:
-            return flash_and_redirect(message, "minutes.freeze", day=day)
-        return flash_and_redirect(message, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}")
-    return render_in_paragraph("meetings/minutes/editor_remove.html", Form(), meeting, facts, paragraph)
+            confirm_left_out(session, actor, facts, paragraph)
+    message = f"Paragrafen ”{paragraph.heading}” är borttagen. Kansliet kan återställa den under Borttaget."
+    if is_answer:
+        return flash_and_redirect(message, "minutes.freeze", day=day)
+    return flash_and_redirect(message, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}")

@@ -133,7 +133,7 @@ def closed_doors(day: date, place: int) -> ViewResponse:
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/omedelbart", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def declare_immediate(day: date, place: int) -> ViewResponse:
-    """Confirm, then declare a § attested at once, or revoke that (rules IMM, NUM).
+    """Confirm, then declare a § attested at once. Revoking that needs no confirmation (rules IMM, NUM).
 
     Declaring it numbers the § and those before it.
     """
@@ -146,6 +146,8 @@ def declare_immediate(day: date, place: int) -> ViewResponse:
             routes.run_in_transaction(service, meeting, paragraph_id=paragraph.id)
         manner = "omedelbart" if should_declare else "med de andra"
         return routes.redirect_to_paragraph(f"{paragraph.label} justeras {manner}.", day, paragraph.place)
+    if paragraph.at_once:
+        return routes.see_other(routes.build_editor_url(day, paragraph.place))
     to_number = [p for p in facts.paragraphs if p.place <= paragraph.place and not p.numbered]
     span = facts.span_of(to_number[0].place, paragraph.place) if to_number else ""
     earlier_problems = freezing.warn_of_earlier_meetings(db.session(), facts) if to_number else []

@@ -213,6 +213,14 @@ class TestAgenda:
         assert office.post(f"{DAY}/dagordning", data={"do": do}).status_code == 303
         assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == before
 
+    def test_an_item_that_was_never_sent_is_removed_with_one_click(self, office, db_session, seed):
+        fifth = item_id(db_session, seed, "5")
+        (button,) = office.get(f"{DAY}/dagordning?oppen={fifth}").tree.xpath('//button[contains(., "Ta bort ärendet")]')
+
+        office.post(button.get("formaction"), data={button.get("name"): button.get("value")})
+
+        assert fifth not in [item.id for item in agenda.load_agenda(db_session, seed.id)]
+
     def test_item_is_removed_after_confirmation(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '5')}/ta-bort"
         assert "De 3 bilagorna tas också bort" in office.get(path).words

@@ -199,6 +199,13 @@ def test_only_a_file_of_this_meeting_can_be_withdrawn(db_session, sent, office):
     assert db_session.scalars(select(WithdrawnAnnex)).all() == []
 
 
+def test_the_button_asks_before_it_removes_an_item_that_was_sent(meeting, item, sent, office):
+    path = f"{DAY}/dagordning/{item.id}/ta-bort"
+
+    assert office.post(path, data={"do": "ask_if_shared"}).location == path
+    assert "Det här kan fortfarande läsas" in office.get(path).words
+
+
 def test_removing_an_item_withdraws_the_ticked_annexes_and_restoring_it_does_not_share_them(
     db_session, meeting, item, file_id, sent, office, member
 ):

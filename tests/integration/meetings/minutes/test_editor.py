@@ -189,7 +189,8 @@ def test_the_form_follows_its_paragraph_when_the_order_has_changed(office: HtmlC
 
 def test_saving_a_removed_paragraph_shows_the_unsaved_text(office: HtmlClient, opened: SeedMeeting) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Det jag skrev"}
-    removal_form = office.get(f"{WRITE}/6/ta-bort").form()
+    assert office.get(f"{WRITE}/6/ta-bort").location == f"{WRITE}?oppen=6#rad-6"
+    removal_form = {"paragraph": form["paragraph"]}
     assert office.post(f"{WRITE}/6/ta-bort", data=removal_form).location.endswith("#rad-5")
     again = office.post(f"{WRITE}/6/ta-bort", data=removal_form, follow_redirects=True)
     assert "redan borttagen" in again.words

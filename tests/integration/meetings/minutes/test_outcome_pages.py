@@ -195,9 +195,9 @@ def test_rule_imm_confirmation_page_shows_which_numbers_become_fixed(db_session,
     page = office.get(f"{WRITE}?oppen={place + 1}")
     assert page.form(f"{WRITE}/{place + 1}/flytta")["do"] == "down"
 
-    page = office.get(url)
-    assert "Numret som den har fått ligger fast." in page.words
-    office.post(url, data=page.form())
+    page = office.get(url, follow_redirects=True)
+    (button,) = page.tree.xpath('//button[contains(., "Justera med övriga paragrafer")]')
+    office.post(button.get("formaction"), data={button.get("name"): button.get("value")})
     paragraph = get_paragraph(db_session, meeting)
     assert (paragraph.at_once, paragraph.numbered) == (False, True)
     assert "ligger fast från nu" not in office.get(url).words
