@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
-from app.kernel.text.swedish import format_datetime, format_day, join_words
+from app.kernel.text.swedish import format_day
 from app.meetings.minutes.documents import Context, add_person_details, build_signed_context
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing.domain import describe_signature, initials, sha256_groups
@@ -17,23 +17,18 @@ if TYPE_CHECKING:
 
 
 def build_attested_context(
-    version: MinutesVersion,
-    *,
-    code: str | None,
-    scans: Mapping[int, str],
-    scanned_at: Collection[datetime] = (),
-    appointed_on: date | None = None,
+    version: MinutesVersion, *, code: str | None, differences: Sequence[str], appointed_on: date | None = None
 ) -> Context:
     """Return the frozen data with how, when and what each has signed (rule ATT).
 
-    ``scans`` says, by a scan's id, what was compared of it, and ``scanned_at`` when each of those files was stored.
+    ``differences`` has a sentence for each scan that was accepted although it differs from the locked text.
     ``appointed_on`` is the day of justering that the locked text states.
     """
     attestations = [attestation for attestation in version.signatures if attestation]
     context: dict[str, Any] = build_signed_context(version)
     rows = zip(context["underskrifter"], version.signers, attestations, strict=True)
     footer = zip(context["signatarer"], attestations, strict=True)
-    note = _describe_signed_text(version, code, scans) + _name_scans(scanned_at)
+    note = " ".join([_describe_signed_text(version, code), *differences])
     attested_on = max(attestation.attested_on for attestation in attestations)
     if appointed_on and appointed_on != attested_on:
         note += f" Justeringen var planerad till den {format_day(appointed_on)}"
@@ -47,28 +42,11 @@ def build_attested_context(
     }
 
 
-def _describe_signed_text(version: MinutesVersion, code: str | None, scans: Mapping[int, str]) -> str:
-    """Say which text was signed. Of a paper, only what was compared is known."""
+def _describe_signed_text(version: MinutesVersion, code: str | None) -> str:
     locked = f"låst version {version.file_version.number}" + (f", kontrollkod {code}" if code else "")
-    if not scans:
-        return f"Alla har undertecknat samma text: {locked}."
-    names_by_sentence: dict[str, list[str]] = {}
-    for signer, attestation in zip(version.signers, version.signatures, strict=True):
-        if attestation and attestation.scan_id:
-            names_by_sentence.setdefault(scans[attestation.scan_id], []).append(signer.name)
-    is_named = len(names_by_sentence) > 1
-    sentences = [
-        f"{join_words(names)}: {sentence}" if is_named else sentence for sentence, names in names_by_sentence.items()
-    ]
-    return " ".join([f"Det här är {locked}. Det undertecknade papperet är originalet.", *sentences])
-
-
-def _name_scans(scanned_at: Collection[datetime]) -> str:
-    """A scan can be replaced after this document is made, and what was compared does not hold for the new one."""
-    if not scanned_at:
-        return ""
-    files = "filen som registrerades" if len(scanned_at) == 1 else "filerna som var registrerade"
-    return f" Det gäller {files} {format_datetime(max(scanned_at))}, inte en fil som har bytts in senare."
+    if any(attestation.scan_id for attestation in version.attestations):
+        return f"Det här är {locked}. Det undertecknade papperet är originalet."
+    return f"Alla har undertecknat samma text: {locked}."
 
 
 def _build_signature_fields(signer: Signer, attestation: Attestation) -> dict[str, str]:

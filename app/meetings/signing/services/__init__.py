@@ -15,7 +15,7 @@ from app.documents.files import queries as files
 from app.documents.files import services as file_services
 from app.documents.kinds import KINDS
 from app.documents.sealing import services as sealing
-from app.documents.signed_papers.queries import describe_scans
+from app.documents.signed_papers.queries import describe_confirmed_differences
 from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -318,16 +318,14 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
     version = minutes.get_version(session, version_id)
     source = version.file_version
     kind = KINDS[source.document.kind]
-    scans = describe_scans(
+    differences = describe_confirmed_differences(
         session, [attestation.scan_id for attestation in version.attestations if attestation.scan_id]
     )
-    current = (list_scans(session, version, given.person_id)[-1] for given in version.attestations if given.scan_id)
-    scanned_at = {scan.id: scan.created_at for scan in current}.values()
     appointed_on = None
     if version.paragraph_id is None:  # a § that is signed at once has no appointed day
         appointed_on = db.require(find_minutes(session, version.meeting_id)).attestation_on
     context = build_attested_context(
-        version, code=file_services.find_code(source), scans=scans, scanned_at=scanned_at, appointed_on=appointed_on
+        version, code=file_services.find_code(source), differences=differences, appointed_on=appointed_on
     )
     last_signed_at = max(attestation.registered_at for attestation in version.attestations)
     properties = build_attested_properties(context, title=source.document.title, created=last_signed_at)

@@ -13,10 +13,8 @@ from app.documents.signed_papers import services as signed_papers
 from app.documents.signed_papers.domain import Outcome
 from app.documents.signed_papers.models import PaperCheck
 from app.documents.signed_papers.services import check_scan
-from app.kernel.text.swedish import format_datetime
 from app.meetings.minutes.models import Attestation
 from app.meetings.signing.queries import find_attested_document
-from app.meetings.signing.services import list_scans
 from tests.factories import cycle
 from tests.integration.meetings.signing.test_paper import DAY, PDF
 from tests.support import scans
@@ -67,16 +65,12 @@ def test_the_locked_text_is_accepted_at_once_and_a_replacement_is_compared_too(d
 
     assert upload(office, to_pdf(locked, suffix=".docx")).status_code == 303
 
-    registered = format_datetime(list_scans(db_session, version, world.chair.person_id)[0].created_at)
-    registered = registered.replace("-", " ")  # as a hyphen that does not break is read
     claim = read_claim(db_session, version)
     assert claim == (
         f"Det här är låst version 1, kontrollkod {code}. Det undertecknade papperet är originalet. "
-        "Klubba har jämfört orden på papperet med den låsta texten och fann ingen skillnad i dem. "
-        "Överstrykningar och ändringar för hand kan ändå finnas. "
-        f"Det gäller filen som registrerades {registered}, inte en fil som har bytts in senare. "
         "Justeringen var planerad till den 28 november 2016 och blev klar den 21 november 2016."
     ).replace("\xa0", " ")
+    assert "fann ingen skillnad i dem" in office.get(PAGE).words
     path = f"{PAGE}/underskrift/{world.chair.person_id}/byt"
     edited = to_pdf(scans.edit(locked, {">godkänna ": ">inte godkänna "}), suffix=".docx")
     form = office.get(path).form() | {"file": (BytesIO(edited), "ny.pdf"), "reason": "Skarpare"}
@@ -108,4 +102,5 @@ def test_an_unreadable_scan_is_accepted_without_a_claim_and_others_can_write_mea
     assert upload(as_user(world.administrator), PDF).status_code == 303
 
     assert db_session.scalars(select(PaperCheck.outcome)).all() == [Outcome.NOT_COMPARED]
-    assert "Klubba har inte jämfört papperet med den låsta texten." in read_claim(db_session, version)
+    assert "jämfört" not in read_claim(db_session, version)
+    assert "Klubba har inte jämfört papperet med den låsta texten." in as_user(world.administrator).get(PAGE).words
