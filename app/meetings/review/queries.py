@@ -15,6 +15,7 @@ from app.kernel.database.prepared import Statement, prepared
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import Attestation, Minutes, MinutesVersion, OfficeElection, Paragraph, Signer
 from app.meetings.minutes.queries.frozen import is_version_of, select_current_signers
 from app.meetings.review import models
@@ -30,7 +31,7 @@ class SentBack(NamedTuple):
 
 
 class Commented(NamedTuple):
-    """A meeting whose minutes have unresolved comments, and the newest version with any."""
+    """A meeting whose unsigned minutes have unresolved comments, and the newest version with any."""
 
     held_on: date
     version_id: int | None  # None while all are on the draft
@@ -205,6 +206,7 @@ def _select_unresolved() -> Statement:
         .select_from(models.ReviewComment)
         .join(Meeting, Meeting.id == models.ReviewComment.meeting_id)
         .where(models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False))
+        .where(Meeting.state.not_in(ATTESTED))
         .where(exists().where(Minutes.meeting_id == Meeting.id))  # or the opening has been taken back
         .group_by(Meeting.id, Meeting.held_on)
         .order_by(Meeting.held_on)

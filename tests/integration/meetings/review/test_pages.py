@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.association.reminders.models import Reminder, ReminderMessage
 from app.meetings.minutes.services import freezing
 from app.meetings.review import queries
+from app.meetings.review.queries import list_meetings_with_open_comments
 from tests.factories import cycle
 from tests.integration.meetings.review.test_round import add_comment, build_actor, change_background, send_back
 from tests.support.paper import map_notes
@@ -290,6 +291,17 @@ def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(db
     assert "Tiden har gått ut" in as_user(world.chair).get(page).text
     assert late in as_user(world.administrator).get("/oversikt").text
     assert late not in as_user(world.chair).get("/oversikt").text
+
+
+def test_the_task_to_read_a_comment_ends_when_the_minutes_are_signed(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+    add_comment(db_session, world, version)
+    assert len(list_meetings_with_open_comments(db_session)) == 1
+
+    for user in cycle.signers(world):
+        cycle.sign(db_session, meeting, version, user)
+
+    assert list_meetings_with_open_comments(db_session) == []
 
 
 def test_review_stays_readable_for_signers_after_attestation(db_session, world, as_user):
