@@ -10,8 +10,6 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import Charter
-from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_office, is_signed_in, permission
 from app.kernel.core.errors import NotFound
@@ -27,7 +25,6 @@ from app.meetings.agenda.domain import MeetingState, Panel, PanelLack
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import build_signed_context
-from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, is_signer
 from app.meetings.review import domain, queries, services
 from app.meetings.review.forms import CommentForm, RefusalForm
@@ -372,22 +369,16 @@ def build_review_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     )
 
 
-def list_review_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the office's tasks for returned, commented and late minutes (rules K7, UNL).
+def list_review_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """List the office's tasks for returned and commented minutes (rule UNL).
 
-    Signers get their task from the minutes package.
+    The tasks about missing signatures come from the minutes package.
     """
     if not actor.may(FREEZE_MINUTES):
         return []
-    waiting = queries.list_waiting_signers(session)
-    charter = settings_queries.get_charter(session) if waiting else Charter()
-    due = {
-        signer.meeting_on: attestation_dates(signer.over_on, charter) for signer in waiting if not signer.paragraph_id
-    }
     return [
         *(_build_sent_back_task(returned) for returned in queries.list_sent_back(session)),
         *(_build_comments_task(commented) for commented in queries.list_meetings_with_open_comments(session)),
-        *(_build_late_task(day, dates) for day, dates in due.items() if dates.late(today)),
     ]
 
 
@@ -406,12 +397,3 @@ def _build_comments_task(commented: queries.Commented) -> Task:
     else:
         href = url_for("review.newest" if commented.is_locked else "review.draft", day=commented.held_on)
     return Task(f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}", href)
-
-
-def _build_late_task(held_on: date, dates: AttestationDates) -> Task:
-    return Task(
-        f"Justeringen av protokollet från den {ui.long_date(held_on)} är försenad",
-        url_for("review.newest", day=held_on),
-        dates.last_day,
-        dates.rule,
-    )

@@ -281,7 +281,7 @@ def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(db
     meeting, version, page = freeze_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.director)
     db_session.commit()
-    late = "Justeringen av protokollet från den 18 november 2016 är försenad"
+    late = f"{world.chair.person.name} har inte justerat protokollet från den 18 november 2016"
     assert late not in as_user(world.administrator).get("/oversikt").text
 
     clock.stop(datetime(2016, 12, 1, 11, 0, tzinfo=UTC))
@@ -289,7 +289,9 @@ def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(db
     clock.stop(datetime(2016, 12, 3, 11, 0, tzinfo=UTC))
 
     assert "Tiden har gått ut" in as_user(world.chair).get(page).text
-    assert late in as_user(world.administrator).get("/oversikt").text
+    overview = as_user(world.administrator).get("/oversikt/att-gora").text
+    assert late in overview
+    assert "är försenad" not in overview
     assert late not in as_user(world.chair).get("/oversikt").text
 
 
