@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
-    """Ask every signer with an address to sign a version that was just locked (rule K7)."""
+    """Ask every other signer with an address to sign a version that was just locked (rule K7)."""
     session.flush()
     addresses = queries.map_signer_emails(session, version.id)
     dates = minutes.get_attestation_dates(session, version.meeting_id)
@@ -39,6 +39,8 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
     earlier = queries.find_version_before(session, version)
     is_changed = earlier is not None and _get_text(earlier) != _get_text(version)
     for signer, paragraphs in zip(version.signers, list_signed_spans(version.data), strict=True):
+        if actor and actor.person_id == signer.person_id:
+            continue  # she has just locked it, and is on the page where it is signed
         if address := addresses[signer.person_id]:
             email = render_email(
                 "meetings/review/email/signature_request.txt",

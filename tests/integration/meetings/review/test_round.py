@@ -67,12 +67,14 @@ def change_background(session, world, meeting, background):
     return paragraph
 
 
-def test_rule_k7_every_signer_gets_an_email_with_the_first_and_last_day(db_session, world):
+def test_rule_k7_every_signer_but_the_one_who_locks_gets_an_email_with_the_first_and_last_day(db_session, world):
     cycle.create_frozen_minutes(db_session, world)
 
     emails = list_review_emails(db_session)
 
-    assert {email.recipient for email in emails} == {user.person.email for user in cycle.signers(world)}
+    assert {email.recipient for email in emails} == {
+        user.person.email for user in cycle.signers(world) if user is not world.director
+    }
     assert "låstes den 21 november 2016" in emails[0].body
     assert "senast den 2 december 2016" in emails[0].body
     assert "/sammantraden/2016-11-18/justering\n" in emails[0].body
@@ -86,7 +88,7 @@ def test_rule_k7_minutes_frozen_too_late_give_one_overdue_email(db_session, worl
     freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     send_urgent_reminders(db_session)
 
-    assert len(list_review_emails(db_session)) == 3
+    assert len(list_review_emails(db_session)) == 2
     assert "Sista dagen var 2 december 2016. Justera så snart du kan." in list_review_emails(db_session)[0].body
     assert "Justera senast" not in list_review_emails(db_session)[0].body
     clock.stop(datetime(2016, 12, 9, 11, 0, tzinfo=UTC))
@@ -99,7 +101,7 @@ def test_signer_without_an_email_address_gets_no_email(db_session, world):
 
     _meeting, version = cycle.create_frozen_minutes(db_session, world)
 
-    assert len(list_review_emails(db_session)) == 2
+    assert len(list_review_emails(db_session)) == 1
     assert queries.map_signer_emails(db_session, version.id)[world.chair.person_id] == ""
 
 
@@ -246,7 +248,7 @@ def test_reading_is_recorded_once_per_version_with_fingerprints(db_session, worl
     assert [row.version_number for row in rows] == [1, 2]
     before, after = rows[0].fingerprints, rows[1].fingerprints
     assert [place for place in after if after[place] != before[place]] == [str(paragraph.number)]
-    assert len(list_review_emails(db_session, "Ny lydelse")) == 3
+    assert len(list_review_emails(db_session, "Ny lydelse")) == 2
     assert queries.list_sent_back(db_session) == []
 
 

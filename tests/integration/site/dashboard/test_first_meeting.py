@@ -182,7 +182,7 @@ def test_a_new_association_meets_no_false_alarm(new_client, db_session, clock, o
     summoned = ["Maja", *(name for name, *_ in TABLES["Styrelsen"][1:])]
     assert sorted((mail.recipient, mail.heading) for mail in outbox()) == sorted(
         [(build_address(name), SUMMONS_EMAIL) for name in summoned]
-        + [(build_address(name), SIGNING_EMAIL) for name in ("Maja", "Bengt", "Kjell")]
+        + [(build_address(name), SIGNING_EMAIL) for name in ("Bengt", "Kjell")]
     )
     about_payments = {path for person in people.values() for path, words in person.read if PAYMENT_WORDS.search(words)}
     assert about_payments == {"/kom-igang/delar"}  # where the parts of Klubba are chosen
