@@ -13,7 +13,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.domain import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, Seat
 from app.association.organisation.queries.seats import SeatRow
-from app.kernel.core.actor import Role
+from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
 from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
@@ -63,13 +63,14 @@ def _is_still_summoned(person_id: ColumnExpressionArgument[Any] = Reply.person_i
 
     A seat may end after the summons is sent.
     """
-    seated = exists().where(
-        Seat.person_id == person_id,
-        Seat.body_id == Meeting.body_id,
-        Seat.valid_from <= Meeting.held_on,
-        or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on),
-    )
-    return or_(seated.correlate_except(Seat), select_part(person_id).is_not_distinct_from(InviteePart.OTHER))
+    seated = _has_seat(person_id, Seat.body_id == Meeting.body_id)
+    return or_(seated, select_part(person_id).is_not_distinct_from(InviteePart.OTHER))
+
+
+def _has_seat(person_id: ColumnExpressionArgument[Any], is_wanted: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Build the SQL condition that the person has such a seat on the day of the meeting."""
+    is_valid = (Seat.valid_from <= Meeting.held_on) & or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on)
+    return exists().where(Seat.person_id == person_id, is_wanted, is_valid).correlate_except(Seat)
 
 
 def list_replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
@@ -220,12 +221,12 @@ class AheadRow(NamedTuple):
     ends_on: date | None
     ends_at: time
     serves_vacancy: bool
-    convener_id: int | None
+    is_sender: bool  # the convener, or somebody at the office
 
     @property
     def is_awaited(self) -> bool:
-        """Whether the person owes an answer. The convener owes none, unless she is asked to serve."""
-        is_asked = self.person_id != self.convener_id or self.serves_for_id is not None or self.serves_vacancy
+        """Whether the person owes an answer. A sender owes none, unless she is asked to serve."""
+        is_asked = not self.is_sender or self.serves_for_id is not None or self.serves_vacancy
         return is_asked and self.answer is None and not self.moved
 
 
@@ -237,6 +238,7 @@ def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
 @prepared
 def _select_upcoming_replies(*, today: date) -> Statement:
     regular = aliased(Person)
+    is_at_office = _has_seat(Reply.person_id, Seat.role.in_(sorted(OFFICE_ROLES)))
     return (
         select(
             Meeting.id.label("meeting_id"),
@@ -251,8 +253,8 @@ def _select_upcoming_replies(*, today: date) -> Statement:
             Body.kind.label("body_kind"),
             Meeting.ends_on,
             Meeting.ends_at,
-            Meeting.convener_id,
             and_(_IS_CURRENT, Reply.serves_vacancy).label("serves_vacancy"),
+            or_(Reply.person_id.is_not_distinct_from(Meeting.convener_id), is_at_office).label("is_sender"),
         )
         .join(Reply, Reply.meeting_id == Meeting.id)
         .join(Body, Body.id == Meeting.body_id)

@@ -5,7 +5,6 @@ from datetime import date
 import pytest
 
 from app.meetings.agenda.queries.agenda import load_agenda
-from app.meetings.agenda.routes.tasks import list_reply_tasks
 from app.meetings.agenda.services import planning
 from app.meetings.minutes.services import writing
 from tests.factories import cycle
@@ -111,12 +110,3 @@ def test_the_packet_and_the_reminder_are_as_at_the_last_meeting(desk, world):
 
         page = desk.client.get(f"/sammantraden/{meeting.day.slug}/kallelse")
         assert (page.tree.get_element_by_id("with_packet").checked, meeting.remind_unopened) == (is_wanted, is_wanted)
-
-
-def test_the_convener_has_no_task_to_answer_her_own_summons(desk, world):
-    make.send_summons(desk.session, world, desk.meeting)
-    for convener, count in ((world.chair, 1), (world.director, 0)):
-        desk.meeting.convener_id = convener.person_id
-        desk.session.commit()
-        with desk.client.application.test_request_context():
-            assert sum(task.mine for task in list_reply_tasks(desk.session, desk.actor, date(2017, 2, 17))) == count

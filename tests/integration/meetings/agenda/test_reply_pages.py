@@ -14,6 +14,7 @@ from app.kernel.core.todo import tasks
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.models import Reply
+from app.meetings.agenda.queries.replies import list_upcoming_replies
 from app.meetings.agenda.services import agenda, replying, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
@@ -272,6 +273,15 @@ class TestTasks:
         assert task.text == "Svara om du kan tjänstgöra för Kent Arvidsson fre 24 feb 2017"
         assert task.mine
         assert task.href == f"{DAY}#svar"
+
+    def test_the_office_is_not_asked_to_answer_its_own_summons(self, app, db_session, world, director, summoned):
+        summoned.convener_id = world.chair.person_id
+        awaited = {row.person_id: row.is_awaited for row in list_upcoming_replies(db_session, date(2017, 2, 16))}
+
+        assert not awaited[director.person_id]
+        assert not awaited[world.chair.person_id]
+        assert awaited[world.board_users[2].person_id]
+        assert not [task for task in self.list_tasks(app, db_session, director) if "Svara" in task.text]
 
     def test_office_gets_a_task_when_the_quorum_is_impossible(self, app, db_session, director, summoned):
         early = self.list_tasks(app, db_session, director, date(2017, 2, 23))
