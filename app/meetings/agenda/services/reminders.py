@@ -22,7 +22,6 @@ from app.kernel.database import audit_log
 from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import notifications, queries
-from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.models import Meeting, Reply, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import Convenee
@@ -120,21 +119,19 @@ def _list_summonses_to_present_time(session: Session, meeting: Meeting) -> list[
 
 
 def _list_people_to_remind(session: Session, meeting: Meeting, summonses: list[Summons]) -> list[Convenee]:
-    """List the convened people who have not opened the newest summons, declined, or been reminded of this time."""
+    """List the convened people who have not opened the newest summons, answered, or been reminded of this time."""
     reminded_addresses = {
         message.recipient.lower()
         for summons in summonses
         for message in messages_about(session, subject_type=REMINDER_SUBJECT_TYPE, subject_id=summons.id)
     }
     unopened_ids = {row.person_id for row in sending.list_deliveries(session, summonses[0].id) if row.opened_at is None}
-    declined_ids = {
-        row.person_id for row in queries.list_replies(session, meeting.id) if row.answer is ReplyAnswer.ABSENT
-    }
+    answered_ids = {row.person_id for row in queries.list_replies(session, meeting.id) if row.answer}
     convened = sending.load_convened(session, meeting)
     return [
         person
         for person in (*convened.regulars, *convened.substitutes, *convened.others)
-        if person.person_id in unopened_ids - declined_ids
+        if person.person_id in unopened_ids - answered_ids
         and person.email
         and person.email.lower() not in reminded_addresses
     ]

@@ -295,13 +295,14 @@ class TestReminderFollowsChanges:
 
         return remind
 
-    def test_somebody_who_has_declined_is_not_reminded(self, db_session, world, seed, summons, remind_on):
-        absent, silent = (user.person for user in world.board_users[3:5])
-        replying.give_answer(db_session, actor=None, meeting=seed, person_id=absent.id, answer=ReplyAnswer.ABSENT)
+    @pytest.mark.parametrize("answer", [ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS])
+    def test_somebody_who_has_answered_is_not_reminded(self, db_session, world, seed, summons, remind_on, answer):
+        answered, silent = (user.person for user in world.board_users[3:5])
+        replying.give_answer(db_session, actor=None, meeting=seed, person_id=answered.id, answer=answer)
 
         reminded = {message.recipient for message in remind_on("2017-02-21")}
 
-        assert (absent.email in reminded, silent.email in reminded) == (False, True)
+        assert (answered.email in reminded, silent.email in reminded) == (False, True)
 
     def test_a_changed_time_is_reminded_of_once_it_is_sent(self, db_session, world, seed, summons, remind_on):
         seed.starts_at = time(13)
