@@ -205,7 +205,7 @@ class PendingMatter:
     kind: Literal["ruling", "overdue", "request"]
     year: int
     name: str
-    member_id: int | None
+    due_on: date | None  # of the latest request that is overdue
 
 
 def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
@@ -241,8 +241,9 @@ def _select_years_to_request(year: int, month: int) -> Select[*tuple[Any, ...]]:
 def _select_pending_matters(*, today: date, year: int, month: int) -> Statement:
     entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
     owed = case((entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0)
+    due_on = func.max(case((entry.due_on < today, entry.due_on))).label("due_on")
     late = (
-        select(literal("overdue").label("kind"), ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
+        select(literal("overdue").label("kind"), ContributionYear.year, MemberOrganisation.name, due_on)
         .join_from(entry, Contribution)
         .join(ContributionYear)
         .join(MemberOrganisation)

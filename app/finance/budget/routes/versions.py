@@ -361,7 +361,8 @@ def _build_task(pending: queries.PendingMatter) -> Task:
     year = pending.year
     if pending.kind == "overdue":
         text = f"Påminn {pending.name} om bidraget för {year}, eller registrera att det har kommit"
-        return Task(text, url_for("contributions.member", year=year, member_id=pending.member_id))
+        whole = f"Påminn om bidragen för {year}, eller registrera att de har kommit"
+        return Task(text, url_for("contributions.year", year=year), pending.due_on, whole=whole, part=pending.name)
     if pending.kind == "request":
         text = f"Begär medlemsbidrag som återstår för {year}, eller registrera att de har kommit"
         return Task(text, url_for("contributions.year", year=year))

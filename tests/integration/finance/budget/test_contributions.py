@@ -9,6 +9,9 @@ import pytest
 from app.association.organisation.models import MemberOrganisation
 from app.association.register import queries as register
 from app.finance.budget import queries
+from app.finance.budget.routes.versions import list_budget_tasks
+from app.kernel.core.todo import sort_tasks
+from tests.factories.meetings import director as make_director
 
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
@@ -102,6 +105,19 @@ def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
     assert reload_contribution(desk).decided == 150_000_00
     assert "men budgeten har 7" in desk.client.get("/budget/2018").words
     assert desk.client.get("/bidrag/2019/nyckel").value(f"key-{desk.ids[-1]}") == "10"
+
+
+@pytest.mark.both_databases
+def test_late_contributions_are_one_task_with_their_day(app, db_session, desk):
+    desk.share()
+    desk.fill("/bidrag/2018/begar", {f"ore-{desk.ids[1]}": ""}, giro="670-6600", due_on="2017-02-15")
+
+    with app.test_request_context():
+        tasks = sort_tasks(list_budget_tasks(db_session, make_director(desk.world), date(2017, 2, 16)))
+
+    (task,) = [task for task in tasks if task.text.startswith("Påminn")]
+    assert (task.due, task.href) == (date(2017, 2, 15), "/bidrag/2018")
+    assert task.text.startswith("Påminn om bidragen för 2018")
 
 
 @pytest.mark.both_databases
