@@ -53,15 +53,15 @@ def build_roster(facts: MinutesFacts) -> Roster:
     others = [p for p in present if p not in deciding and p not in not_serving]
     return Roster(
         tuple(_build_deciding_line(facts, person) for person in deciding),
-        tuple(
-            RosterLine(p, _format_role_with_duties(facts, p, _format_role(p)), _format_idle_spans(facts, p))
-            for p in not_serving
-        ),
-        tuple(
-            RosterLine(p, _format_role_with_duties(facts, p, p.role), format_presence_spans(facts, p)) for p in others
-        ),
+        tuple(_build_line(facts, p, _format_role(p), _format_idle_spans(facts, p)) for p in not_serving),
+        tuple(_build_line(facts, p, p.role, format_presence_spans(facts, p)) for p in others),
         tuple(RosterLine(p, _format_role(p)) for p in absent),
     )
+
+
+def _build_line(facts: MinutesFacts, person: Attendee, role: str, spans: str) -> RosterLine:
+    """Build a line of the front page. If a duty covers the same §§ as the line, they are printed once."""
+    return RosterLine(person, _format_role_with_duties(facts, person, role).removesuffix(f" {spans}"), spans)
 
 
 def _roster_sort_key(person: Attendee) -> tuple[int, int, int]:
@@ -176,12 +176,9 @@ def _build_deciding_line(facts: MinutesFacts, person: Attendee) -> RosterLine:
     places = list(dict.fromkeys(place for place, _ in served))
     partial_places = [place for place in places if facts.table.serves_partly(person, place)]
     replaced_several = len(places_by_regular) > 1
-    return RosterLine(
-        person,
-        _format_role_with_duties(facts, person, _format_role(person, serving=True)),
-        _format_spans(facts, [place for place in places if place not in partial_places], partial_places),
-        tuple((name, facts.spans(places) if replaced_several else "") for name, places in places_by_regular.items()),
-    )
+    spans = _format_spans(facts, [place for place in places if place not in partial_places], partial_places)
+    replaces = [(name, facts.spans(places) if replaced_several else "") for name, places in places_by_regular.items()]
+    return replace(_build_line(facts, person, _format_role(person, serving=True), spans), replaces=tuple(replaces))
 
 
 def _format_role(person: Attendee, *, serving: bool = False) -> str:

@@ -185,3 +185,12 @@ def test_rule_att_stand_in_chair_and_secretary_are_noted_after_the_recusal() -> 
     ]
     assert presence_sentences(facts, 8) == []
     assert recusal_sentences(facts, 9) == []
+
+
+def test_the_paragraphs_of_a_secretary_who_leaves_are_printed_once() -> None:
+    facts = minutes(board(person(HELENA, recusal(), takes_minutes=True), person(KARIN, change(K.WRITING, 8, 8))))
+    roster = build_roster(facts)
+    lines = {line.person.id: (line.role, line.spans) for line in (*roster.deciding, *roster.others)}
+
+    assert lines[HELENA] == ("tjänsteperson, sekreterare", "§§ 57–63, 65–70")
+    assert lines[KARIN] == ("ledamot, sekreterare § 64", "")
