@@ -106,7 +106,12 @@ def _build_form(session: Session, corrected: DelegatedDecision | None) -> Decisi
 
 
 def _get_initial_values(session: Session) -> dict[str, object]:
-    """With ``?arende=ID``, choose that case, so that the ruling's fields are shown from the start."""
+    """With ``?arende=ID``, choose that case, so that the ruling's fields are shown from the start.
+
+    With ``?slag=urgent``, choose the chair's urgent decision.
+    """
+    if request.args.get("slag") == domain.DecisionKind.URGENT:
+        return {"kind": domain.DecisionKind.URGENT}
     case_id = request.args.get("arende", "") if request.method == "GET" else ""
     if not case_id or case_id not in services.build_case_choices(session):
         return {}

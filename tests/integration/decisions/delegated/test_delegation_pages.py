@@ -102,3 +102,10 @@ def test_applicant_may_not_read_decisions(client, sign_in, decide):
 
     assert client.get(PATH).status_code == 403
     assert client.get(f"{PATH}/{decision.id}").status_code == 403
+
+
+def test_the_link_for_an_urgent_decision_chooses_that_kind(office):
+    (link,) = office.get("/per-capsulam").tree.xpath('//main//a[contains(., "brådskande")]/@href')
+
+    assert office.get(link).form()["kind"] == "urgent"
+    assert office.get(f"{PATH}/nytt").form()["kind"] == "delegated"
