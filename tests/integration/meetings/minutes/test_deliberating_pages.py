@@ -371,3 +371,14 @@ def test_the_page_of_a_ballot_costs_a_fixed_number_of_statements(
     with counting() as statements:
         office.get(path)
     assert len(statements) <= STATEMENT_BUDGET, "\n".join(statements)
+
+
+def test_a_decision_can_be_tabled_or_referred_back_from_its_row(office: HtmlClient, opened: SeedMeeting) -> None:
+    for address in ("/sammantraden/2016-11-18/protokoll/skriv", PARAGRAPH_URL):
+        row = office.get(address, follow_redirects=True).tree.get_element_by_id("rad-6")
+        links = {link.text: link.get("href") for link in row.xpath(".//a[not(ancestor::details)]")}
+        assert office.get(links["Återremittera"]).form()["outcome"] == "referred_back"
+
+    office.post(links["Bordlägg"], data=office.get(links["Bordlägg"]).form())
+
+    assert opened.facts.at(6).outcome == "tabled"
