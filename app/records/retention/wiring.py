@@ -5,7 +5,7 @@ from flask import Flask
 from app.kernel.core import errors, todo
 from app.kernel.database import wordings
 from app.kernel.jobs import worker
-from app.records.retention import domain, routes
+from app.records.retention import domain, routes, services
 from app.records.retention.services.unsent import delete_unused_logins
 
 
@@ -14,4 +14,5 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     todo.tasks.subscribe(routes.list_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, worker.SWEEP_INTERVAL))
+    worker.periodic_tasks.subscribe(worker.throttle(services.finish_empty_review, worker.SWEEP_INTERVAL))
     worker.periodic_tasks.subscribe(worker.throttle(wordings.delete_expired, worker.SWEEP_INTERVAL))

@@ -12,6 +12,7 @@ from app.records.retention import domain, queries
 from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import DISPOSABLE_KINDS, Disposable
 from app.records.retention.models import RetentionTerm
+from app.records.retention.queries.due import list_due_items
 
 record_audit = audit_log.Recorder("retention")
 
@@ -48,10 +49,18 @@ def remove_term(session: Session, *, actor: Actor, key: Disposable) -> None:
         record_audit(session, actor, association, "remove_term", sentence, kind=key)
 
 
-def finish_review(session: Session, *, actor: Actor) -> None:
+def finish_review(session: Session, *, actor: Actor | None) -> None:
     """End this year's task. What was left undisposed is offered again."""
     year = clock.today().year
     if queries.is_review_due(session, year):
         association = organisation.get_association(session)
         association.disposal_review_year = year + 1
         record_audit(session, actor, association, "review", f"avslutade gallringen för {year}")
+
+
+def finish_empty_review(session: Session) -> None:
+    """End this year's task if nothing is due. The worker does it, since the search is too slow for the overview."""
+    if not queries.is_review_due(session, clock.today().year):
+        return
+    if not any(list_due_items(session, key, term) for key, term in queries.get_terms(session).items()):
+        finish_review(session, actor=None)

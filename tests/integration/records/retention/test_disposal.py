@@ -7,7 +7,7 @@ from io import BytesIO
 
 import docx
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from app.association.bounces import services as bounces
 from app.association.register import queries as register_queries
@@ -144,6 +144,19 @@ def test_the_review_is_a_task_once_a_year(office, db_session, director):
     assert [queries.is_review_due(db_session, year) for year in (2017, 2018)] == [False, True]
     office.post(f"{PATH}/e-post/frist", data={"do": "remove"})
     assert (queries.get_terms(db_session), queries.is_review_due(db_session, 2018)) == ({}, False)
+
+
+@pytest.mark.parametrize("is_due", [False, True])
+def test_the_worker_ends_the_review_only_if_nothing_is_due(db_session, world, director, clock, is_due):
+    meetings.send_summons(db_session, world, meetings.create_seed_meeting(db_session, world))
+    db_session.execute(update(mail.OutboxMessage).values(sent_at=kernel_clock.now()))
+    year = 2020 if is_due else 2019
+    clock.stop(f"{year}-03-01T09:00")
+    services.set_term(db_session, actor=director, key=Disposable.EMAILS, term=TERM)
+
+    services.finish_empty_review(db_session)
+
+    assert queries.is_review_due(db_session, year) is is_due
 
 
 def test_one_table_gives_the_documents_and_the_privacy_notice(office, db_session, director):
