@@ -13,7 +13,7 @@ from app.decisions.per_capsulam.domain import FormAnswer
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.models import Meeting
@@ -54,7 +54,7 @@ class _Entry(NamedTuple):
 
 def map_related_cases(session: Session, case_ids: Collection[int]) -> dict[int, set[int]]:
     """Map each case to itself and the cases that share its recusals: a grant and all its changes count as one."""
-    groups = grant_cases(session) if case_ids else ()
+    groups = memo.memoize(session, "cases of grants", lambda: grant_cases(session)) if case_ids else ()
     return {case_id: {case_id}.union(*(group for group in groups if case_id in group)) for case_id in case_ids}
 
 

@@ -66,7 +66,7 @@ BACKGROUND = follows(
     rf"<typed> ansöker om {AMOUNT} i medfinansiering för insatsen <typed> under <typed>\.",
     r"<typed> tillstyrker ansökan\.",
 )
-ANNEX_TITLE = "(?:Beredningsunderlag|(?:Försättsblad till ansökan|Ansökan), <typed>)"
+ANNEX_TITLE = "(?:Beredningsunderlag|Försättsblad till ansökan|Ansökan)"
 ANNEXES = {"nr": follows(r"\d"), "titel": follows(ANNEX_TITLE), "text": follows(rf"Bilaga \d, {ANNEX_TITLE}")}
 PROSE = each("mellanrubrik stycke punkt", TYPED)
 BY_YEAR = {"ar": TYPED, "belopp": follows(AMOUNT)}
