@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Any, Self
 
-from wtforms import FieldList, FormField, RadioField
+from wtforms import BooleanField, FieldList, FormField, RadioField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
@@ -25,6 +25,7 @@ class RecipientRow(PlainForm):
         default=DeliveryMethod.MAIL,
     )
     address = TextField("E-postadress, adress på kuvertet eller skäl", limit=500)
+    to_members = BooleanField("Skicka med e-post till alla medlemmar")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -34,6 +35,8 @@ class RecipientRow(PlainForm):
         """Require what the delivery method needs; a posted letter may use just the name."""
         is_valid = super().validate(extra_validators)
         text, name = self.address.data or "", self.name.data or "mottagaren"
+        if self.to_members.data and self.way.data is DeliveryMethod.MAIL and not text.strip():
+            self.way.data, text = DeliveryMethod.NOT_NEEDED, "Varje medlem får ett eget utdrag."
         try:
             self.address.data = validate_address(self.way.data, text, name)
         except DomainError as error:
@@ -72,7 +75,8 @@ class SendForm(Form):
 
     def choices(self) -> list[Choice]:
         """Return each recipient's delivery method and address, for the service."""
-        return [Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "") for row in self.recipients.data]
+        rows = self.recipients.data
+        return [Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "", row["to_members"]) for row in rows]
 
     def row_of(self, name: str) -> Any:
         """Return the named recipient's fields, or None if the form has no such row."""

@@ -76,10 +76,18 @@ class DispatchRecipient(Base):
     name: Mapped[str] = mapped_column(info=holds.kept("Mottagare under Expedieras till", Stays.MINUTES))
     dispatch_id: Mapped[int | None] = mapped_column(ForeignKey("dispatch.id"), index=True)
     not_needed: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att ett utdrag inte behövs"))  # why
+    # The line of the minutes that the office added this recipient to. None: the row is such a line itself.
+    added_to_id: Mapped[int | None] = mapped_column(ForeignKey("dispatch_recipient.id"))
 
     paragraph: Mapped[Paragraph] = relationship()
     minutes_version: Mapped[MinutesVersion] = relationship()
     dispatch: Mapped[Dispatch | None] = relationship()
+    added_to: Mapped["DispatchRecipient | None"] = relationship(remote_side="DispatchRecipient.id")
+
+    @property
+    def line(self) -> "DispatchRecipient":
+        """The row of the line under "Expedieras till" that this recipient belongs to."""
+        return self.added_to or self
 
 
 append_only(Dispatch, mutable=("outbox_message_id", "posted_on"))

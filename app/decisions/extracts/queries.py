@@ -135,6 +135,10 @@ def map_next_addresses(session: Session, meeting_id: int, dispatch: Dispatch) ->
     return {line: choose_next_address(used, suggest_delivery(line.name, contacts), is_typed=is_typed) for line in lines}
 
 
+def list_added_recipients(session: Session, line: DispatchRecipient) -> Sequence[DispatchRecipient]:
+    return session.scalars(select(DispatchRecipient).filter_by(added_to_id=line.id)).all()
+
+
 def get_recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:
     """Return one recipient of this very meeting; raises NotFound."""
     recipient = session.scalar(

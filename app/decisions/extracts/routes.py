@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries.departures import may_email
 from app.association.register.domain import CasePanel
 from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build_task
+from app.decisions.circulation.queries import list_member_recipients
 from app.decisions.circulation.services.sensitivity import format_front_place, list_extract_findings
 from app.decisions.extracts import domain, queries, services
 from app.decisions.extracts.domain import DeliveryFacts, DeliveryMethod, DeliveryState
@@ -208,7 +209,7 @@ def _list_questioned_paragraphs(session: Session, meeting: Meeting, sections: Se
     lines = [line for section in sections for line in section.lines if not line.row.not_needed]
     is_pending = any(line.state is DeliveryState.OPEN or line.is_outdated for line in lines)
     wordings = queries.map_wordings(session, meeting.id) if is_pending else {}
-    rows = (line.row for line in lines)
+    rows = (line.row.line for line in lines)
     return {
         row.paragraph_id
         for row in rows
@@ -371,7 +372,10 @@ def send(day: date) -> ViewResponse:
     ]
     findings = list_extract_findings(db.session(), meeting, _list_numbers(chosen))
     unapproved = screening.list_unapproved_findings(db.session(), findings)
-    return form.render("decisions/extracts/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=unapproved)
+    members = list_member_recipients(db.session(), clock.today())
+    return form.render(
+        "decisions/extracts/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=unapproved, members=members
+    )
 
 
 def _describe_outcome(outcome: services.Outcome) -> str:

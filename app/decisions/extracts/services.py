@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
+from app.decisions.circulation.queries import list_member_recipients
 from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries
 from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail, correct_line, suggest_delivery
@@ -82,7 +83,7 @@ def correct_recipients(session: Session, actor: Actor, correction: Correction) -
     """Let the recipients of a § follow "Expedieras till" as it reads with its rättelser.
 
     A rättelse does not say where its text stands. If the § has that text elsewhere too, both the old and the new
-    recipient are listed, and the office chooses.
+    recipient are listed, and the office chooses. Added recipients are struck with their line, and only then.
     """
     paragraph, version = correction.paragraph, correction.minutes_version
     frozen = next(row for row in queries.get_frozen_paragraphs(version) if row["tal"] == paragraph.number)
@@ -97,14 +98,15 @@ def correct_recipients(session: Session, actor: Actor, correction: Correction) -
     rows = [row for row in queries.list_recipients(session, correction.meeting_id) if row.paragraph is paragraph]
     title = format_correction_title(correction.number).lower()
     for row in rows:
-        if names.pop(row.name, None) is None and not row.not_needed:
+        if row.line.name not in names and not row.not_needed:
             earlier = " Ett utdrag gjordes före rättelsen." if row.dispatch else ""
             _detach(row, not_needed=f"Struken genom {title}.{earlier}")
             sentence = f"strök {row.name} som mottagare av {row.label} genom {title}"
             _record_audit(session, actor, correction.meeting, "not_needed", sentence)
     place = {"meeting_id": correction.meeting_id, "minutes_version_id": version.id, "paragraph_id": paragraph.id}
     for name, position in names.items():
-        session.add(DispatchRecipient(**place, label=frozen["nummer"], position=position, name=name))
+        if all(row.name != name for row in rows):
+            session.add(DispatchRecipient(**place, label=frozen["nummer"], position=position, name=name))
 
 
 def _detach(recipient: DispatchRecipient, *, not_needed: str = "") -> None:
@@ -123,7 +125,7 @@ def _stop_unsent(message: outbox.OutboxMessage | None) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """The delivery chosen for one recipient; ``address`` is an e-mail, postal address or reason.
+    """The delivery chosen for one recipient; ``address`` is e-mail addresses, a postal address or a reason.
 
     The same recipient may appear at several §§: ``recipient_ids`` are all those lines.
     """
@@ -131,6 +133,7 @@ class Choice:
     recipient_ids: tuple[int, ...]
     way: DeliveryMethod
     address: str
+    to_members: bool = False  # every member organisation is e-mailed too
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,8 +174,7 @@ def send_extracts(
         for choice in choices
     ]
     picked = [(choice, lines) for choice, lines in picked if lines]
-    for choice, lines in picked:
-        validate_address(choice.way, choice.address, lines[0].name)
+    picked = [pair for choice, lines in picked for pair in _split_choice(session, choice, lines)]
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
     is_emailed = any(choice.way is DeliveryMethod.MAIL for choice, _ in picked)
     approval = _require_release(session, actor, meeting, numbers, release_reason) if is_emailed else None
@@ -185,6 +187,38 @@ def send_extracts(
 
 
 Picked = tuple[Choice, list[DispatchRecipient]]
+
+
+def _split_choice(session: Session, choice: Choice, lines: list[DispatchRecipient]) -> Iterator[Picked]:
+    """Give each further address and each member rows of its own, so that every delivery is followed by itself."""
+    address = validate_address(choice.way, choice.address, lines[0].name)
+    first, *others = address.split() if choice.way is DeliveryMethod.MAIL else [address]
+    yield replace(choice, address=first), lines
+    for other in others:
+        yield Choice((), DeliveryMethod.MAIL, other), [_add_recipient(session, row.line) for row in lines]
+    if choice.to_members:
+        for member in list_member_recipients(session, clock.today()):
+            rows = [_add_recipient(session, row.line, member.name) for row in lines]
+            if member.email:  # otherwise the rows wait for the office
+                yield Choice((), DeliveryMethod.MAIL, member.email), rows
+
+
+def _add_recipient(session: Session, line: DispatchRecipient, member_name: str = "") -> DispatchRecipient:
+    """Return the row of a member, or a new one for a typed address, under a line of the minutes."""
+    added = {row.name: row for row in queries.list_added_recipients(session, line)}
+    name = f"{member_name}, {line.name}" if member_name else f"{line.name}, adress {len(added) + 2}"
+    row = added.get(name) or DispatchRecipient(
+        meeting_id=line.meeting_id,
+        minutes_version_id=line.minutes_version_id,
+        paragraph=line.paragraph,
+        label=line.label,
+        position=line.position,
+        name=name,
+        added_to=line,
+    )
+    session.add(row)
+    session.flush()
+    return row
 
 
 def _require_release(
@@ -221,7 +255,7 @@ def validate_address(way: DeliveryMethod, address: str, name: str) -> str:
     if not address.strip():
         raise DomainError("dispatch.no_address", name=name)
     try:
-        return parsing.parse_email(address)
+        return " ".join(parsing.parse_emails(address))
     except parsing.ParseError as error:
         raise DomainError("dispatch.not_email", why=str(error)) from None
 
@@ -306,7 +340,7 @@ class _Sending:
                 counts[way] += 1
                 mailed += lines if way is DeliveryMethod.MAIL else []
             for line in lines:
-                line.dispatch_id = dispatch.id
+                line.dispatch_id, line.not_needed = dispatch.id, ""
         self.session.flush()
         if mailed:
             self.register(mailed, clock.today(), "med e-post")

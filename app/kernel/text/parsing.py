@@ -277,14 +277,20 @@ _EMAIL_PADDING = " \t\n<>'\"’‘”“,;.()[]|/"
 
 def parse_email(text: str) -> str:
     """Extract "h@x.se" from "Helena Rosvall <h@x.se>", "mailto:h@x.se" or "H@X.SE;"."""
+    addresses = parse_emails(text)
+    if len(addresses) > 1:
+        raise ParseError(f"Fältet innehåller flera adresser: {' och '.join(addresses)}. Skriv en.")
+    return addresses[0]
+
+
+def parse_emails(text: str) -> list[str]:
+    """Extract one or more addresses, each once."""
     normalized = fold_for_search(text).casefold()  # Word turns hyphens into dashes
     tokens = [token.strip(_EMAIL_PADDING) for token in re.split(r"[\s,;:<>()\[\]]+|\?\S*", normalized)]
     addresses = list(dict.fromkeys(token for token in tokens if "@" in token))
-    if len(addresses) > 1:
-        raise ParseError(f"Fältet innehåller flera adresser: {' och '.join(addresses)}. Skriv en.")
-    if not addresses or not _EMAIL.fullmatch(addresses[0]):
+    if not addresses or not all(map(_EMAIL.fullmatch, addresses)):
         raise ParseError(_EMAIL_HINT)
-    return addresses[0]
+    return addresses
 
 
 _ORG_NUMBER_LABEL = re.compile(r"^(?:org|moms|vat)[a-zåäö]*\.?\s*-?(?:nr|no|nummer)?[.:]*\s*")

@@ -1,0 +1,103 @@
+"""One line under "Expedieras till" can stand for several addresses, or for all members."""
+
+import pytest
+
+from app.association.organisation.queries import list_members
+from app.decisions.extracts import queries
+from app.kernel.core import clock
+from tests.integration.decisions.extracts.test_corrected_recipients import EXTRACTS, Dispatcher
+
+SEND = f"{EXTRACTS}/skicka?p=5"
+LINE = "Förbundets medlemmar"
+MEMBERS = ["m@post.example", "n@post.example", "s@post.example"]
+TO_MEMBERS = {"recipients-0-to_members": "y"}
+TYPED = {"recipients-0-address": "A@post.example; Bo Ek <b@post.example>, a@post.example"}
+
+
+@pytest.fixture
+def desk(db_session, world, as_user, outbox):
+    desk = Dispatcher(db_session, world, as_user(world.director), outbox, LINE)
+    for member in list_members(db_session, clock.today())[3:]:
+        member.left_on = desk.meeting.held_on.replace(year=2015)
+    db_session.commit()
+    return desk
+
+
+def submit(desk, values):
+    return desk.office.post(SEND, data=desk.office.get(SEND).form() | values)
+
+
+def list_addresses(desk):
+    return sorted(message.recipient for message in desk.outbox())
+
+
+@pytest.mark.parametrize(
+    ("values", "addresses"),
+    [
+        (TO_MEMBERS, MEMBERS),
+        (TYPED, ["a@post.example", "b@post.example"]),
+        (TO_MEMBERS | {"recipients-0-address": "a@post.example n@post.example"}, ["a@post.example", *MEMBERS]),
+    ],
+)
+def test_every_address_gets_the_extract_once_and_the_corrected_one(desk, values, addresses):
+    assert submit(desk, values).status_code == 303
+    assert list_addresses(desk) == addresses
+    assert queries.list_waiting_recipients(desk.session) == []
+
+    desk.rectify_other_text()
+
+    assert sorted(desk.send()) == addresses
+    assert queries.list_waiting_recipients(desk.session) == []
+
+
+def test_the_members_are_shown_but_not_chosen(desk):
+    page = desk.office.get(SEND)
+
+    assert "Malå kommun (m@post.example)" in page.words
+    assert submit(desk, {}).status_code == 422
+    assert desk.outbox() == []
+
+
+def test_one_faulty_address_stops_them_all(desk):
+    assert submit(desk, {"recipients-0-address": "a@post.example, b@post"}).status_code == 422
+    assert desk.outbox() == []
+
+
+def test_a_member_without_an_address_is_left_to_the_office(desk):
+    desk.members[0].email = ""
+    desk.session.commit()
+
+    submit(desk, TO_MEMBERS)
+
+    assert list_addresses(desk) == ["m@post.example", "s@post.example"]
+    assert [line.name for line in queries.list_waiting_recipients(desk.session)] == [f"Norsjö kommun, {LINE}"]
+
+
+def test_a_corrected_extract_goes_to_a_members_present_address(desk):
+    submit(desk, TO_MEMBERS)
+    desk.members[0].email = "ny@post.example"
+
+    desk.rectify_other_text()
+
+    assert sorted(desk.send()) == ["m@post.example", "ny@post.example", "s@post.example"]
+
+
+def test_a_rattelse_of_the_line_strikes_those_who_were_added_to_it(desk):
+    submit(desk, TO_MEMBERS | TYPED)
+
+    desk.rectify(LINE, "Malå kommun")
+
+    assert [row.name for row in desk.rows if not row.not_needed] == ["Malå kommun"]
+    assert desk.send() == ["m@post.example"]
+
+
+def test_choosing_the_members_again_reaches_only_the_one_that_was_left(desk):
+    desk.members[0].email = ""
+    desk.session.commit()
+    submit(desk, TO_MEMBERS)
+    desk.members[0].email = "n@post.example"
+    desk.session.commit()
+
+    assert submit(desk, TO_MEMBERS | {"recipients-0-address": ""}).status_code == 303
+    assert list_addresses(desk) == MEMBERS
+    assert len(desk.rows) == 4
