@@ -22,6 +22,8 @@ SENTENCES = {
         "Något i utdraget behöver prövas innan det skickas med vanlig e-post. Välj brev, eller "
         "ange skäl för att ändå skicka."
     ),
+    "dispatch.annex_gone": "En bilaga kan inte längre bifogas. Välj bilagorna igen.",
+    "dispatch.too_large": "Bilagorna är för stora för att skickas med e-post. Välj färre.",
     "dispatch.is_letter": "Utdraget är ett brev. Skriv ut det och posta det på nytt.",
     "dispatch.replaced": "Utskicket gäller inte längre. Se på sidan Efter mötet vem som ska ha utdraget.",
 }

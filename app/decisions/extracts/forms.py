@@ -10,7 +10,8 @@ from wtforms.widgets import HiddenInput
 from app.decisions.extracts.domain import WAY_WORDS, DeliveryMethod, Suggestion
 from app.decisions.extracts.services import Choice, validate_address
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.http.forms import ApprovalReasonField, DateField, EmailField, Form, TextField
+from app.kernel.http.fields import MultiCheckboxField
+from app.kernel.http.forms import ApprovalReasonField, DateField, EmailField, Form, TextField, coerce_id
 
 
 class RecipientRow(PlainForm):
@@ -49,6 +50,7 @@ class SendForm(Form):
     """Everybody whom the chosen §§ go to."""
 
     recipients = FieldList(FormField(RecipientRow))
+    annex_ids = MultiCheckboxField("Bifoga i e-posten", coerce=coerce_id, validate_choice=False)
     release_reason = ApprovalReasonField()
 
     @classmethod

@@ -1,6 +1,6 @@
 """Queries about dispatched extracts, with a deterministic order."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -19,13 +19,20 @@ from app.decisions.extracts.domain import (
     suggest_delivery,
 )
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
+from app.decisions.notice_board.queries import list_attested_versions
+from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileVersion
+from app.documents.secret_text.queries.files import list_marked_files
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared import Statement, prepared
+from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import AnnexRow
+from app.meetings.agenda.queries.agenda import list_annexes
+from app.meetings.agenda.queries.withdrawn import filter_readable
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
 
@@ -154,6 +161,22 @@ def get_frozen_paragraphs(version: MinutesVersion) -> list[dict[str, Any]]:
     """Return the §§ of a frozen version as they were printed."""
     rows: list[dict[str, Any]] = (version.file_version.data or {}).get("paragrafer") or []
     return rows
+
+
+def list_attachable_annexes(session: Session, meeting_id: int, numbers: Collection[int]) -> list[AnnexRow]:
+    """List the annexes that these signed §§ name, except confidential, withdrawn and erased ones (rule O3)."""
+    signed = [row for version in list_attested_versions(session, meeting_id) for row in get_frozen_paragraphs(version)]
+    named = {int(annex["nr"]) for row in signed if row["tal"] in numbers for annex in row["bilagor"]}
+    annexes = [annex for annex in filter_readable(list_annexes(session, meeting_id)) if annex.number in named]
+    withheld = {ERASED_SHA256, *list_marked_files(session, [annex.sha256 for annex in annexes])}
+    return [annex for annex in annexes if annex.sha256 not in withheld]
+
+
+def list_annexes_to_repeat(session: Session, meeting_id: int, dispatch: Dispatch) -> list[AnnexRow]:
+    """List the annexes of a dispatch's e-mail that may still be attached."""
+    sent = list_checksums(dispatch.message.attachments[1:]) if dispatch.message else []  # the first is the extract
+    attachable = list_attachable_annexes(session, meeting_id, list_numbers(dispatch.extract)) if sent else []
+    return [annex for annex in attachable if annex.sha256 in sent]
 
 
 def list_numbers(extract: Extract) -> list[int]:

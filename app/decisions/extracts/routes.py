@@ -262,8 +262,8 @@ def _find_mail_obstacle(
         has_failed = line.state is DeliveryState.FAILED and address == line.address
         if has_failed or not may_email(session, address):
             return f"Adressen {address} kan inte nås." if address else "Registret har ingen entydig adress."
-    findings = list_extract_findings(session, meeting, queries.list_numbers(dispatch.extract))
-    is_held = screening.list_unapproved_findings(session, findings)
+    annexes = queries.list_annexes_to_repeat(session, meeting.id, dispatch)
+    is_held = services.list_unapproved(session, meeting, queries.list_numbers(dispatch.extract), annexes)
     return "Något i utdraget behöver prövas innan det skickas med e-post." if is_held else ""
 
 
@@ -361,6 +361,7 @@ def send(day: date) -> ViewResponse:
             meeting_id=meeting.id,
             numbers=_list_numbers(chosen),
             choices=form.choices(),
+            annex_ids=form.annex_ids.data or (),
             release_reason=form.release_reason.data or "",
         )
     ):
@@ -370,8 +371,9 @@ def send(day: date) -> ViewResponse:
         for name, _, labels in lines
         if (fields := form.row_of(name)) is not None
     ]
-    findings = list_extract_findings(db.session(), meeting, _list_numbers(chosen))
-    unapproved = screening.list_unapproved_findings(db.session(), findings)
+    annexes = queries.list_attachable_annexes(db.session(), meeting.id, _list_numbers(chosen))
+    form.annex_ids.choices = [(annex.id, f"Bilaga {annex.number}, {annex.title}") for annex in annexes]
+    unapproved = services.list_unapproved(db.session(), meeting, _list_numbers(chosen), annexes)
     members = list_member_recipients(db.session(), clock.today())
     return form.render(
         "decisions/extracts/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=unapproved, members=members
@@ -401,13 +403,13 @@ def again(day: date, dispatch_id: int) -> ViewResponse:
     form.address.flags.optional = False  # only a page of an earlier release leaves it out
     if form.run_on_submit(services.resend_extract, meeting_id=meeting.id, dispatch_id=dispatch_id):
         return flash_and_redirect("Utdraget skickas igen.", "after.index", day=day)
-    findings = list_extract_findings(db.session(), meeting, queries.list_numbers(dispatch.extract))
+    annexes = queries.list_annexes_to_repeat(db.session(), meeting.id, dispatch)
     return form.render(
         "decisions/extracts/again.html",
         meeting=meeting,
         dispatch=dispatch,
         arrived=domain.derive_state(queries.build_delivery_facts(dispatch)) is DeliveryState.SENT,
-        inside=screening.list_unapproved_findings(db.session(), findings),
+        inside=services.list_unapproved(db.session(), meeting, queries.list_numbers(dispatch.extract), annexes),
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING
@@ -28,9 +28,12 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
+from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
 from app.kernel.text import parsing
+from app.kernel.text.sensitive import SensitiveFinding
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.domain.journey import map_annex_names_by_sha256
 from app.meetings.corrections.domain import format_correction_title, list_paragraph_texts
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
@@ -38,6 +41,7 @@ from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+    from app.meetings.agenda.queries import AnnexRow
     from app.meetings.corrections.models import Correction
     from app.meetings.minutes.models import Extract, MinutesVersion
 
@@ -151,6 +155,7 @@ def send_extracts(
     meeting_id: int,
     numbers: Sequence[int],
     choices: Iterable[Choice],
+    annex_ids: Collection[int] = (),
     release_reason: str = "",
 ) -> Outcome:
     """Send one certified extract of the §§ with these numbers to each chosen recipient.
@@ -162,7 +167,7 @@ def send_extracts(
     Raises:
         DomainError: ``dispatch.secret`` on ``release_reason`` when something that may have to stay
             inside would go by mail and nobody has said why it may;
-            ``dispatch.nothing_chosen``, ``dispatch.nothing_left``,
+            ``dispatch.nothing_chosen``, ``dispatch.nothing_left``, ``dispatch.annex_gone``, ``dispatch.too_large``,
             ``dispatch.no_address``, ``dispatch.not_email``, ``dispatch.no_reason``; what
             :func:`minutes.services.prepare_extract` raises before the attestation.
     """
@@ -177,13 +182,20 @@ def send_extracts(
     picked = [pair for choice, lines in picked for pair in _split_choice(session, choice, lines)]
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
     is_emailed = any(choice.way is DeliveryMethod.MAIL for choice, _ in picked)
-    approval = _require_release(session, actor, meeting, numbers, release_reason) if is_emailed else None
+    annexes = [
+        annex for annex in queries.list_attachable_annexes(session, meeting_id, numbers) if annex.id in annex_ids
+    ]
+    if len(annexes) < len(set(annex_ids)):
+        raise DomainError("dispatch.annex_gone")
+    if sum(annex.size for annex in annexes) > MAX_ATTACHED_BYTES:
+        raise DomainError("dispatch.too_large", field="annex_ids")
+    approval = _require_release(session, actor, meeting, numbers, annexes, release_reason) if is_emailed else None
     _mark_not_needed(session, actor, meeting, picked)
     if not deliveries:
         return Outcome(0, 0)
     version, extract = _get_or_create_extract(session, actor, meeting, numbers)
     mail = _build_extract_email(session, meeting, version, extract, numbers)
-    return _Sending(session, actor, meeting, extract, approval).dispatch_all(mail, deliveries)
+    return _Sending(session, actor, meeting, extract, approval, annexes).dispatch_all(mail, deliveries)
 
 
 Picked = tuple[Choice, list[DispatchRecipient]]
@@ -221,15 +233,26 @@ def _add_recipient(session: Session, line: DispatchRecipient, member_name: str =
     return row
 
 
+def list_unapproved(
+    session: Session, meeting: Meeting, numbers: Sequence[int], annexes: Iterable[AnnexRow]
+) -> list[SensitiveFinding]:
+    """List the findings that keep these §§ and annexes from being e-mailed."""
+    in_files = screening_queries.list_file_findings(session, map_annex_names_by_sha256(annexes), scan_all=True)
+    # An approval is stored by place. One that was given for the summons does not hold for these recipients.
+    in_annexes = [replace(finding, place=f"extract:{meeting.id}:{finding.place}") for finding in in_files]
+    findings = [*list_extract_findings(session, meeting, numbers), *in_annexes]
+    return screening_queries.list_unapproved_findings(session, findings)
+
+
 def _require_release(
-    session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int], reason: str
+    session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int], files: list[AnnexRow], reason: str
 ) -> Approval | None:
-    """Refuse to e-mail sensitive §§ unless somebody says, or has said, why they may go."""
-    findings = list_extract_findings(session, meeting, numbers)
+    """Refuse to e-mail sensitive §§ or annexes unless somebody says, or has said, why they may go."""
+    findings = list_unapproved(session, meeting, numbers, files)
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
     if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("dispatch.secret", field="release_reason")
-    return find_approval(session, findings)
+    return find_approval(session, list_extract_findings(session, meeting, numbers))
 
 
 def _map_unsent_recipients(session: Session, meeting_id: int, numbers: Sequence[int]) -> dict[int, DispatchRecipient]:
@@ -323,6 +346,7 @@ class _Sending:
     meeting: Meeting
     extract: Extract
     approval: Approval | None = None
+    annexes: Sequence[AnnexRow] = ()
 
     def dispatch_all(self, mail: ExtractEmail, deliveries: Iterable[Picked]) -> Outcome:
         """Dispatch once per new address; queue, register and log those sent by e-mail."""
@@ -376,7 +400,7 @@ class _Sending:
             body=mail.body,
             subject_type="extract",
             subject_id=self.extract.id,
-            attachments=[outbox.to_attachment(self.extract.file_version)],
+            attachments=[outbox.to_attachment(file) for file in (self.extract.file_version, *self.annexes)],
             approval=self.approval,
         )
         self.session.flush()
@@ -384,6 +408,7 @@ class _Sending:
 
     def register(self, lines: Iterable[DispatchRecipient], dated: date, how: str) -> None:
         """Register the extract as outgoing on the case of every § it was sent about (rule O1)."""
+        how += "".join(f", bilaga {annex.number}" for annex in self.annexes)
         by_case: dict[int, list[DispatchRecipient]] = {}
         for line in lines:
             by_case.setdefault(line.paragraph.case_id or self.meeting.case_id, []).append(line)
@@ -412,7 +437,7 @@ def resend_extract(
 ) -> None:
     """Send an extract once more, to ``address`` or else the current one; a new extract if a § has been corrected since.
 
-    An e-mail that was never sent is retried at once.
+    An e-mail without annexes that was never sent is retried at once.
 
     Raises:
         DomainError: ``dispatch.is_letter``, ``dispatch.replaced``; ``dispatch.secret`` as when it was first sent.
@@ -429,17 +454,20 @@ def resend_extract(
         addresses = dict.fromkeys(addresses, address.lower())
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
-    approval = _require_release(session, actor, meeting, numbers, release_reason)
+    annexes = queries.list_annexes_to_repeat(session, meeting_id, dispatch)
+    approval = _require_release(session, actor, meeting, numbers, annexes, release_reason)
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
+    sending = _Sending(session, actor, meeting, current, approval, annexes)
     is_moved = set(addresses.values()) != {dispatch.message.recipient}
     if is_moved or _list_corrections(current) != _list_corrections(dispatch.extract):
-        if _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch, addresses).mails:
+        if _replace_dispatch(sending, version, dispatch, addresses).mails:
             return
         # That address has had this extract before, so its e-mail is the one to repeat.
         dispatch = db.require(queries.find_dispatch(session, extract_id=current.id, address=min(addresses.values())))
     message = db.require(dispatch.message)
-    if message.sent_at or message.recipient not in addresses.values():
-        sending = _Sending(session, actor, meeting, dispatch.extract, approval)
+    if message.sent_at or message.recipient not in addresses.values() or message.attachments[1:]:
+        _stop_unsent(message)  # it may have an annex that has been withdrawn or marked since
+        sending = replace(sending, extract=dispatch.extract)
         mail = ExtractEmail(message.heading, message.body)
         dispatch.outbox_message_id = sending.queue(mail, min(addresses.values()))
         sending.register(addresses, clock.today(), "med e-post igen")
@@ -460,10 +488,11 @@ def send_corrected_extract(session: Session, *, actor: Actor | None, meeting_id:
     dispatch = queries.get_dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
-    approval = _require_release(session, actor, meeting, numbers, "") if dispatch.message else None
+    annexes = queries.list_annexes_to_repeat(session, meeting_id, dispatch)
+    approval = _require_release(session, actor, meeting, numbers, annexes, "") if dispatch.message else None
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
     addresses = queries.map_next_addresses(session, meeting_id, dispatch)
-    _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch, addresses)
+    _replace_dispatch(_Sending(session, actor, meeting, current, approval, annexes), version, dispatch, addresses)
 
 
 def _replace_dispatch(

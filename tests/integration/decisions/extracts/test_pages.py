@@ -208,7 +208,7 @@ def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_us
     assert "Brev att posta" in words
 
 
-@pytest.mark.parametrize(("path", "most"), [(PAGE, 44), (SEND, 16)])
+@pytest.mark.parametrize(("path", "most"), [(PAGE, 44), (SEND, 19)])
 def test_pages_stay_within_their_query_budget(decided, world, as_user, counting, path, most):
     office = as_user(world.director)
     office.get(path)
