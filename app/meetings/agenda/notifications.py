@@ -67,7 +67,8 @@ def _build_calendar(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
 
 
 def address_event(event: Event, mailing: Mailing, person: Convenee, *, asks_reply: bool) -> tuple[str, str]:
-    """Add the organiser and the recipient to an event, and return the method and the iCalendar object."""
+    """Add the association, organiser and recipient to an event, and return the method and the iCalendar object."""
+    name_association(event, mailing.association)
     invited = person.email.casefold() != mailing.organiser.casefold()
     method = "REQUEST" if invited else "PUBLISH"  # an organiser cannot be invited
     if mailing.kind is SummonsKind.CANCELLATION:
@@ -78,6 +79,11 @@ def address_event(event: Event, mailing: Mailing, person: Convenee, *, asks_repl
         event.add("attendee", _build_attendee(person, asks_reply=asks_reply), encode=False)
     calendar.add_component(event)
     return method, days.serialize_calendar(calendar)
+
+
+def name_association(event: Event, association: str) -> None:
+    """End an event's title with the association's name, since a ledamot often sits on several boards."""
+    event["summary"] = vText(f"{event['summary']}, {association}")
 
 
 def read_organiser(event: str | None) -> str:

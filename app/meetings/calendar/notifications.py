@@ -11,7 +11,7 @@ from icalendar import Event
 from app.association.organisation.domain import Charter
 from app.kernel.core import clock, days
 from app.meetings.agenda.domain import MeetingState, describe_state
-from app.meetings.agenda.services import build_calendar_event, build_resumed_event
+from app.meetings.agenda.services import build_calendar_event, build_resumed_event, name_association
 from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 
 if TYPE_CHECKING:
@@ -42,6 +42,7 @@ def build_feed(
         for event in _build_sitting_events(
             meeting, shown[meeting.id], [row for row in adjournments if row.meeting_id == meeting.id], private=private
         ):
+            name_association(event, name)
             calendar.add_component(event)
         if charter is not None and meeting.state is not MeetingState.CANCELLED:
             for event in _build_deadline_events(meeting, charter):

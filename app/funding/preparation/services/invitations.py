@@ -49,9 +49,8 @@ def add_invitation(
     session: Session, message: OutboxMessage, meeting: GroupMeeting, *, sender: str, is_cancelled: bool = False
 ) -> None:
     is_invited = message.recipient != meeting.calendar_organiser.lower()  # an organiser cannot be invited
-    title = f"{meeting.name}, {sender}" if meeting.is_consultation else meeting.name
     advice = explain_declining(session, meeting, message.recipient)
-    event = _build_event(meeting, title, is_cancelled=is_cancelled, advice=advice)
+    event = _build_event(meeting, f"{meeting.name}, {sender}", is_cancelled=is_cancelled, advice=advice)
     event.add("organizer", f"mailto:{meeting.calendar_organiser}", parameters={"CN": sender})
     if is_invited:
         # Ask for a reply only if it will reach Klubba's inbox.

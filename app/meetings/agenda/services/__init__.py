@@ -10,7 +10,7 @@ from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_s
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.domain.calendar import CalendarEntry
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.notifications import build_calendar_event, build_resumed_event
+from app.meetings.agenda.notifications import build_calendar_event, build_resumed_event, name_association
 from app.meetings.agenda.services.agenda import (
     begin_agenda,
     edit_item,

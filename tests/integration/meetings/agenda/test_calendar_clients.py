@@ -73,7 +73,7 @@ def test_invitation_has_time_place_and_attendee(db_session, world, seed, member_
     (event,) = calendar_client.events.values()
     assert event.dtstart.value.astimezone(STOCKHOLM) == datetime(2017, 2, 24, 9, tzinfo=STOCKHOLM)
     assert event.dtend.value.astimezone(STOCKHOLM) == datetime(2017, 2, 24, 15, tzinfo=STOCKHOLM)
-    assert event.summary.value == "Styrelsen sammanträder"
+    assert event.summary.value == "Styrelsen sammanträder, Samordningsförbundet Älvbygden"
     assert event.location.value == seed.place
     assert event.status.value == "CONFIRMED"
     assert event.attendee.value == f"mailto:{world.board_users[4].person.email}"

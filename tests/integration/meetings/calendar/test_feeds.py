@@ -45,7 +45,7 @@ def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(office
     events_by_uid = fetch_events(new_client(), feed_url)
 
     meeting = events_by_uid[planned.calendar_uid]
-    assert meeting.summary.value == "Styrelsen sammanträder"
+    assert meeting.summary.value == "Styrelsen sammanträder, Samordningsförbundet Älvbygden"
     assert meeting.dtstart.value.date() == planned.held_on
     deadline = events_by_uid[f"summons-{planned.calendar_uid}"]
     assert deadline.dtstart.value == date(2017, 2, 17)
