@@ -177,16 +177,19 @@ def election(day: date, place: int) -> ViewResponse:
         prefill["board_office"] = str(named.pop())
     form = ElectionForm(data=prefill, paragraph=paragraph.id)
     form.offer(eligible)
-    if form.validate_on_submit() and form.run_service(_record_election, meeting, paragraph.id, form):
+    held_on = facts.day_of(paragraph.place)
+    if form.validate_on_submit() and form.run_service(_record_election, meeting, paragraph.id, held_on, form):
         return routes.redirect_to_paragraph("Valet är antecknat i beslutet.", day, paragraph.place)
     return render_in_paragraph(
         "meetings/minutes/election.html", form, meeting, facts, paragraph, has_offices=bool(eligible)
     )
 
 
-def _record_election(session: Session, meeting: Meeting, paragraph_id: int, form: ElectionForm) -> None:
+def _record_election(session: Session, meeting: Meeting, paragraph_id: int, held_on: date, form: ElectionForm) -> None:
     where: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph_id}
     period: dict[str, Any] = {"first": form.first.data, "last": form.last.data, "term": form.term.data or ""}
+    if form.last.data and not form.first.data:
+        period["first"] = held_on
     names = (form.people.data or "").splitlines()
     if form.board_office.data and (form.attendance_id.data or not names):
         office = Office(form.board_office.data)

@@ -214,11 +214,11 @@ def test_an_election_is_composed_and_added_to_the_decision(db_session, world, me
     assert page.status_code == 422
     assert "Skriv namnet på den som utses." in page.words
     values = {"people": "Karin Wallmark", "office": "vice ordförande", "last": "2018-12-31"}
-    page = submit_form(office, f"{WRITE}/{place}/val", **values)
-    assert "Ange också från vilken dag." in page.words
+    assert submit_form(office, f"{WRITE}/{place}/val", **values).status_code == 303
     page = submit_form(office, f"{WRITE}/{place}/val", **values, first="2017-01-01")
     assert page.status_code == 303
     assert get_paragraph(db_session, meeting, "Val av vice").clauses == (
+        "utse Karin Wallmark till vice ordförande för tiden 18 november 2016–31 december 2018",
         "utse Karin Wallmark till vice ordförande för tiden 1 januari 2017–31 december 2018",
     )
 
