@@ -261,6 +261,8 @@ def exceptions(day: date, attendance_id: int) -> ViewResponse:
     form = _build_exception_form(facts, person)
     if form.run_on_submit(changes.add_change, meeting=meeting, attendance_id=attendance_id):
         message = f"Närvaron för {person.name} är ändrad."
+        if place := request.args.get("oppen", type=int):
+            return routes.redirect_to_paragraph(message, day, place)
         if routes.is_from_lock():
             return flash_and_redirect(message, "minutes.freeze", day=day)
         return _redirect_to_person(message, day, attendance_id)

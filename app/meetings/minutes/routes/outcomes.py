@@ -38,6 +38,7 @@ from app.meetings.minutes.forms.attendance import RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes.sheet import render_in_paragraph
+from app.meetings.minutes.routes.text_notes import build_chair_note
 from app.meetings.minutes.services import adjournments, changes, elections, freezing, outcomes
 
 if TYPE_CHECKING:
@@ -57,6 +58,7 @@ def build_course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[s
         "day_breaks": [(each.id, format_day_break(each)) for each in facts.day_breaks if each.place == paragraph.place],
         "quorum": facts.table.quorum(paragraph.place).reached,
         "election": is_election,
+        "chair_note": build_chair_note(facts, paragraph, {"oppen": paragraph.place}),
         "panels": services.paragraph_panels(db.session(), facts, paragraph, require_actor()),
     }
 

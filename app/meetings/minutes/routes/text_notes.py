@@ -14,7 +14,6 @@ from app.meetings.minutes.domain import typed_text
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.duties import find_elected_chair_not_leading
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.proposals import list_printed_proposal, may_be_reworded
 from app.meetings.minutes.domain.terms import ChangeKind, label_to_anchor
 from app.meetings.minutes.forms.attendance import TO_THE_END
@@ -29,8 +28,8 @@ def list_text_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note
         notes.append(_build_leftover_note(facts, paragraph, leftovers))
     if may_be_reworded(facts, paragraph):
         notes.append(_build_proposal_note(facts, paragraph))
-    if elected := find_elected_chair_not_leading(facts, paragraph):
-        notes.append(_build_chair_note(facts, paragraph, elected))
+    if chair_note := build_chair_note(facts, paragraph, _get_return_args(paragraph)):
+        notes.append(chair_note)
     return notes
 
 
@@ -104,14 +103,14 @@ def _build_proposal_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note
     )
 
 
-def _build_chair_note(facts: MinutesFacts, paragraph: ParagraphFacts, elected: Attendee) -> Note:
+def build_chair_note(facts: MinutesFacts, paragraph: ParagraphFacts, return_args: dict[str, Any]) -> Note | None:
+    """Offer to let a newly elected chair lead from the next §. The editor shows the first answer too."""
+    elected = find_elected_chair_not_leading(facts, paragraph)
+    if elected is None:
+        return None
     following = facts.at(paragraph.place + 1)
     url = url_for(
-        "minutes.exceptions",
-        day=facts.held_on,
-        attendance_id=elected.id,
-        vad=ChangeKind.CHAIRING,
-        **_get_return_args(paragraph),
+        "minutes.exceptions", day=facts.held_on, attendance_id=elected.id, vad=ChangeKind.CHAIRING, **return_args
     )
     fields = {"kind": ChangeKind.CHAIRING.value, "from_paragraph": str(following.id), "to_paragraph": str(TO_THE_END)}
     return Note(

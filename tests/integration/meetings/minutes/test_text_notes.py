@@ -156,6 +156,22 @@ def test_a_newly_elected_chair_takes_over_and_signs_after_one_answer(office, ope
     assert {signer.name for signer in list_signers(opened.facts) if signer.role is SignerRole.CHAIR} == set(chairs)
 
 
+@pytest.mark.usefixtures("pair")
+def test_the_editor_offers_a_recorded_chair_to_lead_and_the_lock_does_not_ask_again(office, opened):
+    election = {"board_office": "chair", "attendance_id": opened.attendee("karin")}
+    editor = office.post(f"{URL}/val", data=office.get(f"{URL}/val").form() | election).location
+    label = f"Karin Wallmark ledde från {opened.facts.at(7).label}"
+    (form,) = office.get(editor).tree.xpath("//form[button[.=$label]]", label=label)
+
+    answer = office.post(form.get("action"), data=dict(form.form_values()))
+
+    assert answer.location == editor
+    chairs = {person.name: runs for person, runs in opened.facts.table.chairs}
+    assert chairs == {"Ingrid Sandahl": [(1, 6)], "Karin Wallmark": [(7, 14)]}
+    assert label not in office.get(editor).words
+    assert find_note(office, "elected_chair") is None
+
+
 def test_the_attendance_is_not_asked_about_once_the_office_has_taken_the_roll(office, pair):
     member, substitute = pair
     tick(office, 12, member)
