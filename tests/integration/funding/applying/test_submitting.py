@@ -98,7 +98,7 @@ class TestSubmit:
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
         assert "Vi har tagit emot er ansökan. Den har fått diarienummer 2017/0001." in mail.body
-        assert submission.sha256 in mail.body
+        assert submission.sha256 not in mail.body
         assert "https://x/ansokan" in mail.body
         assert "styrelsen" not in mail.body
 
