@@ -51,6 +51,7 @@ NOT_GATED = {
 }
 # All that an open text may print: numbers, days, accounts and the program's own words.
 OPEN_VALUES = {
+    "again",  # the day of a reminder
     "amount", "appeal", "claim.account_words", "claim.due_on", "claim.initiative.case.number", "claim.amount_words",
     "day", "decision.deadline", "due_on", "last_day", "ore", "paid_on", "period.deadline", "period.is_late",
     "request.amount_words", "request.due_on", "request.giro", "request.number", "status", "today", "verb",

@@ -37,10 +37,11 @@ def queue_to_payees(session: Session, request: PaymentRequest, email: Email) -> 
     queue_reminder_email(session, ReminderEmail(_list_payees(session, request), email), request.initiative)
 
 
-def _build_approval_request(session: Session, request: PaymentRequest, _today: date | None = None) -> ReminderEmail:
-    email = render_email(
-        "funding/payments/email/approval_request.txt", request=request, verb=STEP_WORDS[NEXT_STEP[request.state]]
-    )
+def _build_approval_request(
+    session: Session, request: PaymentRequest, reminded_on: date | None = None
+) -> ReminderEmail:
+    verb = STEP_WORDS[NEXT_STEP[request.state]]
+    email = render_email("funding/payments/email/approval_request.txt", request=request, verb=verb, again=reminded_on)
     approvers = queries.list_next_approvers(session, request)
     return ReminderEmail([(person.name, person.email) for person in approvers], email)
 

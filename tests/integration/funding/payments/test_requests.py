@@ -130,8 +130,9 @@ def test_rule_pay_chair_approves_when_office_has_one_person(desk, outbox):
     assert desk.world.chair.person.name in desk.step(desk.director, "check").words
     desk.on("2017-04-10")
     send_due_reminders(desk.session)
-    recipients = [email.recipient for email in outbox() if email.heading.startswith("Attestera")]
-    assert recipients.count(desk.world.chair.person.email) == 2
+    to_chair = [email.heading for email in outbox() if email.recipient == desk.world.chair.person.email]
+    leads = [heading.partition(" rekvisition 1")[0] for heading in to_chair if "Attestera" in heading]
+    assert leads == ["Attestera", "Påminnelse: Attestera"]
     assert "Attestera rekvisition 1" in desk.chair.get(desk.home).words
     assert "är attesterad" in desk.step(desk.chair, "approve").words
     assert list(desk.session.scalars(select(Arrival.place))) == ["/utbetalningar"]
