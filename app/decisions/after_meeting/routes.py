@@ -171,6 +171,7 @@ def render_page(
     by_stage = {stage.value: [row for row in rows if row.stage is stage] for stage in Stage}
     invalid_form = None if is_reading else press or next(iter((refused or {}).values()), None)
     panels = workspace_panels(session, meeting, actor)
+    choices = press.choices if press else [row.choice for row in rows if row.is_ticked]
     here = url_for(_ENDPOINT, day=meeting.day)
     page = render_template(
         "decisions/after_meeting/index.html",
@@ -178,7 +179,7 @@ def render_page(
         **by_stage,
         shown=domain.choose_shown_row(rows, request.args.get("visa", "")),
         form=press or PressForm.of(rows, is_sent=False),
-        ticked={choice.partition(":")[0] for choice in press.choices} if press else None,
+        ticked={choice.partition(":")[0] for choice in choices},
         invalid_form=invalid_form,
         send_check=check_before_send(session),
         sections=services.sections(session, meeting, actor, refused or {}) if has_attested else (),

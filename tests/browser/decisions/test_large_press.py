@@ -59,6 +59,7 @@ def test_a_row_that_was_unticked_stays_so_when_the_page_is_loaded_again(address,
 
     first, *others = load()
     page.uncheck(f"[id='{first}']")
+    assert "(2 av " in page.get_by_role("button", name=PRESS).inner_text()
     assert (len(others), load()) == (2, others)
     page.check(f"[id='{first}']")
     assert load() == [first, *others]

@@ -99,6 +99,16 @@ def count(session, model):
     return session.scalar(select(func.count()).select_from(model))
 
 
+def test_the_ticks_come_first_and_the_button_counts_them(world, granted, as_user):
+    page = as_user(world.director).get(PAGE)
+
+    names = page.tree.xpath("//form[@id='utskick']//input[not(@type='hidden')]/@name")
+    assert names[:6] == ["row"] * 6
+    assert "row" not in names[6:]
+    (button,) = page.tree.xpath("//*[@data-final-button]/button")
+    assert button.text_content() == "Skicka och registrera det markerade (5 av 6)"
+
+
 def test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing(db_session, world, granted, as_user, outbox):
     office, meeting = as_user(world.director), agenda_queries.get_meeting_on(db_session, date(2017, 2, 24))
     letter, agreement = f"letter-{granted.id}", f"agreement-{granted.id}"
