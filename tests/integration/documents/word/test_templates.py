@@ -166,6 +166,8 @@ def _texts(value: Any, kind: DocumentKind, path: str = "") -> Iterator[str]:
     unused = {"nr", "titel", "text", "organisation", "roll", "namn", "initialer", "utseende"}
     unused |= {"diagram"}  # a part of its own
     unused |= {"justeras_senast", "tavla"}  # for an office's own template
+    if kind.name == "beredningsunderlag":
+        unused.add("ram")  # likewise; Klubba's template prints the same years from "medel"
     if isinstance(value, dict):
         for key, inner in value.items():
             if key not in unused and path + key not in {"forbund", "organ", "datum"}:
