@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.accounts.services import person_renamed
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.numbering import number_series, numbers_given
 from app.association.organisation.services.seats import seat_used, seats_changed
@@ -44,6 +45,7 @@ from app.meetings.minutes.services import (
     roster,
     writing,
 )
+from app.meetings.minutes.services.duties import follow_names
 
 
 def init_app(app: Flask) -> None:
@@ -71,6 +73,7 @@ def init_app(app: Flask) -> None:
     number_series.subscribe(freezing.list_paragraph_series)
     seat_used.subscribe(writing_queries.was_on_roster_during_seat)
     seats_changed.subscribe(roster.follow_seats)
+    person_renamed.subscribe(follow_names)
     record_changed.subscribe(reported.on_record_changed)  # after the agenda, which follows a move
     tasks.subscribe(panel.list_minutes_tasks)
     audit_chain.verifications.subscribe(attestation.verify_minutes)

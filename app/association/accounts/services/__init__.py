@@ -28,8 +28,8 @@ from app.kernel.database import audit_log, editing
 from app.kernel.database.db import Base
 from app.kernel.mail import outbox
 
-# Called when a person's name has been changed in the register.
-person_renamed: Hook[[Session, Actor, Person], None] = Hook()
+# Called when a person's name has been changed in the register, with the former name by person id.
+person_renamed: Hook[[Session, Actor, dict[int, str]], None] = Hook()
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +83,7 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
     """
     _require_family_name(facts)
     person = queries.get_person_entity(session, person_id)
+    old_name = person.name
     changes = editing.save(session, person, asdict(facts), version=version, labels=_LABELS)
     if changes is None:
         return False
@@ -103,7 +104,7 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
     sentence = f"ändrade uppgifterna om {facts.name}"
     record_audit(session, actor, person, "edit_person", sentence, **changes)
     if changes["before"].keys() & {"given_name", "family_name"}:
-        person_renamed(session, actor, person)
+        person_renamed(session, actor, {person.id: old_name})
     return any(message.failed_at for message in messages)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, time
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -11,9 +11,11 @@ from sqlalchemy.orm import Session
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import StandingPart, agenda
+from app.meetings.agenda.queries.meetings import list_meetings_in_states
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import sentences
 from app.meetings.minutes.domain.duties import changes_settled_duties
+from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import BOARD, ChangeKind
 from app.meetings.minutes.models import Attendance, Minutes
 from app.meetings.minutes.queries import frozen, writing
@@ -112,6 +114,16 @@ class _AttesterWording(NamedTuple):
             sentences.attesters_clause(names) if names else _PROPOSED,
             sentences.attestation_sentence(minutes.attestation_place, minutes.attestation_on, minutes.attestation_time),
         )
+
+
+def follow_names(session: Session, _actor: Actor | None, old_names: Mapping[int, str]) -> None:
+    """Write corrected names into the § that elects the attesters, unless it is locked. ``old_names`` is by id."""
+    for meeting in list_meetings_in_states(session, WRITING_STATES):
+        people = [row.person for row in writing.list_attendances(session, meeting.id) if row.attests]
+        if any(old_names.get(person.id, person.name) != person.name for person in people):
+            old = sentences.attesters_clause([old_names.get(person.id, person.name) for person in people])
+            new = sentences.attesters_clause([person.name for person in people])
+            _write_attesters(session, meeting, _AttesterWording(old, ""), _AttesterWording(new, ""))
 
 
 def _write_attesters(

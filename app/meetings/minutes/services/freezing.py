@@ -45,7 +45,7 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import list_items_left_out, list_unnumbered_paragraphs, list_versions
 from app.meetings.minutes.queries.references import warn_of_references
-from app.meetings.minutes.services import access, attestation, reported, roster, rulings
+from app.meetings.minutes.services import access, attestation, duties, reported, roster, rulings
 from app.meetings.minutes.services.between_warnings import warn_of_changed_proposal, warn_of_decisions_between
 from app.meetings.minutes.services.cases import warn_of_named_cases
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
@@ -350,6 +350,7 @@ def unlock_minutes(session: Session, *, actor: Actor | None, meeting: HasIdentit
     access.unlocked(session, actor, current)
     session.flush()
     roster.follow_seats(session, actor)  # they may have been corrected meanwhile
+    duties.follow_names(session, actor, {signer.person_id: signer.name for signer in current.signers})
     return current
 
 
