@@ -791,16 +791,19 @@ class Preparation(Base):
         return f"{self.group} har inte tagit ställning till {subject}."
 
     def describe_early_opinions(self, completions: Iterable[CompletionRequest]) -> str:
-        """Say which opinions were given before the latest completion; empty if none was."""
-        moments = [row.answered_at for row in completions if row.answered_at]
-        if self.application.is_received_file:  # its completions may come without a request
-            moments += [each.submitted_at for each in self.application.submissions if "received_on" in each.content]
-        completed_at = max(moments, default=None)
-        if completed_at is None:
+        """Say which opinions were given before the latest completion, or correction of the file or the amount."""
+        verbs = {row.answered_at: "kompletterades" for row in completions if row.answered_at}
+        for version in self.application.submissions if self.application.is_received_file else ():
+            if "received_on" in version.content:  # a completion may come without a request
+                verbs[version.submitted_at] = "kompletterades"
+            elif version.is_correction and not version.is_known_to_groups:
+                verbs[version.submitted_at] = "rättades"
+        if not verbs:
             return ""
+        changed_at = max(verbs)
         sent = [row for row in self.opinions if row.state is domain.OpinionState.SENT]
-        early = [row.organisation for row in sent if row.was_given_before(completed_at)]
-        return opinions.describe_early_opinions(early, clock.local_date(completed_at))
+        early = [row.organisation for row in sent if row.was_given_before(changed_at)]
+        return opinions.describe_early_opinions(early, clock.local_date(changed_at), verbs[changed_at])
 
     @property
     def by_when(self) -> date | None:

@@ -45,10 +45,10 @@ def format_receipt(channel: Channel, day: date, given_by: str) -> str:
     return f"Lämnat {CHANNEL_WORDS[channel]} den {format_day(day)}{sender}. Registrerat av kansliet."
 
 
-def describe_early_opinions(members: list[str], completed_on: date) -> str:
+def describe_early_opinions(members: list[str], changed_on: date, verb: str) -> str:
     if not members:
         return ""
-    return f"{join_words(members)} yttrade sig innan ansökan kompletterades den {format_day(completed_on)}."
+    return f"{join_words(members)} yttrade sig innan ansökan {verb} den {format_day(changed_on)}."
 
 
 @dataclass(frozen=True, slots=True)

@@ -163,6 +163,8 @@ def _submit_correction(
     replaced = [(row.label, f"{row.before or '–'} → {row.after or '–'}") for page in pages for row in page.fields]
     log_text = f"rättade {'filen' if has_new_file else 'uppgifterna'}, version {after.number}"
     record_audit(session, actor, application, "corrected", log_text, replaced=replaced, **correction)
+    if has_new_file and not groups_knew_amount:
+        tell_of_completion(session, application, is_new_file=True)
 
 
 def _attach(session: Session, actor: Actor, application: Application, received: Received, facts: Registration) -> None:

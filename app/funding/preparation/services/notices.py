@@ -57,11 +57,10 @@ def tell_answered(session: Session, application: Application, email: Email) -> i
     return _queue(session, answered.round, email, answered.people) if answered.round else 0
 
 
-def tell_of_completion(session: Session, application: Application) -> None:
-    """Notify the members that have given an opinion that the application has been supplemented (komplettering)."""
-    tell_answered(
-        session, application, render_email("funding/preparation/email/completed.txt", application=application)
-    )
+def tell_of_completion(session: Session, application: Application, *, is_new_file: bool = False) -> None:
+    """Notify the members that have given an opinion of a completion, or that a wrong file has been replaced."""
+    email = render_email("funding/preparation/email/completed.txt", application=application, is_new_file=is_new_file)
+    tell_answered(session, application, email)
 
 
 def release_group(session: Session, round_: Preparation, sentence: str) -> None:
