@@ -26,6 +26,7 @@ from app.funding.preparation.services.opinions import is_changeable, list_visibl
 from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import describe_application
+from app.funding.rulings.domain.frame import FrameYear
 from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import Event, map_histories
 from app.kernel.core import clock
@@ -44,8 +45,8 @@ class Document:
     reading: Reading
     comparison: DisplayTable | None
     applied: dict[int, int]
-    # Öre that the frame has left for this application, by year, while a group prepares it.
-    left: dict[int, int]
+    # The frame in the application's years, while a group prepares it.
+    frame: list[FrameYear]
     contacts: list[dict[str, Any]]
     files: Sequence[dict[str, Any]]
 
@@ -83,7 +84,7 @@ def build_document(
         reading=arrange_for_reading(application.form, content),
         comparison=ruling_queries.build_comparison(session, application),
         applied=applied,
-        left=_map_money_left(session, application, applied),
+        frame=_list_frame_years(session, application, applied),
         contacts=[{**person, "role": CONTACT_ROLES.get(person.get("role") or "", "")} for person in people],
         files=files,
     )
@@ -95,11 +96,11 @@ def get_status(application: Application) -> tuple[str, str]:
     return get_grant_status(facts, for_applicant=False)
 
 
-def _map_money_left(session: Session, application: Application, applied: dict[int, int]) -> dict[int, int]:
+def _list_frame_years(session: Session, application: Application, applied: dict[int, int]) -> list[FrameYear]:
     if application.state is not ApplicationState.IN_PREPARATION or not applied:
-        return {}
-    years = load_frame_years(session, application=application, extra_years=applied)
-    return {year.year: year.if_here for year in years if year.year in applied and year.if_here is not None}
+        return []
+    years = load_frame_years(session, extra_years=applied)
+    return [year for year in years if year.year in applied and year.frame is not None]
 
 
 @dataclass(frozen=True, slots=True)

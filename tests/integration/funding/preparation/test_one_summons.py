@@ -16,6 +16,7 @@ from app.funding.applications.domain import DecisionKind, OpinionState, Stance
 from app.funding.applications.models import GroupMeeting, Opinion
 from app.funding.preparation.notifications import send_receipts
 from app.funding.preparation.services import handover, rounds
+from app.funding.rulings.services.frame import set_frame
 from app.kernel.mail.outbox import has_become_secret
 from tests.factories.board import create_decided_application
 from tests.factories.people import create_world
@@ -252,6 +253,33 @@ def test_a_completion_is_shown_with_its_question(register, summon, office, new_c
         own_file, answer = read_previews(page)
         assert (own_file, "Hyran ingår." in answer) == ("Bron öppnar en vävstuga.", True)
         assert question in page.tree.get_element_by_id("bilagor").text_content()
+
+
+def test_an_opinion_on_a_wrong_file_is_marked_and_its_member_is_told(
+    register, summon, office, new_client, db_session, world, outbox, clock
+):
+    application, member = register("Bron"), new_client()
+    send(member, member.get(summon()[0].replace("/grupp/", "/yttrande/")), text="Bra.")
+    clock.move(minutes=5)
+    before = len(outbox())
+
+    query = f"?kompletterar={application.id}&ersatter=1"
+    submit(office, drop(office, build_word_file("Rätt text."), "Rätt.docx", query), {})
+
+    db_session.expire_all()
+    round_ = get_latest_round(db_session, application)
+    assert [mail.recipient for mail in outbox()[before:]] == [world.group_users[0].person.email]
+    assert round_.describe_early_opinions([]).startswith(f"{round_.opinions[0].organisation} yttrade sig innan")
+
+
+def test_a_member_sees_the_boards_table_of_money(register, summon, new_client, db_session, world):
+    set_frame(db_session, actor=director_actor(world), year=2017, ore=900_000_00)
+    register("Bron")
+
+    page = new_client().get(summon()[0].replace("/grupp/", "/yttrande/"))
+
+    cells = page.tree.xpath("//table[contains(caption, 'Ramen')]/tbody/tr[1]/*")
+    assert [" ".join(cell.text_content().split()) for cell in cells] == ["2017", "900 000", "0", "900 000", "900 000"]
 
 
 def test_an_opinion_is_changed_until_the_group_has_a_position(register, summon, new_client, as_user, db_session, world):
