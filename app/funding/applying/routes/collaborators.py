@@ -124,9 +124,13 @@ def change_contact(application_id: int) -> ViewResponse:
     names = {row.person_id: row.person.name for row in application_queries.list_collaborators(session, application_id)}
     has_no_login = application.on_paper and not application.moved_in and not names
     is_readable = application.on_paper or application.submitted_at
-    if is_readable and (named := services.find_named_contact(session, application)):
+    named = services.find_named_contact(session, application) if is_readable else None
+    if named:
         names[services.NAMED_CONTACT] = named.name or named.email
-    initial = {"without_login": True, "leaving": min(names, default=0)} if has_no_login else {}
+    initial: dict[str, object] = {"without_login": True, "leaving": min(names, default=0)} if has_no_login else {}
+    if named and has_no_login:  # so that a slip is corrected without typing the rest again
+        given_name, _, family_name = named.name.rpartition(" ")
+        initial |= {"given_name": given_name, "family_name": family_name, "email": named.email}
     form = ContactForm.with_choices(names, **({} if request.method == "POST" else initial))
     without_login = application.on_paper and form.without_login.data
     kwargs = _build_invitation_kwargs(application.id)

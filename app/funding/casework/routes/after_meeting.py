@@ -101,6 +101,7 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     return replace(
         row,
         note=note,
+        actions=[_build_contact_action(application)],
         preview=Preview("Läs beslutsmeddelandet", notes.LETTER_TEMPLATE, context),
         run=send,
         question=Question.OWN_LINES,
@@ -146,9 +147,11 @@ def _find_obstacle(session: Session, application: Application, context: Context)
 
 
 def _list_remedies(application: Application, obstacle: str) -> list[Action]:
-    if obstacle != _UNREACHABLE:
-        return []
-    return [Action("Byt kontakt", url_for("applications.change_contact", application_id=application.id))]
+    return [_build_contact_action(application)] if obstacle == _UNREACHABLE else []
+
+
+def _build_contact_action(application: Application) -> Action:
+    return Action("Rätta eller byt kontakt", url_for("applications.change_contact", application_id=application.id))
 
 
 def _describe_recipients(session: Session, application: Application) -> str:

@@ -368,11 +368,11 @@ def test_nothing_is_offered_as_sent_to_a_contact_who_has_left(db_session, world,
     office = as_user(world.director)
 
     row = map_rows(office.get(PAGE), WAITING)[f"letter-{granted.id}"]
-    assert ("kan nås med e-post" in row, "Byt kontakt" in row) == (True, True)
+    assert ("kan nås med e-post" in row, "Rätta eller byt kontakt" in row) == (True, True)
 
     send_letter(db_session, actor=cycle.office(world), application_id=granted.id)
     assert db_session.scalars(select(DecisionLetter.sent_to)).all() == [""]
-    assert "Byt kontakt" in map_rows(office.get(PAGE), WAITING)[f"agreement-{granted.id}"]
+    assert "Rätta eller byt kontakt" in map_rows(office.get(PAGE), WAITING)[f"agreement-{granted.id}"]
 
 
 @pytest.mark.parametrize("refused", ["letter", "agreement"])
