@@ -157,6 +157,6 @@ def test_link_expires_with_time_or_email_change_and_a_reminder_renews_it(
 
 
 def test_signer_with_a_login_gets_the_plain_page_url(db_session, world, chair_id, newest_link):
-    assert newest_link(world.director.person_id) == PAGE
+    assert newest_link(cycle.signers(world)[-1].person_id) == PAGE
     assert check_before_send(db_session, [chair_id], with_entry_links=True).locked_out == ()
     assert len(check_before_send(db_session, [chair_id]).locked_out) == 1
