@@ -265,7 +265,8 @@ def invitees(day: date) -> ViewResponse:
     people = [p for p in accounts_queries.list_people(session) if p.id not in seated]
     form = InviteesForm.of(people, chosen)
     if form.run_on_submit(planning.set_invitees, meeting=meeting):
-        return flash_and_redirect("Listan över kallade är sparad.", "meetings.workspace", day=day)
+        endpoint = "meetings.summons" if request.args.get("fran") == "kallelse" else "meetings.workspace"
+        return flash_and_redirect("Listan över kallade är sparad.", endpoint, day=day)
     return form.render(
         "meetings/agenda/invitees.html",
         meeting=meeting,

@@ -52,6 +52,15 @@ def test_the_next_meeting_starts_with_the_recipients_for_information(
     assert [row.part for row in invited if row.person_id == guest.id] == expected
 
 
+def test_the_list_of_recipients_leads_back_to_the_review_that_opened_it(office, seed):
+    review = f"/sammantraden/{seed.day.slug}/kallelse"
+    [url] = office.get(review).tree.xpath("//a[.='Ändra kallade']/@href")
+    page = office.get(url)
+    [action] = page.tree.xpath("//main//form[@method='post']")
+
+    assert office.post(action.get("action") or url, data=page.form()).location == review
+
+
 def test_only_the_added_guest_is_emailed(office, db_session, world, seed, invite, guest, outbox):
     first = make.send_summons(db_session, world, seed)
     reader = world.board_users[2].person_id
