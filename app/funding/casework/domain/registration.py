@@ -103,6 +103,7 @@ class GivenProposal:
     kind: DecisionKind
     years: Mapping[int, int]  # the öre of a partial grant
     reasons: str
+    conditions: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -79,10 +79,11 @@ class RegistrationForm(NumbersForm):
             str(DecisionKind.GRANT): "Bevilja hela det sökta beloppet",
             str(DecisionKind.GRANT_IN_PART): "Bevilja delvis",
             str(DecisionKind.REJECT): "Avslå",
-            "": "Annat förslag, till exempel med villkor, som skrivs på nästa sida",
+            "": "Annat förslag, som skrivs på nästa sida. Det skrivna står då kvar tills du tar bort det",
         },
         validators=[Optional()],
     )
+    conditions = TextField("Villkor", limit=4000, description="Står i beslutet och i överenskommelsen.")
     reasons = TextField(
         "Skäl", limit=4000, description="Behövs vid avslag. Står i att-satsen och i beslutsmeddelandet."
     )
@@ -192,7 +193,8 @@ class RegistrationForm(NumbersForm):
         proposal = None
         if self.proposal.data:
             years = {year: ore for year in self.years if (ore := self[f"proposed_{year}"].data)}
-            proposal = GivenProposal(DecisionKind(self.proposal.data), years, self.reasons.data or "")
+            conditions = (self.conditions.data,) if self.conditions.data else ()
+            proposal = GivenProposal(DecisionKind(self.proposal.data), years, self.reasons.data or "", conditions)
         meeting_id = self.meeting_id.data or None
         return self.to_dataclass(
             Routing, destination=self.destination, position=position, proposal=proposal, meeting_id=meeting_id

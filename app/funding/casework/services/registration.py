@@ -53,8 +53,9 @@ def register_file(
         session, actor, application, ApplicationEvent.SUBMIT, log_text, reason=registration.late_reason
     )
     intake.register_application(session, actor=actor, application_id=application.id)
-    if routing.proposal:  # an explanation of numbers that look like personnummer covers its reasons too
-        place, texts = notifications.get_screening_place(application), {"reasons": routing.proposal.reasons}
+    if routing.proposal:  # an explanation of numbers that look like personnummer covers its texts too
+        place = notifications.get_screening_place(application)
+        texts = {"reasons": routing.proposal.reasons, "conditions": "\n".join(routing.proposal.conditions)}
         services.approve_false_positives(
             session, actor=actor, place=place, where="beslutet", texts=texts, reason=registration.what_number
         )

@@ -99,7 +99,7 @@ def _propose(session: Session, actor: Actor, application: Application, routing: 
     applied = get_full_amounts(list_applied_lines(session, application.id))
     is_opposed = routing.position and routing.position.stance is not Stance.GRANT
     if given := routing.proposal:
-        ruling = Ruling(given.kind, place_years(given.years, applied), reasons=given.reasons)
+        ruling = Ruling(given.kind, place_years(given.years, applied), given.conditions, given.reasons)
         if needs_division(ruling):
             raise DomainError("registering.part", field="proposal")
     elif routing.item_id or routing.writes_proposal or is_opposed:

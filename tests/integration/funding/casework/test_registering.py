@@ -217,6 +217,11 @@ def test_a_person_writes_any_other_proposal(office, db_session, world, clause, v
         ("bevilja skolan 150 000 kr", {"proposal": "grant", "proposed_2017": "5"}, {2017: 100_000_00, 2018: 50_000_00}),
         ("finansiera med 90 000 kr", {"proposal": "grant_in_part", "proposed_2017": "90 000"}, {2017: 90_000_00}),
         ("avslå ansökan eftersom medel saknas", {"proposal": "reject", "reasons": "Medel saknas."}, {}),
+        (
+            "bevilja 90 000 kr om regionen deltar",
+            {"proposal": "grant_in_part", "proposed_2017": "90 000", "conditions": "Regionen deltar"},
+            {2017: 90_000_00},
+        ),
     ],
 )
 def test_the_chosen_proposal_replaces_the_typed_one(office, db_session, world, clause, values, by_year):
@@ -234,6 +239,7 @@ def test_the_chosen_proposal_replaces_the_typed_one(office, db_session, world, c
     application = find_latest(db_session)
     ruling = read_ruling(find_proposal(db_session, application.id))
     assert (ruling.kind, ruling.by_year, ruling.reasons) == (values["proposal"], by_year, values.get("reasons", ""))
+    assert "".join(ruling.conditions) == values.get("conditions", "")
     assert (application.state, response.location) == (ApplicationState.ON_AGENDA, f"{agenda_url}#arende-{item.id}")
     assert (list(item.free_texts), item.background.words) == (["följa upp frågan i höst"], "Egen text.")
 
