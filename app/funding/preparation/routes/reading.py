@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from flask import request
@@ -99,8 +99,11 @@ def get_status(application: Application) -> tuple[str, str]:
 def _list_frame_years(session: Session, application: Application, applied: dict[int, int]) -> list[FrameYear]:
     if application.state is not ApplicationState.IN_PREPARATION or not applied:
         return []
-    years = load_frame_years(session, extra_years=applied)
-    return [year for year in years if year.year in applied and year.frame is not None]
+    return [
+        replace(row, if_agenda=row.if_here - applied[row.year])  # as in the brief, with this application on the agenda
+        for row in load_frame_years(session, application=application, extra_years=applied)
+        if row.year in applied and row.if_here is not None
+    ]
 
 
 @dataclass(frozen=True, slots=True)
