@@ -96,6 +96,8 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
 def _change_meeting(session: Session, actor: Actor, round_: Preparation, meeting: GroupMeeting | None) -> None:
     """Move a round. The notes of a meeting that postponed it become an earlier wording, outside the next report."""
     former_day = round_.meets_on
+    if meeting is not round_.meeting:
+        requests.leave_summons(round_)
     round_.meeting = meeting
     if former_day is None or former_day > clock.today() or round_.position or not round_.notes:
         return

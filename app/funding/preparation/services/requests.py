@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries
 from app.association.outgoing import services as outgoing
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, OpinionState
 from app.funding.applications.models import Opinion, Preparation
-from app.funding.applications.notifications import Recipient, build_application_url
+from app.funding.applications.notifications import Recipient, build_application_path
 from app.funding.applications.services import get_case_id, record_audit
 from app.funding.preparation import domain, notifications, queries
 from app.funding.preparation.services import links, opinions
@@ -94,12 +95,13 @@ def list_addressees(session: Session, batch: Batch) -> list[Addressee]:
 def build_personal_part(session: Session, batch: Batch, addressee: Addressee) -> str:
     """Return the paragraphs on what waits for a person, with a new personal link.
 
-    A confidential application or a closed login gets a link to the login instead.
+    A confidential application or a closed login needs a login: she gets a link to it, one that creates it, or none.
     """
     waiting = addressee.waiting
     needs_login = batch.is_secret or queries.has_closed_login(session, addressee.seat.person_id)
     if needs_login:
-        link = build_application_url(waiting[0].application, "/beredning/yttrande")
+        path = build_application_path(waiting[0].application, "/beredning/yttrande")
+        link = issue_link_by_address(session, email=addressee.seat.email, target=path)
     else:
         link = links.issue_link(session, batch.rounds, addressee.seat)
     meeting = batch.first.meeting
@@ -156,6 +158,13 @@ def request_opinions(
             notifications.queue_to_member(session, addressee.waiting[0], email, addressee.recipient)
             count += 1
     return count
+
+
+def leave_summons(round_: Preparation) -> None:
+    """Note that a round leaves a coming meeting, whose summons then no longer opens it. The group is asked again."""
+    meeting = round_.meeting
+    if meeting and meeting.calendar_sequence and meeting.held_on >= clock.today():
+        round_.awaits_summons = round_.open and not round_.meeting_only
 
 
 def request_unless_summons_is_due(session: Session, rounds: Iterable[Preparation]) -> None:

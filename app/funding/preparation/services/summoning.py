@@ -198,6 +198,7 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     if is_written_up or any(round_.position for round_ in rounds):
         raise DomainError("group.was_held")
     for round_ in rounds:
+        requests.leave_summons(round_)
         round_.meeting = None
     meeting.is_cancelled = True
     requests.request_unless_summons_is_due(session, rounds)

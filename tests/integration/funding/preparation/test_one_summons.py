@@ -157,6 +157,29 @@ def test_the_request_is_sent_when_no_summons_will_come(register, office, outbox,
     assert TASK not in office.get("/oversikt/att-gora").words
 
 
+@pytest.mark.parametrize(("path", "data"), [("stall-in", {}), ("arende", {"do": "remove:1"})])
+def test_an_application_that_leaves_a_summoned_meeting_asks_by_itself(register, summon, office, outbox, path, data):
+    register("Bron")
+    summon()
+
+    office.post(f"{PAGE}/{path}", data=data)
+
+    assert sum(mail.heading.startswith("Att yttra sig om: Bron") for mail in outbox()) == 5
+
+
+def test_a_member_without_an_account_gets_a_link_that_creates_one(register, office, outbox, db_session, world):
+    member = world.group_users[0]
+    address, member.password_hash = member.person.email, None
+    application = register("Bron")
+    mark(application.case)
+    db_session.commit()
+
+    office.post(f"{PAGE}/kallelse/annat-satt")
+
+    [mail] = [mail for mail in outbox() if mail.recipient == address]
+    assert [link.split("/")[3:5] for link in re.findall(r"https?://\S+", mail.body)] == [["svara", "konto"]]
+
+
 def test_a_group_that_has_not_been_asked_is_not_reminded(register, clock, db_session, outbox):
     register("Bron")
     clock.stop("2017-03-13T08:05")
@@ -274,12 +297,12 @@ def test_an_opinion_on_a_wrong_file_is_marked_and_its_member_is_told(
 
 def test_a_member_sees_the_boards_table_of_money(register, summon, new_client, db_session, world):
     set_frame(db_session, actor=director_actor(world), year=2017, ore=900_000_00)
-    register("Bron")
+    register("Bron", ore_2017="300 000")
 
     page = new_client().get(summon()[0].replace("/grupp/", "/yttrande/"))
 
     cells = page.tree.xpath("//table[contains(caption, 'Ramen')]/tbody/tr[1]/*")
-    assert [" ".join(cell.text_content().split()) for cell in cells] == ["2017", "900 000", "0", "900 000", "900 000"]
+    assert [" ".join(cell.text_content().split()) for cell in cells] == ["2017", "900 000", "0", "900 000", "600 000"]
 
 
 def test_an_opinion_is_changed_until_the_group_has_a_position(register, summon, new_client, as_user, db_session, world):

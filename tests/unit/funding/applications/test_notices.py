@@ -22,4 +22,4 @@ def test_a_new_first_day_is_news_until_it_has_come(day, sentences):
 
 
 def test_a_completion_that_came_before_every_opinion_needs_no_remark():
-    assert describe_early_opinions([], date(2017, 3, 1)) == ""
+    assert describe_early_opinions([], date(2017, 3, 1), "kompletterades") == ""
