@@ -165,7 +165,7 @@ def find_obstacle(suggestion: Suggestion, *, is_held: bool) -> str:
     if is_held:
         return "Något i paragrafen behöver prövas innan den skickas med e-post."
     if not suggestion.address:
-        return "Mottagarens adress finns inte i registret."
+        return "Välj vilka adresser utdraget ska gå till. Registret har ingen för det namnet."
     return "Flera adresser i registret passar mottagaren." if suggestion.others else ""
 
 
