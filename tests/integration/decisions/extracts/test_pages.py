@@ -43,7 +43,7 @@ def test_the_press_sends_to_known_addresses_and_leaves_the_rest(decided, world, 
 
     assert [message.recipient for message in outbox()] == ["asa.oberg@norrsele.example"]
     assert len(list_extracts(after, "utfort")) == 2
-    assert ["adress finns inte i registret" in words for words in list_extracts(after, "aterstar")] == [True, True]
+    assert ["Registret har ingen" in words for words in list_extracts(after, "aterstar")] == [True, True]
 
 
 def test_the_press_does_not_email_a_secret_paragraph(db_session, decided, world, as_user, outbox):
