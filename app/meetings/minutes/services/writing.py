@@ -267,6 +267,7 @@ def log_removed_paragraph(
     session: Session, actor: Actor | None, meeting: Meeting, paragraph: Paragraph, beside: Sequence[str] = ()
 ) -> None:
     """Keep a §'s text where it can be read and restored. ``beside`` are its motions and the like, only to be read."""
+    earlier_ids = [row.id for row in queries.list_paragraphs(session, meeting.id) if row.position < paragraph.position]
     audit_log.record(
         session,
         actor=actor,
@@ -286,6 +287,7 @@ def log_removed_paragraph(
         background_blocks=paragraph.background_blocks,
         notes_blocks=paragraph.notes_blocks,
         beside="\n".join(beside),
+        earlier_ids=earlier_ids,
         **{name: getattr(paragraph, name) for name in _LABELS},
     )
 
@@ -299,14 +301,17 @@ def _is_secret_and_quoted(session: Session, paragraph: Paragraph) -> bool:
 
 
 def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry) -> None:
-    """Recreate a removed § from its audit entry.
+    """Recreate a removed § from its audit entry, after the nearest § that stood before it and is still there.
 
     Raises:
         DomainError: ``minutes.not_open``.
     """
     details = entry.details
     kind = ItemKind(details.get("kind", ItemKind.DECISION))
-    paragraph = add_paragraph(session, actor=actor, meeting=meeting, heading=details["heading"], kind=kind)
+    earlier_ids = details.get("earlier_ids", ())  # earlier releases stored none, and the § then goes last
+    before = [row.id for row in queries.list_paragraphs(session, meeting.id) if row.id in earlier_ids]
+    values = {"heading": details["heading"], "kind": kind, "after_id": before[-1] if before else None}
+    paragraph = add_paragraph(session, actor=actor, meeting=meeting, **values)
     for name in _LABELS:
         setattr(paragraph, name, details.get(name, ""))
     write_clauses(paragraph, details["clauses"])

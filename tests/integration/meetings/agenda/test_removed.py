@@ -62,7 +62,8 @@ def test_paragraph_is_restored_with_its_content(db_session, world, office):
     office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
 
     restored = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id)
-    assert (restored.heading, restored.clauses, restored.annexes) == (
+    assert (restored.place, restored.heading, restored.clauses, restored.annexes) == (
+        paragraph.place,
         paragraph.heading,
         paragraph.clauses,
         paragraph.annexes,
