@@ -415,6 +415,8 @@ def _find_written_item(session: Session, meeting: Meeting, matter: WaitingMatter
         if matter.reason is WaitingReason.NOTIFICATION:
             word = "rättelse" if matter.correction_id else "delegation"
             is_match = item.kind is ItemKind.NOTIFICATION and word in item.heading.casefold()
+        elif matter.reason is WaitingReason.COMMISSION:  # "Redovisning av uppdrag: Ta fram en plan", or its first part
+            is_match = item.heading.casefold() in {matter.heading.casefold(), "redovisning av uppdrag"}
         else:
             is_match = item.heading.casefold() == matter.heading.casefold()
         if is_match or (is_report and names_report(item.heading, matter.heading)):

@@ -138,6 +138,16 @@ def test_a_typed_proposal_replaces_that_of_the_tabled_matter(client, db_session,
     assert clauses == [("anta den omarbetade planen",)]
 
 
+def test_a_commissions_report_fills_the_pasted_item_for_such_reports(client, db_session, meeting):
+    matter = enqueue(db_session, meeting, "Redovisning av uppdrag: Plan", WaitingReason.COMMISSION, background="Klar.")
+    paste(client, "5. Redovisning av uppdrag")
+
+    take_up(client, matter)
+
+    item, _ = list_pasted(db_session, meeting)
+    assert (item.id, item.background.words) == (matter.agenda_item_id, "Klar.")
+
+
 def test_delegation_decisions_fill_the_pasted_item_that_reports_them(client, db_session, meeting):
     matters = [enqueue(db_session, meeting, heading, WaitingReason.NOTIFICATION) for heading in ("Inköp", "Resa")]
     paste(client, "4. Ny delegationsordning\n5. Anmälan av delegationsbeslut")
