@@ -143,7 +143,10 @@ class Meeting:
 
     def sign(self, *signers: Person) -> None:
         for signer in signers:
-            signer.open_mail("/justering").confirm("Justera protokollet")
+            # The director has locked the minutes herself, and gets no e-mail about that.
+            is_director = signer is self.director
+            page = signer.open(f"/sammantraden/{self.day}/justering") if is_director else signer.open_mail("/justering")
+            page.confirm("Justera protokollet")
 
     def announce(self) -> None:
         """Register the notice, send all that is ready, and publish the minutes."""

@@ -77,7 +77,7 @@ def test_every_reader_gets_every_answer_open_and_the_contacts_last(client, as_us
     frame.set_frame(db_session, actor=director_actor(world), year=2017, ore=70_000_000)
     pages = [client.get(*ask(db_session, application))]
     pages += [as_user(user).get(page_url(application)) for user in (world.director, world.group_users[0])]
-    assert [text_of(page, "//*[@id='del-initiative']//tbody/tr[1]/td[2]") for page in pages] == ["700 000 kr"] * 3
+    assert [text_of(page, "//table[contains(caption, 'Ramen')]//td[3]") for page in pages] == ["700 000"] * 3
     application.state = ApplicationState.ON_AGENDA
     pages.append(as_user(world.chair).get(page_url(application)))
     sections = format_answers(application.form, application_queries.get_answers(db_session, application.id))
