@@ -29,8 +29,8 @@ def load_final_steps(session):
     create_application(session, state=ApplicationState.DECIDED)
     meeting = make.create_seed_meeting(session, world)
     for number in range(12):
-        clauses = [f"Styrelsen antar plan {number}."]  # each gets a note
-        agenda.add_item(session, actor=None, meeting=meeting, heading="Plan", kind=ItemKind.DECISION, clauses=clauses)
+        # Each lacks a proposal, and so gets a note.
+        agenda.add_item(session, actor=None, meeting=meeting, heading=f"Plan {number}", kind=ItemKind.DECISION)
 
 
 def check_page(page, path, label):

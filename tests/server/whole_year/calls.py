@@ -70,7 +70,8 @@ def ask_the_group(director: Person, applications: list[Application], meets_on: s
     director.start(f"Gå igenom ansökan {first.name}").press("Gå vidare till beredning")
     also = {"others": [application.name for application in others]} if others else {}
     director.press("Be gruppen bereda ansökan", also, meets_on=meets_on)
-    director.follow("Kallelse och punkter").press("Vi kallar på annat sätt")
+    if "Skicka kallelsen, så" in director.page.words:  # a meeting that is summoned sends the request at once
+        director.follow("Kallelse och punkter").press("Vi kallar på annat sätt")
 
 
 def give_opinions(member: Person, *objections: str) -> None:
