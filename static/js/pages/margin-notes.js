@@ -10,7 +10,9 @@ export function start(paper) {
   const margin = paper.querySelector(".paper-margin");
   const sheet = paper.querySelector(".paper-sheet");
   const summary = paper.querySelector(".paper-summary");
-  const notes = [...sheet.querySelectorAll(".paper-note")].map((note) => prepare(note, sheet, summary));
+  const notes = [...sheet.querySelectorAll(".paper-note")]
+    .sort((first, second) => first.id.localeCompare(second.id, "sv", { numeric: true })) // remarks are numbered last
+    .map((note) => prepare(note, sheet, summary));
   const arrange = () => {
     paper.classList.toggle("paper-gathered", WIDE.matches);
     for (const note of notes) note.place(WIDE.matches);
