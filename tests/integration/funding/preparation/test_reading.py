@@ -8,6 +8,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
+from app.association.accounts.services.entry_links import find_link
 from app.association.reminders import services as reminders
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance, WriterPart
@@ -174,7 +175,8 @@ def test_a_secret_application_is_asked_about_by_itself_without_its_sentence(db_s
     ordinary, secret = (mail.body for mail in outbox() if mail.recipient == GUN)
     assert "Stegen" not in ordinary
     assert "praktik" not in secret
-    assert f"{page_url(three[1])}/beredning/yttrande" in secret
+    token = secret.partition("/svara/konto/")[2].split()[0]  # she has no account yet
+    assert find_link(db_session, token).target == f"{page_url(three[1])}/beredning/yttrande"
 
 
 def test_an_earlier_link_opens_what_is_added_and_its_open_page_still_answers_the_first(client, db_session, world):
