@@ -405,7 +405,7 @@ def answer_questions(director):
 
 def send_summons(director):
     director.link("Skicka kallelsen", "Granska kallelsen")
-    answer_questions(director)
+    assert not director.page.locator("[data-note][data-kind=assumed]").count()
     director.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
 
 
