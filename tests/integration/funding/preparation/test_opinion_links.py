@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import select, text
 
 from app.association.accounts.domain import hash_token
+from app.association.accounts.services import entry_links
 from app.association.organisation.models import Seat
 from app.association.reminders import services as reminders
 from app.documents.files import services as files
@@ -152,7 +153,8 @@ def test_a_marked_application_gets_no_new_link(db_session, world, application):
     assert len(list_links(db_session)) == 1
     last = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id.desc())).first()
     assert application.name not in last.heading + last.body
-    assert f"/ansokningar/{application.id}/beredning/yttrande" in last.body
+    token = last.body.partition("/svara/konto/")[2].split()[0]  # she has to create her account first
+    assert entry_links.find_link(db_session, token).target == f"/ansokningar/{application.id}/beredning/yttrande"
 
 
 def test_only_its_own_attachments_without_findings_open(client, db_session, world, application):
