@@ -247,7 +247,7 @@ def list_unapproved(
 def _require_release(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int], files: list[AnnexRow], reason: str
 ) -> Approval | None:
-    """Refuse to e-mail sensitive §§ or annexes unless somebody says, or has said, why they may go."""
+    """Refuse to e-mail sensitive §§ or annexes unless a reason for sending them is given or stored."""
     findings = list_unapproved(session, meeting, numbers, files)
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
     if screening_queries.list_unapproved_findings(session, findings):

@@ -236,7 +236,7 @@ def must_notify_registrar(notified: date | None, last_day: date | None, today: d
 
 
 def describe_instruction(last_day: date | None, today: date) -> str:
-    """Return what applies to a notice that is up: "ska vara uppe tills vidare", until a day, or "kan tas ned"."""
+    """Return the registrar's instruction: "ska vara uppe tills vidare", until a day, or "kan tas ned"."""
     if last_day is None:
         return "ska vara uppe tills vidare"
     return "kan tas ned" if last_day < today else f"ska vara uppe till och med den {format_day(last_day)}"

@@ -34,9 +34,9 @@ def queue_to_member(session: Session, round_: Preparation, email: Email, to: Rec
 
 
 def send_receipts(session: Session) -> None:
-    """Tell each link's owner what was sent in her name, since an e-mail can be forwarded. Run by the worker.
+    """E-mail receipts for the opinions sent by personal link, since a link can be forwarded. Run by the worker.
 
-    She gets one receipt for a sitting. A confidential application gets its own, whose text is withheld.
+    A member gets one receipt for a sitting. A confidential application gets its own, whose text is withheld.
     """
     awaiting = queries.lock_opinions_awaiting_receipt(session)
     still_sitting = {row.given_by_id for row in awaiting if db.require(row.sent_at) > clock.now() - _END_OF_SITTING}

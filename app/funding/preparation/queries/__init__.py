@@ -115,7 +115,7 @@ def get_opinion(session: Session, opinion_id: int) -> Opinion:
 
 
 def list_replaced_opinions(session: Session, round_: Preparation) -> Sequence[Opinion]:
-    """List what members had sent in a round before it was reopened, oldest first."""
+    """List a round's sent opinions that have since been reopened, oldest first."""
     replaced = select(Opinion).where(Opinion.preparation_id == round_.id, Opinion.replaced_at.is_not(None))
     return session.scalars(replaced.order_by(Opinion.id)).all()
 

@@ -79,7 +79,7 @@ def resolve_link(session: Session, token: str) -> GroupRecipient | None:
 
 
 def list_seats(session: Session, body_id: int, email: str) -> list[SeatRow]:
-    """List today's seats in a group of those who have this address, in lower case. A guest has none."""
+    """List the group's current seats whose holders have this lower-case address. A guest has none."""
     seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
     return [seat for seat in seats if seat.email.lower() == email]
 

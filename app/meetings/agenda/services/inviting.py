@@ -36,7 +36,7 @@ def invite_office(session: Session, meeting: Meeting) -> None:
 
 
 def copy_previous_recipients(session: Session, meeting: Meeting) -> None:
-    """Add those who got the previous meeting's summons for information. Guests are invited to one meeting only."""
+    """Copy the previous meeting's recipients for information. Guests are invited to one meeting only."""
     is_earlier = Meeting.body_id == meeting.body_id, Meeting.held_on < meeting.held_on
     earlier = list_meetings_where(session, *is_earlier, Meeting.state != MeetingState.CANCELLED)
     if not earlier or earlier[-1].state in _NOT_SUMMONED:  # this is called again when it is summoned

@@ -441,7 +441,7 @@ def _copy_carried_item(
 
 
 def _add_to_prepared_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem | None) -> None:
-    """Make an item a report's, and give it what the office had added at a meeting that did not treat the report."""
+    """Set a written item's kind to report, and copy the background and annexes of its untreated ``former`` item."""
     if not item.clauses:
         kind = ItemKind.GROUP_REPORT
         agenda.edit_item(
