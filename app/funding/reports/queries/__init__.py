@@ -235,8 +235,9 @@ def _select_possibly_late(*, today: date) -> Statement:
         )
         .where(AgreementReport.due_on < today, ~settled.exists())
     )
+    returned = select(ProgressReport.initiative_id).where(ProgressReport.state == ReportState.RETURNED)
     return initiatives.select_with_extensions(
-        Initiative.id.in_(passed.correlate(None)) | Initiative.agreed_ends_on.is_not(None)
+        Initiative.id.in_(passed.correlate(None)) | Initiative.id.in_(returned) | Initiative.agreed_ends_on.is_not(None)
     )
 
 

@@ -36,7 +36,7 @@ def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             period.deadline
             for schedule in queries.list_possibly_late_schedules(session, today)
             for period in schedule.periods
-            if period.unsent and period.is_late(today)
+            if period.is_late(today)
         ]
         text = "En rapport är sen" if len(late_deadlines) == 1 else f"{len(late_deadlines)} rapporter är sena"
         reminder_tasks = (
