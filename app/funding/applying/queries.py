@@ -13,8 +13,6 @@ from app.association.register.domain import RecordDirection
 from app.association.register.models import Case, Record
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import find_last_reminder_time
-from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.in_force import InForce, check_change_allowed, find_in_force_in_chain
 from app.funding.applications import domain as application_domain
 from app.funding.applications import models
@@ -80,17 +78,6 @@ def list_own_drafts(session: Session, actor: Actor) -> Sequence[Application]:
     """List the drafts that a person may write in, oldest first."""
     query = _select_written_by(actor).where(Application.state == application_domain.ApplicationState.DRAFT)
     return session.scalars(query.options(joinedload(Application.call)).order_by(Application.id)).all()
-
-
-def list_awaiting_own_signature(session: Session, actor: Actor) -> Sequence[Application]:
-    """List the applications with an offered agreement where the actor is a submitter."""
-    conditions = (
-        Agreement.state == AgreementState.OFFERED,
-        Agreement.signed_file_version_id.is_(None),
-        models.Collaborator.part == application_domain.WriterPart.SUBMIT,
-    )
-    query = _select_written_by(actor).join(Agreement).where(*conditions)
-    return session.scalars(query.order_by(Application.id)).all()
 
 
 def list_comments(session: Session, application_id: int, key: str) -> Sequence[SectionComment]:

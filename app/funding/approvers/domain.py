@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, timedelta
 
 from app.kernel.core.actor import Role
 
@@ -32,6 +32,10 @@ class Approver:
     def is_established(self) -> bool:
         """Whether the login needs no confirmation: nobody has handled it since the last."""
         return not self.handled_by
+
+    def compute_due_day(self, today: date) -> date:
+        """Return the last day for confirming the login: a week after it was handled."""
+        return (self.handled_on or today) + timedelta(days=7)
 
 
 def is_traceable(candidate: Approver, approvers: Collection[Approver], confirmed_in: Mapping[int, int]) -> bool:

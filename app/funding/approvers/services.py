@@ -1,6 +1,6 @@
 """Confirm an approver's login, and notify the others when one awaits confirmation."""
 
-from datetime import date, timedelta
+from datetime import date
 from functools import partial
 
 from sqlalchemy.orm import Session
@@ -24,7 +24,7 @@ from app.kernel.database import audit_log, db
 _record_audit = audit_log.Recorder("approvers")
 _OPERATOR = "Den som sköter driften"
 _WATCHED_ACTIONS = {*INTERVENTION_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
-_WEEK = timedelta(days=7)
+_DAYS_BETWEEN_REMINDERS = 7
 
 
 def confirm_approver(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
@@ -115,10 +115,11 @@ def _build_awaited(session: Session, candidate: Approver, confirmers: list[Appro
         thing="att bekräfta attestanten",
         who=" eller ".join(confirmer.name for confirmer in confirmers),
         since=since,
-        due_on=since + _WEEK,
-        days=range(0, (today - since).days + 1, _WEEK.days),
+        due_on=candidate.compute_due_day(today),
+        days=range(0, (today - since).days + 1, _DAYS_BETWEEN_REMINDERS),
         place=notifications.PATH,
         build_email=partial(notifications.build_reminder, candidate, confirmers),
+        responsible_ids=[confirmer.person_id for confirmer in confirmers],
     )
 
 

@@ -10,10 +10,13 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
+from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.payments import queries
 from app.funding.payments.domain import NEXT_STEP, STEP_WORDS, RequestState
 from app.funding.payments.models import Payment, PaymentRequest, RepaymentClaim
 from app.funding.reports import queries as reports
+from app.kernel.core import clock
+from app.kernel.database import db
 from app.kernel.mail.templating import Email, render_email, render_text
 
 if TYPE_CHECKING:
@@ -81,37 +84,47 @@ def _build_change_reminder(session: Session, request: PaymentRequest, _today: da
     return ReminderEmail(_list_payees(session, request), email)
 
 
+def find_due_day(request: PaymentRequest) -> date | None:
+    """Return the last day for changing a returned request or approving a checked one; None in other states."""
+    if request.state is RequestState.RETURNED:
+        return (request.returned_on or clock.today()) + _TIME_TO_CHANGE
+    if request.state is RequestState.CHECKED:
+        return (request.checked_on or clock.today()) + _TIME_TO_APPROVE
+    return None
+
+
+def is_held_up(session: Session, request: PaymentRequest) -> bool:
+    """Check whether an overdue report or a doubt about the decision stops a request, its task and its reminder."""
+    initiative = request.initiative
+    has_overdue_report = bool(queries.check_overdue_reports(session, initiative))
+    return has_overdue_report or bool(list_doubt_errors(session, initiative.application_ids))
+
+
 def _build_awaited_request(session: Session, request: PaymentRequest, today: date) -> Awaited:
     is_returned = request.state is RequestState.RETURNED
-    since = (request.returned_on if is_returned else request.checked_on) or today
-    if is_returned:
-        names = [request.payee]
-    else:
-        names = [person.name for person in queries.list_next_approvers(session, request)]
+    approvers = [] if is_returned else queries.list_next_approvers(session, request)
     build_reminder = _build_change_reminder if is_returned else _build_approval_request
     return Awaited(
         subject=request,
         title=request.initiative.name,
         thing=f"{'ändringen' if is_returned else 'attesten'} av rekvisition {request.number}",
-        who=" eller ".join(names),
-        since=since,
-        due_on=since + (_TIME_TO_CHANGE if is_returned else _TIME_TO_APPROVE),
+        who=request.payee if is_returned else " eller ".join(person.name for person in approvers),
+        since=(request.returned_on if is_returned else request.checked_on) or today,
+        due_on=db.require(find_due_day(request)),
         days=(0, 7),
         place=request.place,
         build_email=partial(build_reminder, session, request),
         filed_under=request.initiative,
+        responsible_ids=[person.person_id for person in approvers],
     )
 
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
-    """List the request corrections, approvals and repayments to remind about.
-
-    A request that an overdue report holds up is left out.
-    """
+    """List the request corrections, approvals and repayments to remind about."""
     requests = [
         _build_awaited_request(session, request, today)
         for request in queries.list_requests_in_states(session, {RequestState.RETURNED, RequestState.CHECKED})
-        if not queries.check_overdue_reports(session, request.initiative)
+        if not is_held_up(session, request)
         and (request.state is RequestState.CHECKED or queries.is_owners_to_send(session, request))
     ]
     return requests + [

@@ -109,29 +109,38 @@ def list_awaited(session: Session, _today: date) -> list[Awaited]:
     for document in queries.list_documents_in_progress(session):
         if document.adopted_on and (signers := queries.list_awaited_signers(session, document)):
             awaited.append(_build_awaited_signatures(session, document, signers))
-        if document.state is DocumentState.AUDITED:
-            answered = {None, *(discharge.member_id for discharge in document.discharges)}
-            latest = {row.member_id: row for row in document.sendings if row.audit_id}
-            awaited += [
-                _build_awaited_discharge(session, document, sending)
-                for member_id, sending in latest.items()
-                if member_id not in answered
-            ]
+        awaited += list_awaited_discharges(session, document)
     return awaited
 
 
+def list_awaited_discharges(session: Session, document: YearDocument) -> list[Awaited]:
+    """List the members that have been sent the audited document and have not decided on ansvarsfrihet."""
+    if document.state is not DocumentState.AUDITED:
+        return []
+    answered = {None, *(discharge.member_id for discharge in document.discharges)}
+    latest = {row.member_id: row for row in document.sendings if row.audit_id}
+    return [
+        _build_awaited_discharge(session, document, row) for row in latest.values() if row.member_id not in answered
+    ]
+
+
+def compute_signing_deadline(session: Session, document: YearDocument) -> date:
+    """Return the last day for signing, which the request, the task and the reminder share."""
+    return queries.get_signature_request_day(session, document) + _DAYS_TO_SIGN
+
+
 def _build_awaited_signatures(session: Session, document: YearDocument, signers: list[Signatory]) -> Awaited:
-    requested_on = queries.get_signature_request_day(session, document)
     return Awaited(
         subject=document,
         title=document.title,
         thing="underskriften",
         who=join_words(signer.name for signer in signers),
-        since=requested_on,
-        due_on=requested_on + _DAYS_TO_SIGN,
+        since=queries.get_signature_request_day(session, document),
+        due_on=compute_signing_deadline(session, document),
         build_email=lambda _day: build_signature_request(session, document, signers),
         place=document.path,
         days=(0, 7, 14),
+        responsible_ids=[signers[0].person_id] if len(signers) == 1 else (),
     )
 
 

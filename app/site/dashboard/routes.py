@@ -269,8 +269,8 @@ def waiting() -> ViewResponse:
 
     Översikt only links here, since each awaited item costs statements of its own.
     """
-    session, today = db.session(), clock.today()
-    states = list_awaited_states(session)
+    session, today, person_id = db.session(), clock.today(), require_actor().person_id
+    states = [state for state in list_awaited_states(session) if person_id not in state.awaited.responsible_ids]
     obstacles = {state.awaited.key: OBSTACLE_WORDS[code] for state in states if (code := state.find_obstacle(session))}
     late_keys = [state.awaited.key for state in states if state.awaited.due_on < today and not state.stopped]
     # A task that has no reminder is listed too. Once overdue, it is among the office's own.

@@ -26,7 +26,7 @@ night and never twice, and the office follows them under *Väntar på andra*. Su
 ``urgently_awaited`` instead if the reminders must also go out on days off.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -92,6 +92,8 @@ class Awaited:
     days: Sequence[int] = DEFAULT_DAY_OFFSETS
     filed_under: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
     switch: Switch | None = None
+    # The people who can each do it alone, by id. It is their own task, so they do not wait for it.
+    responsible_ids: Collection[int] = ()
 
     @property
     def key(self) -> Key:

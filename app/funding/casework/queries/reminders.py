@@ -1,7 +1,7 @@
 """Queries for reminders: open completions, closing drafts and unsigned agreements."""
 
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import date, timedelta
 
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
@@ -9,8 +9,12 @@ from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 from app.funding.agreements.domain import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
-from app.funding.applications.models import Application, Call, CompletionRequest
+from app.funding.applications.models import Application, Call, Collaborator, CompletionRequest
+from app.funding.applications.queries import HAS_LEFT
+from app.kernel.core import clock
 from app.kernel.database.audit_log import StateChange
+
+_TIME_TO_SIGN = timedelta(days=14)
 
 
 def list_open_completion_requests(session: Session) -> Sequence[CompletionRequest]:
@@ -40,19 +44,30 @@ def list_closing_drafts(session: Session, today: date) -> Sequence[tuple[Applica
     return [(draft, draft.last_day) for draft in drafts if draft.last_day and not draft.is_called_off]
 
 
-def list_unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]]:
-    """Return the agreements that wait for the owner's signature, and when they were sent."""
+def list_unsigned_agreements(session: Session, submitter_id: int | None = None) -> list[tuple[Agreement, date, date]]:
+    """List the agreements that wait for the owner's signature, with the day they were sent and the day they are due.
+
+    With ``submitter_id``, only those whose application that person may submit.
+    """
     offered = (
         select(StateChange.subject_id, func.max(StateChange.at).label("at"))
         .where(StateChange.subject_type == Agreement.__tablename__, StateChange.event == AgreementEvent.OFFER)
         .group_by(StateChange.subject_id)
         .subquery()
     )
-    rows = session.execute(
+    query = (
         select(Agreement, offered.c.at)
         .join(offered, offered.c.subject_id == Agreement.id)
         .where(Agreement.state == AgreementState.OFFERED, Agreement.signed_file_version_id.is_(None))
         .options(joinedload(Agreement.application))
         .order_by(Agreement.id)
     )
-    return [(agreement, offered_at) for agreement, offered_at in rows]
+    if submitter_id is not None:
+        is_submitter = (
+            Collaborator.person_id == submitter_id,
+            Collaborator.part == domain.WriterPart.SUBMIT,
+            ~HAS_LEFT,
+        )
+        query = query.where(Agreement.application_id.in_(select(Collaborator.application_id).where(*is_submitter)))
+    sent = [(agreement, clock.local_date(offered_at)) for agreement, offered_at in session.execute(query)]
+    return [(agreement, sent_on, sent_on + _TIME_TO_SIGN) for agreement, sent_on in sent]

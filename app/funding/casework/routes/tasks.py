@@ -15,9 +15,10 @@ from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
-from app.funding.applying.queries import list_awaiting_own_signature, list_own_drafts
+from app.funding.applying.queries import list_own_drafts
 from app.funding.calls.services.notices import map_unnotified_changes
 from app.funding.casework.queries import after_decision
+from app.funding.casework.queries.reminders import list_unsigned_agreements
 from app.funding.casework.queries.tasks import (
     WaitingRow,
     list_case_ids,
@@ -170,12 +171,13 @@ def list_applicant_tasks(session: Session, actor: Actor, today: date) -> list[Ta
     ]
     tasks += [
         Task(
-            text=f"Se till att överenskommelsen om {application.name} undertecknas",
-            href=url_for("applications.offered_agreement", application_id=application.id),
+            text=f"Se till att överenskommelsen om {agreement.application.name} undertecknas",
+            href=url_for("applications.offered_agreement", application_id=agreement.application_id),
+            due=due_on,
             rule="beslutet får genomföras först när den är undertecknad",
             mine=True,
         )
-        for application in list_awaiting_own_signature(session, actor)
+        for agreement, _, due_on in list_unsigned_agreements(session, actor.person_id)
     ]
     return tasks
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
 
 
 _DRAFT_DAYS = (-7, -2)
-_AGREEMENT_TIME = timedelta(days=14)
 _AGREEMENT_DAYS = (0, 14)
 
 
@@ -169,8 +168,7 @@ def _build_draft_reminder(session: Session, draft: Application, last_day: date, 
 
 def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
     """Yield the agreements that the owner must sign before the initiative begins (rule AGR)."""
-    for agreement, offered_at in reminders.list_unsigned_agreements(session):
-        offered_on = clock.local_date(offered_at)
+    for agreement, offered_on, due_on in reminders.list_unsigned_agreements(session):
         yield Awaited(
             subject=agreement,
             filed_under=agreement.application,
@@ -178,7 +176,7 @@ def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
             thing="att underteckna överenskommelsen",
             who=agreement.application.organisation,
             since=offered_on,
-            due_on=offered_on + _AGREEMENT_TIME,
+            due_on=due_on,
             days=_AGREEMENT_DAYS,
             place=build_application_path(agreement.application, "/overenskommelse"),
             build_email=partial(_build_agreement_reminder, session, agreement, offered_on),

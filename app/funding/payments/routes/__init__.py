@@ -20,6 +20,7 @@ from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQ
 from app.funding.payments.domain.debt import Debt
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
+from app.funding.payments.notifications import find_due_day, is_held_up
 from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import Citation, map_citations
@@ -145,13 +146,15 @@ def _iter_confirmation_tasks(session: Session, actor: Actor) -> Iterator[Task]:
     for candidate in approvers:
         if any(row.person_id == actor.person_id for row in confirmers.get(candidate.person_id, ())):
             href = url_for("approvers.confirm", person_id=candidate.person_id)
-            yield Task(f"Bekräfta {candidate.name} som attestant", href, mine=True)
+            yield Task(
+                f"Bekräfta {candidate.name} som attestant", href, candidate.compute_due_day(clock.today()), mine=True
+            )
 
 
 def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Task | None:
     """Return the user's task, if any, for a request that nobody can check or approve."""
     if confirmation := next(_iter_confirmation_tasks(session, actor), None):
-        return Task(f"{confirmation.text} för {request_name}", confirmation.href)
+        return Task(f"{confirmation.text} för {request_name}", confirmation.href, confirmation.due)
     task = Task(f"Utse ytterligare en attestant för {request_name}", url_for("approvers.index"))
     return task if actor.may(HANDLE_MONEY) else None
 
@@ -200,12 +203,13 @@ def _build_review_task(session: Session, actor: Actor, payment_request: PaymentR
     if not next_approvers:
         return _find_approver_task(session, actor, name)
     is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
-    if not is_actors_turn or queries.check_overdue_reports(session, payment_request.initiative):
+    if not is_actors_turn or is_held_up(session, payment_request):
         return None
     if queries.check_request(session, payment_request):
         return Task(f"Skicka tillbaka eller avslå {name}: beloppet ryms inte längre", payment_request.place)
     text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
-    return Task(text, payment_request.place, mine=payment_request.state is RequestState.CHECKED)
+    is_personal = payment_request.state is RequestState.CHECKED
+    return Task(text, payment_request.place, find_due_day(payment_request), mine=is_personal)
 
 
 def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) -> Iterator[Task]:
@@ -225,9 +229,11 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
             href = url_for("requisitions.write", initiative_id=initiative.id)
             yield Task(f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}", href, mine=True)
     for row in open_requests:
-        if row.state in domain.WITH_OWNER and queries.is_owners_to_send(session, row):
+        if row.state in domain.WITH_OWNER and queries.is_owners_to_send(session, row) and not is_held_up(session, row):
             verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
-            yield Task(f"{verb} rekvisition {row.number} för {initiative.name}", row.place, mine=True)
+            yield Task(
+                f"{verb} rekvisition {row.number} för {initiative.name}", row.place, find_due_day(row), mine=True
+            )
 
 
 def _may_be_lowered(session: Session, initiative: Initiative) -> bool:

@@ -63,4 +63,5 @@ def _build_awaited(session: Session, version: MinutesVersion, signer: WaitingSig
         place=notifications.build_signing_path(version),
         build_email=partial(notifications.build_reminder, version, signer, dates),
         filed_under=version,
+        responsible_ids=[signer.person_id],
     )

@@ -30,7 +30,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.queries.by_link import list_person_ids_with_login
-from app.reporting.annual_report import documents, domain, queries, services
+from app.reporting.annual_report import documents, domain, notifications, queries, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, DocumentState, PaperKind, outline, progress
 from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.models import YearDocument
@@ -366,7 +366,8 @@ def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> T
     """Return the user's next task for a document: to sign, to audit, or the office's."""
     if year_document.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
         if any(signer.person_id == actor.person_id for signer in queries.list_awaited_signers(session, year_document)):
-            text, due = (f"Underteckna {year_document.title.lower()}", date(year_document.year + 1, 3, 31))
+            text = f"Underteckna {year_document.title.lower()}"
+            due = notifications.compute_signing_deadline(session, year_document)
             return Task(text, address(year_document, "sign"), due, mine=True, act="Läs och underteckna")
     elif year_document.state is DocumentState.SIGNED and is_auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {year_document.year}"
@@ -385,7 +386,11 @@ def _find_office_task(session: Session, year_document: YearDocument) -> Task | N
     if not step.page or step.stage is progress.Stage.AUDIT:
         return None
     href = _build_step_url(session, year_document, step)
-    return Task(f"{year_document.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet")
+    text = f"{year_document.title}: {step.label.lower()}"
+    if step.page != "ansvarsfrihet":
+        return Task(text, href)
+    discharges = notifications.list_awaited_discharges(session, year_document)
+    return Task(text, href, min((discharge.due_on for discharge in discharges), default=None), others=True)
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

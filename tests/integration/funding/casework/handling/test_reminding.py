@@ -13,6 +13,8 @@ from app.association.reminders.services import arrivals
 from app.funding.agreements import services as agreement_services
 from app.funding.applications import services as applications
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, Stance
+from app.funding.applications.queries import list_collaborators
+from app.funding.casework.queries.reminders import list_unsigned_agreements
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import opinions
 from app.kernel.core.actor import Role
@@ -162,6 +164,9 @@ def test_rule_agr_an_unsigned_agreement_is_reminded_of(db_session, world, make, 
         emails_before + 2,
     ]
     assert "underteckna överenskommelsen" in outbox()[-1].heading
+    (submitter_id,) = (row.person_id for row in list_collaborators(db_session, application.id))
+    assert [due_on for *_, due_on in list_unsigned_agreements(db_session, submitter_id)] == [date(2017, 3, 1)]
+    assert list_unsigned_agreements(db_session, world.director.person_id) == []
 
 
 def test_arrivals_are_batched_into_one_email_to_office(db_session, world, clock, outbox):
