@@ -86,7 +86,9 @@ def toc_xml(entries: Sequence[Data], state: RenderState) -> str:
     for position, entry in enumerate(entries, start=1):
         target = _bookmark_name(entry["bokmarke"])
         number = entry["nummer"] and _begin_field(f"REF {target} \\n") + _run_xml(entry["nummer"]) + _END_FIELD
-        separator = _TAB if entry["nummer"][:1].isdigit() else _run_xml(number and " ")
+        # A subheading without a number skips the number's tab stop, or a short one would have its page there.
+        is_tabbed = entry["nummer"][:1].isdigit() or entry["niva"] > 1
+        separator = _TAB if is_tabbed else _run_xml(number and " ")
         line = _link_xml(entry["bokmarke"], f"{number}{separator}{_run_xml(entry['rubrik'])}{_page_xml(entry)}")
         if position == 1:
             line = _alternate_content(_begin_field('TOC \\o "1-2" \\h \\z \\u')) + line
