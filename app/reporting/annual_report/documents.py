@@ -20,7 +20,8 @@ ATTESTATION = (
 )
 # The layout's edition. Edition 1 printed the goals three times and a table per survey question.
 # Edition 2 lacked the grants for later years, and a plan had its initiatives in two tables.
-EDITION = 3
+# Edition 3 had other rows for a grant's amounts, and compared a grant from the frame with a budget of 0.
+EDITION = 4
 _SPARE_LINES = 1  # for a seat that is filled after the lock
 TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
 

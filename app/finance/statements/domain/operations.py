@@ -257,6 +257,14 @@ def build_project_results_table(books: Books) -> Table | None:
     return build_amounts_table("projects", caption, [*items.values(), total_item("total", "Summa")], columns)
 
 
+_GRANT_ITEMS = (
+    Item("granted", Measure.GRANTED.heading()),
+    Item("later", "Ändrat genom beslut efter årets slut", rare=True),
+    Item("returned", "Avgår: återfört", rare=True),
+    Item("unused", "Avgår: inte förbrukat", rare=True),
+    Item("beyond", "Tillkommer: förbrukat utöver det beviljade", rare=True),
+    total_item("used", Measure.USED.heading()),
+)
 _COST_ITEMS = (
     Item("overspent", "Avgår: kostnader som inte ersätts", rare=True),
     Item("disallowed", "Avgår: kostnader som inte godtas", rare=True),
@@ -266,29 +274,14 @@ _COST_ITEMS = (
 
 
 def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity, balance: Balance | None) -> Table:
-    """Build the table of an initiative's granted, returned and used amounts; an own project's budget and cost.
-
-    Where the year's cost is less than what is used, further rows lead from the one to the other.
-    """
-    measures = (
-        (Measure.GRANTED, Measure.RETURNED, Measure.USED) if activity.is_funded else (Measure.BUDGET, Measure.BOOKED)
-    )
-    items = [Item(measure, measure.heading(year), rare=measure is Measure.RETURNED) for measure in measures]
-    amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
-    # The ledger ends with the year, while the cost is counted against all that is granted for it.
-    if balance and (later := balance.get_year(year).granted - (amounts[Measure.GRANTED.value] or 0)):
-        items.insert(1, Item("later", "Ändrat genom beslut efter årets slut"))
-        amounts["later"] = later
-    if balance and balance.get_year(year).is_complete:
-        cost = balance.get_year(year).cost
-        amounts |= {
-            Measure.USED.value: cost.used,
-            "overspent": -cost.overspent,
-            "disallowed": -cost.disallowed,
-            "waived": cost.waived,
-            "cost": cost.ore,
-        }
-        items += _COST_ITEMS if cost.ore != cost.used or cost.waived else ()
+    """Build the table that leads from an initiative's grant to its use and cost; an own project's budget and cost."""
+    if activity.is_funded:
+        amounts = _map_grant_amounts(ledger, year, activity, balance)
+        items = [*_GRANT_ITEMS, *(_COST_ITEMS if "cost" in amounts else ())]
+    else:
+        measures = (Measure.BUDGET, Measure.BOOKED)
+        amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
+        items = [Item(measure, measure.heading(year)) for measure in measures]
     column = Column(str(year), {key: ore for key, ore in amounts.items() if ore is not None})
     reported_to = ledger.reported_to(year, activity)
     is_partial = reported_to is not None and reported_to < date(year, 12, 31)
@@ -298,13 +291,31 @@ def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity
     return build_amounts_table(f"amounts-{activity.key}", f"Medel till {activity.name}", items, [column], remark)
 
 
+def _map_grant_amounts(ledger: Ledger, year: int, activity: Activity, balance: Balance | None) -> dict[str, int | None]:
+    """Return öre by row key, signed so that each sum row is the total of the rows above it."""
+    granted = ledger.total(Measure.GRANTED, year, activity)
+    returned = ledger.total(Measure.RETURNED, year, activity)
+    # The ledger ends with the year, while the cost is counted against all that is granted for it.
+    later = balance.get_year(year).granted - granted if balance else 0
+    cost = balance.get_year(year).cost if balance and balance.get_year(year).is_complete else None
+    used = cost.used if cost else ledger.amount(Measure.USED, year, activity)
+    amounts = {"granted": granted, "later": later, "returned": -returned, "used": used}
+    if used is not None:
+        difference = used - (granted + later - returned)
+        amounts["beyond" if difference > 0 else "unused"] = difference
+    if cost and (cost.ore != cost.used or cost.waived):
+        amounts.update(overspent=-cost.overspent, disallowed=-cost.disallowed, waived=cost.waived, cost=cost.ore)
+    return amounts
+
+
 def _describe_year_end_balance(balance: Balance, year: int) -> str:
-    """Say what was paid beyond the cost, or unpaid; nothing while a report or a payment is missing."""
+    """State the association's claim or debt; nothing while a report or a payment is missing."""
     if not balance.ore or balance.unknown or not all(row.is_complete for row in balance.years if row.year <= year):
         return ""
     amount = format_whole_kronor(abs(balance.ore))
-    direction = "mer" if balance.ore > 0 else "mindre"
-    return f"Vid årets slut hade förbundet betalat ut {amount} {direction} än sin kostnad sedan insatsens start."
+    if balance.ore > 0:
+        return f"Vid årets slut hade förbundet en fordran på {amount} för utbetalningar utöver sin kostnad."
+    return f"Vid årets slut hade förbundet en skuld på {amount} för kostnader som återstod att ersätta."
 
 
 def describe_planned_funds(years: Mapping[int, Expected]) -> str:

@@ -235,7 +235,7 @@ class Chapter:
     heading: str
     parts: tuple[Part, ...] = ()
     level: int = 1
-    starts_page: bool = False
+    starts_page: bool = False  # only in documents that an earlier release froze
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""The annex on initiatives: the overview, then a page for each. Pure.
+"""The annex on initiatives: the overview, then a section for each. Pure.
 
 Participants and goals are taken from the computed tables, which have been through rule SMALL.
 """
@@ -6,7 +6,7 @@ Participants and goals are taken from the computed tables, which have been throu
 import hashlib
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import date
 from typing import Any
 
@@ -159,7 +159,7 @@ class InitiativePage:
                 parts.append(f"# Deltagare\n{sentences} {facts.participants_note}".rstrip())
             parts += [self.goals] if self.goals else []
         parts += [self.amounts] if self.amounts else []
-        return Chapter(facts.name, tuple(parts), level=2, starts_page=True)
+        return Chapter(facts.name, tuple(parts), level=2)
 
 
 def carry_over_edits(reviews: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
@@ -228,9 +228,7 @@ def _find_participants(table: Table | None, initiative_id: int) -> dict[str, Cel
 
 
 def build_annex(heading: str, computed: Sequence[Part], pages: Sequence[InitiativePage]) -> tuple[Chapter, ...]:
-    """Build the annex: the overview without its goal tables, then a page per initiative."""
+    """Build the annex: the overview without its goal tables, then a section per initiative."""
     overview = tuple(part for part in computed if not (isinstance(part, Table) and part.key.startswith("goals-")))
     chapters = [page.chapter for page in pages]
-    if chapters and all(isinstance(part, str) for part in overview):  # too little to fill a page
-        chapters[0] = replace(chapters[0], starts_page=False)
     return (Chapter(heading, overview), *chapters) if overview or chapters else ()

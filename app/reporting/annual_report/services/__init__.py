@@ -220,8 +220,9 @@ def find_changes_since_freeze(session: Session, document: YearDocument) -> Figur
         return None
     frozen = queries.load_frozen_paper(document)
     frozen_tables = [*iter_tables((*frozen.chapters, *frozen.annexes))]
-    if frozen.edition < documents.EDITION:  # a table that came or went says nothing of the figures
+    if frozen.edition < documents.EDITION:  # a table that came, went or got other rows says nothing of the figures
         shared_keys = {table.key for table in frozen_tables} & {table.key for table in current_tables}
+        shared_keys = {key for key in shared_keys if key != "costs" and not key.startswith("amounts-")}
         frozen_tables = [table for table in frozen_tables if table.key in shared_keys]
         current_tables = tuple(table for table in current_tables if table.key in shared_keys)
     captions = snapshots.list_changed_tables(frozen_tables, earlier_form.restate(current_tables, frozen_tables))

@@ -25,7 +25,7 @@ from tests.factories.changes import Story, collapse_whitespace
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
 from tests.integration.funding.casework.test_registering import drop, find_latest, submit
-from tests.integration.funding.payments.cashier import TODAY, Cashier, read_column
+from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line, read_column
 
 pytestmark = pytest.mark.slow
 NEXT_STAFF = STAFF._replace(year=2018)
@@ -95,7 +95,7 @@ def test_the_year_end_includes_the_advance_of_an_earlier_year(paid_grant, db_ses
     (row,) = list_accruals(db_session, 2018)
     assert collapse_whitespace(row.balance.sentence) == "Insatsägaren är skyldig förbundet 12 000 kr."
     annual = build_initiative_amounts_table(Ledger.on(read_entries(db_session), None), 2018, row.activity, row.balance)
-    assert "12 000 kr mer" in collapse_whitespace(annual.remark)
+    assert "fordran på 12 000 kr" in collapse_whitespace(annual.remark)
 
 
 def test_the_checker_and_those_who_change_the_owner_see_the_balance(paid_grant, db_session):
@@ -356,3 +356,28 @@ def test_a_final_report_that_raises_a_carried_year_has_that_much_less_unused(pai
     used = {name_used_field(*STAFF): 54_000 * KR, name_used_field(*NEXT_STAFF): 25_000 * KR}
 
     assert sum_unused(replace(final, answers=final.answers | used)) == 1_000 * KR
+
+
+@pytest.mark.parametrize(
+    ("staff", "rows"),
+    [
+        (50_000, {"granted": 100_000, "returned": -10_000, "unused": -35_000, "used": 55_000}),
+        (
+            95_000,
+            {"granted": 100_000, "returned": -10_000, "beyond": 10_000, "used": 100_000}
+            | {"overspent": -15_000, "cost": 85_000},
+        ),
+    ],
+)
+def test_the_annual_reports_rows_lead_from_the_grant_to_its_cost(db_session, clock, staff, rows):
+    grant = Cashier(db_session, clock, 2018)
+    grant.release(rent=10_000)
+    for day, used in (("2017-08-10", 10_000), ("2018-01-20", staff)):
+        clock.stop(f"{day}T12:00")
+        send_report(db_session, grant.director, grant.initiative, by_line(used, 5_000), accept=True)
+
+    (accrual,) = list_accruals(db_session, 2017)
+    at_year_end = Ledger.on(read_entries(db_session), date(2017, 12, 31))
+    table = build_initiative_amounts_table(at_year_end, 2017, accrual.activity, accrual.balance)
+
+    assert {row.key: row.cells[0].value // KR for row in table.rows} == rows

@@ -181,8 +181,7 @@ def test_goals_and_amounts_stand_on_the_initiatives_page_and_not_in_the_overview
     overview, initiative_chapter = initiatives.build_annex("Insatserna", computed, pages)
 
     assert (overview.parts, initiative_chapter.parts[-2:]) == ((computed[0],), (computed[1], amounts))
-    assert initiative_chapter.starts_page
-    assert not initiatives.build_annex("Insatserna", [], pages)[1].starts_page
+    assert not initiative_chapter.starts_page
 
 
 def test_rule_gdpr_owners_words_tables_and_pictures_words_are_screened():
