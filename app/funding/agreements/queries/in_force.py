@@ -166,7 +166,7 @@ def _without_zeros(amounts: Mapping[Line, int]) -> dict[Line, int]:
 def describe_money_left_behind(session: Session, current: InForce, grant: Grant, carries_from: int) -> str:
     """Warn of the money that ``grant`` leaves unused in years that no extension carries; empty if there is none."""
     initiative = db.require(initiatives.find_initiative_for_application(session, current.applications[0].id))
-    costs = load_reported_costs(session, initiative, always=True)
+    costs = load_reported_costs(session, initiative)
     carried_years = carrying.map_carrying_years(session, initiative)
     unused = Counter(grant.amounts)
     unused.subtract(costs.reported)

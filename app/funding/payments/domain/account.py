@@ -44,9 +44,9 @@ class LineAccount:
     paid: int = 0  # less what has been repaid
     repaid: int = 0
     used: int | None = None  # the accepted cost, once the final report is accepted
-    reported: int = 0  # by the accepted report that applies, where that limits what is paid
+    reported: int = 0  # by the accepted report that applies
     disallowed: int = 0  # of what is reported
-    accepted_for_year: int | None = None  # of a wholly reported year that is standing or has something disallowed
+    accepted_for_year: int | None = None  # the accepted cost, once an accepted report has closed the year
     waived: int = 0  # owed, and not claimed back
     ceiling: int | None = None  # the most that may be paid in all, since the initiative was ended early
     unknown: bool = False  # it may have been paid before the association had payments here
@@ -78,16 +78,13 @@ class LineAccount:
 
     @property
     def left(self) -> int:
-        """The requestable amount; after the final report, capped by usage (rule PAY)."""
+        """The requestable amount; in a closed year, capped by the accepted cost (rule PAY)."""
         return max(self._balance if self.ceiling is None else min(self._balance, self.ceiling - self.taken), 0)
 
     @property
     def excess(self) -> int:
         """The amount paid but not used, or no longer granted."""
-        excess = max(-self._balance - self.approved, 0)
-        if self.used is None:  # an unused advance waits for the final report
-            return min(excess, max(self.paid - self.in_force, self.disallowed - self.repaid, 0))
-        return excess
+        return max(-self._balance - self.approved, 0)
 
     @property
     def owed(self) -> int:
@@ -342,7 +339,10 @@ def check_within_grant(account: Account, amounts: Mapping[Key, int]) -> list[Dom
 
 
 def check_payable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
-    """Return errors for amounts beyond the grant, or beyond what was used (rule PAY)."""
+    """Return errors for amounts beyond the grant, or beyond what was used (rule PAY).
+
+    A late invoice for a closed year only gets a warning, unless the report is final or disallows a cost on the line.
+    """
     after_end = [
         _build_over_limit_error("payment.after_end", key, ore, line.left)
         for key, ore in amounts.items()
@@ -353,10 +353,10 @@ def check_payable(account: Account, amounts: Mapping[Key, int]) -> list[DomainEr
         or check_within_grant(account, amounts)
         or [
             _build_over_limit_error("payment.over_accepted", key, ore, line.left, line.accepted_for_year or 0)
-            if line.disallowed or line.used is None
+            if line.disallowed
             else _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
             for key, ore in amounts.items()
-            if ore > (line := account.get_line(key)).left
+            if ore > (line := account.get_line(key)).left and (line.disallowed or line.used is not None)
         ]
     )
 

@@ -61,10 +61,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     parts, has_claimed_costs = _add_payments(session, initiative, sums)
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
 
-    # Reported costs are loaded only if they can limit payments: if the report is final or a cost is disallowed, and
-    # always for a standing initiative, which has ``budgeted_from`` and gets no final report.
-    needs_costs = has_claimed_costs or bool(initiative.budgeted_from)
-    costs = acceptance.load_reported_costs(session, initiative, always=needs_costs)
+    costs = acceptance.load_reported_costs(session, initiative)
     claimed: list[ClaimedCost] = []
     if has_claimed_costs:
         paid = {key: amounts["paid"] for key, amounts in sums.items()}
@@ -125,20 +122,18 @@ def _build_lines(initiative: Initiative, sums: _Sums, costs: ReportedCosts) -> l
         has_amount = any(ore for name, ore in sums[key].items() if name != "repaid")  # "paid" is net of repayments
         if has_amount:
             line = LineAccount(key, unknown=key.year <= last_unknown_year, **sums[key])
-            line = _apply_costs(line, costs, initiative.budgeted_from)
+            line = _apply_costs(line, costs)
             lines.append(replace(line, ceiling=_find_ceiling(initiative, line)))
     return lines
 
 
-def _apply_costs(line: LineAccount, costs: ReportedCosts, budgeted_from: int | None) -> LineAccount:
+def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
     accepted = costs.get_accepted(line.key)
-    disallowed = costs.disallowed.get(line.key, 0)
-    is_standing = budgeted_from is not None and budgeted_from <= line.key.year  # no final report will close the year
     return replace(
         line,
-        disallowed=disallowed,
+        disallowed=costs.disallowed.get(line.key, 0),
         used=accepted if costs.is_final else None,
-        accepted_for_year=accepted if (disallowed or is_standing) and costs.covers(line.key.year) else None,
+        accepted_for_year=accepted if costs.covers(line.key.year) else None,
     )
 
 

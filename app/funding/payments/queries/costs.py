@@ -15,11 +15,9 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Entry, Ledger, Stage
 from app.funding.ledger.domain.balance import Balance, compute_balance
 from app.funding.ledger.queries import build_initiative_activity, read_initiative
-from app.funding.payments.domain.account import Key
 from app.funding.payments.queries.balances import get_account
 from app.funding.payments.queries.debts import map_groundless_waivers
 from app.funding.reports.domain.acceptance import compute_accepted
-from app.funding.reports.queries.acceptance import load_reported_costs
 from app.kernel.database import db
 
 
@@ -58,14 +56,11 @@ def _map_overspent_lines(session: Session, initiative: Initiative, year: int) ->
     """Map the names of a year's lines to the accepted cost beyond their budgets."""
     if initiative.is_own:  # the association's own project has no granted lines
         return {}
-    account = get_account(session, initiative)
     overspent = {}
-    # Without ``always``, the costs would be loaded only if the report is final or some cost is refused.
-    for key, reported in load_reported_costs(session, initiative, always=True).reported.items():
-        line = account.get_line(Key(*key))
+    for line in get_account(session, initiative).list_year_lines(year):
         # ``in_force`` is the line's granted amount, less what has been released to the funding budget.
-        ore = compute_accepted(reported, line.disallowed) - max(line.in_force, 0)
-        if line.key.year == year and ore > 0:
+        ore = compute_accepted(line.reported, line.disallowed) - max(line.in_force, 0)
+        if ore > 0:
             overspent[line.key.text] = ore
     return overspent
 

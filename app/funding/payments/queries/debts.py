@@ -8,7 +8,9 @@ report was accepted after such an "old claim", the amount is "undecided" until t
 includes those costs.
 """
 
-from sqlalchemy import Select, exists, extract, func, select, union_all
+from datetime import date
+
+from sqlalchemy import Select, case, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
 
 from app.funding.agreements.queries import list_changes_under_way
@@ -21,7 +23,7 @@ from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
 from app.funding.reports.domain import ReportState
-from app.funding.reports.models import CorrectedYear, DisallowedCost, ProgressReport, ReportVersion
+from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
 from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.database import db, memo
@@ -80,8 +82,10 @@ def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
 
 
 def list_with_outdated_claim(session: Session) -> list[Initiative]:
-    """List the initiatives with an outdated claim. Most ended ones are left out, for their settlement to handle."""
-    return [initiative for initiative in map_possibly_owing(session) if has_outdated_claim(session, initiative)]
+    """List the initiatives with an outdated claim, except those that wait for their settlement to handle it."""
+    claiming = dict.fromkeys(claim.initiative for claim in queries.list_outstanding_claims(session))
+    outdated = [initiative for initiative in claiming if has_outdated_claim(session, initiative)]
+    return [initiative for initiative in outdated if initiative not in queries.map_unsettled_initiatives(session)]
 
 
 def list_unreported(session: Session) -> list[tuple[Initiative, int, int]]:
@@ -123,9 +127,7 @@ def _select_possibly_owing() -> Statement:
     ids = union_all(
         select(signed.c.initiative_id).where(signed.c.application_id.in_(revised)),  # a revised decision
         select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),  # an old claim
-        _select_running_with_disallowed_costs(),
-        _select_paid_beyond_final_report(),
-        select(ProgressReport.initiative_id).join(ReportVersion).join(CorrectedYear),  # a corrected report
+        _select_paid_beyond_report(),
         select(Payment.initiative_id).where(  # payments without a final report
             Payment.initiative_id.in_(select(ProgressReport.initiative_id).where(is_waived_final))
         ),
@@ -141,24 +143,8 @@ def _select_possibly_owing() -> Statement:
     )
 
 
-def _select_running_with_disallowed_costs() -> Select[int]:
-    final = aliased(ProgressReport)
-    has_final_report = exists().where(
-        final.initiative_id == ProgressReport.initiative_id,
-        final.final,
-        final.number >= ProgressReport.number,
-        final.state == ReportState.ACCEPTED,
-    )
-    return (
-        select(ProgressReport.initiative_id)
-        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
-        .join(DisallowedCost, DisallowedCost.report_version_id == ReportVersion.id)
-        .where(~has_final_report)
-    )
-
-
-def _select_paid_beyond_final_report() -> Select[int]:
-    """Select the initiatives with a line whose payments, less waivers, exceed the final report's accepted cost."""
+def _select_paid_beyond_report() -> Select[int]:
+    """Select the initiatives with a line whose payments, less waivers, exceed the cost in a closing report."""
     amounts = union_all(
         select(Payment.initiative_id, PaymentPart.text, PaymentPart.year, PaymentPart.ore)
         .join_from(Payment, PaymentPart)
@@ -185,11 +171,15 @@ def _select_paid_beyond_final_report() -> Select[int]:
         extract("year", Figure.ends_on) == paid.c.year,
         Figure.value - disallowed >= paid.c.ore,
     )
+    # A period that ends on 31 December closes the year in which it ends, and any other period only the earlier years.
+    ends_on = ProgressReport.ends_on
+    is_year_end = (extract("month", ends_on) == date.max.month) & (extract("day", ends_on) == date.max.day)
+    closes_year = ProgressReport.final | (paid.c.year < extract("year", ends_on) + case((is_year_end, 1), else_=0))
     return (
         select(ProgressReport.initiative_id)
         .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
         .join(paid, paid.c.initiative_id == ProgressReport.initiative_id)
-        .where(ProgressReport.final, ReportVersion.accepted_at.is_not(None), ~is_replaced, paid.c.ore > 0, ~is_covered)
+        .where(closes_year, ReportVersion.accepted_at.is_not(None), ~is_replaced, paid.c.ore > 0, ~is_covered)
     )
 
 

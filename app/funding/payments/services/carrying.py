@@ -52,7 +52,7 @@ def carry_unused_money(session: Session, actor: Actor, initiative: Initiative) -
 
 
 def _compute_changes(session: Session, initiative: Initiative, year: int) -> dict[Key, int]:
-    costs = load_reported_costs(session, initiative, always=True)
+    costs = load_reported_costs(session, initiative)
     account = queries.get_account(session, initiative)
     carried = sum_by_key((row.key, row.ore) for row in list_carry_overs(session, initiative) if row.year == year)
     # Nothing should be carried unless the whole year is reported and the initiative continues after it.

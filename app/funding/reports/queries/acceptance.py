@@ -108,22 +108,17 @@ def is_refusal_lowered(schedule: Schedule, *, since: date) -> bool:
     return False
 
 
-def load_reported_costs(session: Session, initiative: Initiative, *, always: bool = False) -> ReportedCosts:
-    """Load the costs of the governing report.
-
-    Unless ``always``, they are left empty if they cannot limit payments: the report is not final and nothing is
-    refused.
-    """
+def load_reported_costs(session: Session, initiative: Initiative) -> ReportedCosts:
+    """Load the costs of the governing report."""
     schedule = get_schedule(session, initiative)
     if (governing := find_governing(schedule)) is None:
         return ReportedCosts({}, {})
     number, version = governing
     report = schedule.rows[number]
     is_final = report.final and number == len(schedule.periods)
-    refused = _map_refused(schedule)
-    if not (always or is_final or refused):
-        return ReportedCosts({}, {})
-    return ReportedCosts(map_costs(session, schedule, number, version), refused, report.ends_on, is_final)
+    return ReportedCosts(
+        map_costs(session, schedule, number, version), _map_refused(schedule), report.ends_on, is_final
+    )
 
 
 @dataclass(frozen=True, slots=True)
