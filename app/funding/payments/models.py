@@ -16,7 +16,7 @@ from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, Req
 from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.claim_years import follow_repayments
 from app.funding.payments.domain.vat import format_with_vat
-from app.kernel.core.money import sum_by_key
+from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
@@ -283,14 +283,19 @@ class Payment(Base):
         return self.ore + self.vat_ore
 
     @property
+    def amount_words(self) -> str:
+        """The amount without its sign or moms. For a deduction, whose total is 0, it is the amount deducted."""
+        return format_kronor(abs(self.ore) or sum(part.ore for part in self.parts if part.ore > 0))
+
+    @property
     def by_year(self) -> dict[int, int]:
         """Return its amount by the year that it is for."""
         return dict(sorted(sum_by_key((part.year, part.ore) for part in self.parts).items()))
 
     @property
-    def changes_a_year(self) -> bool:
-        """Whether it changes what is paid for some year, as a set-off between years does although its total is 0."""
-        return any(self.by_year.values())
+    def is_listed(self) -> bool:
+        """Whether it changes what is paid for some year, as a set-off between years does, or can be voided."""
+        return any(self.by_year.values()) or self.kind is PaymentKind.DEDUCTED
 
     @property
     def name(self) -> str:

@@ -73,7 +73,7 @@ def list_history(initiative: Initiative) -> list[Milestone]:
     session = db.session()
     rows = [] if initiative.is_own else list(_iter_grants(initiative))
     for payment in payments.list_payments(session, initiative):
-        if payment.paid_on and not payment.struck_on and payment.kind is not PaymentKind.REBOOKED:
+        if payment.paid_on and not payment.struck_on and payment.ore:
             href = url_for("money.show", initiative_id=initiative.id)
             text = "Medel betalades tillbaka" if payment.kind is PaymentKind.REPAID else "Medel betalades ut"
             amount = format_with_vat(abs(payment.ore), abs(payment.vat_ore))

@@ -53,6 +53,7 @@ class PaymentKind(StrEnum):
     EARLIER = "earlier"  # paid without a request here, as before the association had Klubba
     REPAID = "repaid"
     REBOOKED = "rebooked"  # an advance that follows a move to another line; adds up to nothing
+    DEDUCTED = "deducted"  # a debt that the office deducts from coming payments; adds up to nothing
 
 
 _S, _E = RequestState, RequestEvent
@@ -155,10 +156,12 @@ KIND_WORDS = {
     PaymentKind.EARLIER: "Tidigare utbetalning",
     PaymentKind.REPAID: "Återbetalning",
     PaymentKind.REBOOKED: "Ombokning",
+    PaymentKind.DEDUCTED: "Avräkning",
 }
 DEFINITE_ENTRY_WORDS = {  # by the name of an entry that can be voided
     KIND_WORDS[PaymentKind.EARLIER]: "den tidigare utbetalningen",
     KIND_WORDS[PaymentKind.REPAID]: "återbetalningen",
+    KIND_WORDS[PaymentKind.DEDUCTED]: "avräkningen",
     "Omfördelning": "omfördelningen",
     "Återföring till ramen": "återföringen till ramen",
     "Återkrav": "återkravet",
@@ -312,6 +315,7 @@ SENTENCES = {
     "payment.unaccounted": (
         "{amount} är varken återkrävt eller efterskänkt. Återkräv hela beloppet, eller efterskänk resten först."
     ),
+    "payment.nothing_to_deduct": "Det finns inget belopp att räkna av mot kommande utbetalningar.",
     "payment.waiver_amount": "Skriv ett belopp över noll och högst {most}, som inte är återkrävt.",
     "payment.move_waived": (
         "{line}: {amount} av det du flyttar är redan utbetalt och efterskänkt. Flytten skulle göra det till en skuld. "

@@ -80,6 +80,12 @@ class Debt:
         return min(self.unclaimed, self.account.left)
 
     @property
+    def deductible(self) -> int:
+        """The öre that the office can set off before the final report, instead of claiming them."""
+        account = self.account
+        return 0 if account.is_final or account.unknown or account.undecided else self.set_off
+
+    @property
     def net_left(self) -> int:
         """The requestable öre after the set-off."""
         return self.account.left - self.set_off

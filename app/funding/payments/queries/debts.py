@@ -14,6 +14,7 @@ from sqlalchemy import Select, case, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
 
 from app.funding.agreements.queries import list_changes_under_way
+from app.funding.applications.domain.changes import Topic
 from app.funding.figures.domain import Measure
 from app.funding.figures.models import Figure
 from app.funding.initiatives import queries as initiatives
@@ -198,3 +199,9 @@ def awaits_extension(session: Session, initiative: Initiative) -> bool:
     """Return whether an extension is applied for. A settlement would then claim the money that it is to carry over."""
     changes = list_changes_under_way(session, initiative.application_ids)
     return any(change.topic and change.ends_on and change.ends_on > initiative.ends_on for change in changes)
+
+
+def awaits_move_to_later_year(session: Session, initiative: Initiative) -> bool:
+    """Return whether the board is asked for an extension or a move between years, which unused money would follow."""
+    changes = list_changes_under_way(session, initiative.application_ids)
+    return any(change.topic == Topic.YEARS for change in changes) or awaits_extension(session, initiative)

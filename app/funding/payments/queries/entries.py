@@ -152,7 +152,7 @@ def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple
     last_signed_day = grant_queries.get_last_signed_move_day(initiative)
     changes = list_line_changes(session, initiative)
     for payment in list_payments(session, initiative):
-        if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID}:  # the two kinds that the office types in
+        if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID, PaymentKind.DEDUCTED}:  # the office's own
             entries["betalning", payment.id] = payment
     for change in changes:
         # A release has no target line, and can be voided. A move stays once a signed agreement includes it.

@@ -79,7 +79,7 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
     for payment in queries.list_payments_to_void(session):
         if any(seat.person_id == actor.person_id for seat in queries.list_void_confirmers(session, payment)):
             url_args: dict[str, Any] = {"initiative_id": payment.initiative_id, "entry_id": payment.id}
-            text = f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} för {payment.initiative.name}"
+            text = f"Ta ställning till makuleringen av {payment.amount_words} för {payment.initiative.name}"
             href = url_for("money.strike", kind="betalning", **url_args)
             yield payment.initiative_id, Task(text, href, mine=True)
     for row in list_doubtful_accounts(session) if handles else ():
@@ -106,9 +106,11 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
             href = url_for("followup.initiative", initiative_id=initiative.id)
             yield (initiative.id, Task(f"Avsluta {initiative.name}: allt är redovisat och betalt", href))
     for initiative, ore in unclaimed.items():
-        if initiative not in unsettled:
-            href = url_for("money.claim", initiative_id=initiative.id)
-            yield (initiative.id, Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href))
+        if initiative not in unsettled and not debts.awaits_move_to_later_year(session, initiative):
+            can_deduct = debts.get_debt(session, initiative).deductible
+            verb, page = ("Återkräv eller räkna av", "money.show") if can_deduct else ("Återkräv", "money.claim")
+            href = url_for(page, initiative_id=initiative.id)
+            yield initiative.id, Task(f"{verb} {format_kronor(ore)} för {initiative.name}", href)
     yield from _iter_debt_tasks(session)
 
 

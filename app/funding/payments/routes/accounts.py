@@ -246,6 +246,18 @@ def claim(initiative_id: int) -> ViewResponse:
     return _render_claim_form(form, initiative, money=account, settles=False)
 
 
+@pages.route("/avrakna", methods=GET_POST)
+@requires(HANDLE_MONEY)
+def deduct(initiative_id: int) -> ViewResponse:
+    """Deduct what is owed from the coming payments."""
+    initiative = initiatives.get_permitted_grant(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
+    form = forms.StepForm()
+    if form.validate_on_submit() and _run_adjustment(form, adjusting.deduct_debt, initiative):
+        return flash_and_redirect("Beloppet är avräknat.", ".show", initiative_id=initiative.id)
+    debt = debts.get_debt(db.session(), initiative)
+    return _render_adjustment_form(form, "funding/payments/deduct.html", initiative, debt=debt)
+
+
 @pages.route("/efterskank", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def waive(initiative_id: int) -> ViewResponse:

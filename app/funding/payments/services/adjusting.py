@@ -317,6 +317,20 @@ def send_claim(
     queue_to_owner(session, initiative, email)
 
 
+def deduct_debt(session: Session, adjustment: Adjustment) -> None:
+    """Count what is owed as paid on the lines that have money left, oldest year first, and e-mail the owner."""
+    _lock_and_load_account(session, adjustment)
+    initiative = adjustment.initiative
+    debt = debts.get_debt(session, initiative)
+    if not debt.deductible:
+        raise DomainError("payment.nothing_to_deduct")
+    parts = debt.list_set_off_parts()
+    services.add_payment(session, adjustment.actor, initiative, PaymentKind.DEDUCTED, parts, paid_on=clock.today())
+    _log_adjustment(session, adjustment, "set_off", f"räknade av {format_kronor(debt.deductible)}")
+    email = render_email("funding/payments/email/debt_deducted.txt", initiative=initiative, ore=debt.deductible)
+    queue_to_owner(session, initiative, email)
+
+
 def waive_debt(session: Session, adjustment: Adjustment, *, ore: int) -> None:
     """Let the owner keep money that is owed and not claimed, for a reason (rule BACK)."""
     _lock_and_load_account(session, adjustment)
@@ -435,12 +449,13 @@ def reject_voiding(session: Session, adjustment: Adjustment, *, row: Payment) ->
 
 
 def _describe_entry(entry: VoidableEntry) -> str:
-    return f"{entry.name.lower()} på {format_kronor(abs(entry.ore))}"
+    amount = entry.amount_words if isinstance(entry, Payment) else format_kronor(abs(entry.ore))
+    return f"{entry.name.lower()} på {amount}"
 
 
 def _name_entry(entry: VoidableEntry) -> str:
     """Return "återkravet på 2 500 kr". A claim is named by what remains of it, as on the pages."""
-    amount = entry.amount_words if isinstance(entry, RepaymentClaim) else format_kronor(abs(entry.ore))
+    amount = entry.amount_words if isinstance(entry, RepaymentClaim | Payment) else format_kronor(abs(entry.ore))
     return f"{DEFINITE_ENTRY_WORDS[entry.name]} på {amount}"
 
 
@@ -469,7 +484,7 @@ def void_waivers(session: Session, adjustment: Adjustment) -> None:
 
 def _list_lines_unused_since(session: Session, initiative: Initiative, row: VoidableEntry) -> set[Key]:
     """Return a repayment's lines from which nothing has been paid, moved or released since. Their debt can return."""
-    if not isinstance(row, Payment) or row.kind is not PaymentKind.REPAID:
+    if not isinstance(row, Payment) or row.kind not in {PaymentKind.REPAID, PaymentKind.DEDUCTED}:
         return set()
     later = (each for each in queries.list_payments(session, initiative) if each.id > row.id and not each.struck_on)
     paid = {part.key for payment in later for part in payment.parts if part.ore > 0}
