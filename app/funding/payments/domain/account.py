@@ -197,6 +197,12 @@ class Account:
         return min(self.compute_room(year), sum(line.left for line in self.list_year_lines(year)))
 
     @property
+    def unpaid_by_closed_year(self) -> dict[int, int]:
+        """The öre of accepted costs that can still be requested, for each closed year."""
+        closed_years = sorted({line.key.year for line in self.lines if line.accepted_for_year is not None})
+        return {year: self.compute_requestable(year) for year in closed_years}
+
+    @property
     def lowered_years(self) -> list[int]:
         """The years in which the decisions leave less than the lines do."""
         return [

@@ -29,7 +29,7 @@ from app.funding.rulings.queries.conditions import DecidedConditions, list_condi
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import DomainError, NotFound, format_error
-from app.kernel.core.money import format_kronor
+from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
@@ -140,7 +140,11 @@ def write(initiative_id: int) -> ViewResponse:
     due = Due() if account.unknown or is_other_party else due._replace(ore=min(due.ore, debt.net_left))
     has_plan = plans.has_agreed_plan(session, initiative)
     due_by_line = spread_over_lines(expected_account, due.ore)
-    form = _build_request_form(open_request, unreserved, due_by_line, payee, has_plan=has_plan)
+    proposed = due_by_line
+    if not has_plan:  # only the unpaid costs of closed years are known
+        unpaid = 0 if account.unknown or is_other_party else sum(expected_account.unpaid_by_closed_year.values())
+        proposed = spread_over_lines(expected_account, unpaid - debt.unclaimed)
+    form = _build_request_form(open_request, unreserved, due_by_line, payee, proposed=proposed)
     form.file.flags.optional = not (is_other_party or actor.may(domain.HANDLE_MONEY))
     entry_form = forms.OfficeEntryForm(prefix="entry", project_code=_get_last_project_code(session, initiative))
     may_check = actor.may(domain.HANDLE_MONEY) and actor.may(domain.APPROVE_REQUEST)
@@ -200,7 +204,7 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
     account = queries.get_unreserved_account(session, row.initiative, before=row)
     due = spread_over_lines(account, queries.compute_due_now(session, row.initiative, account).ore)
     payee = queries.load_payee(session, row.initiative, row.payee)
-    form = _build_request_form(row, account, due, payee, has_plan=False, form_class=forms.RequestCorrectionForm)
+    form = _build_request_form(row, account, due, payee, proposed={}, form_class=forms.RequestCorrectionForm)
     if form.validate_on_submit() and form.run_service(
         requesting.correct_request,
         actor=actor,
@@ -265,18 +269,21 @@ def _build_request_form(
     due: dict[Key, int],
     payee: queries.Payee,
     *,
-    has_plan: bool,
+    proposed: dict[Key, int],
     form_class: type[forms.RequestForm] = forms.RequestForm,
 ) -> forms.RequestForm:
-    proposed = due if has_plan else {}
     amounts = payment_request.amounts if payment_request else proposed
     # A coming year's money is offered once the plan has reached it.
     last_year = max([clock.today().year, *(key.year for key in (*amounts, *due))])
+    years = {year for year in account.years if account.compute_requestable(year)}
+    previous_year = clock.today().year - 1
+    if account.left and not account.is_final and account.compute_room(previous_year):
+        years.add(previous_year)  # a late invoice belongs to its own year, even if that is closed
     lines = [
         line
         for line in account.lines
         if line.key.year <= last_year
-        and (account.compute_requestable(line.key.year) or line.key in amounts or request.form.get(line.key.field))
+        and (line.key.year in years or line.key in amounts or request.form.get(line.key.field))
     ]
     initial: dict[str, Any] = {"signatory": payee.signatory}
     initial |= forms.split_giro_account(payee.proposed_giro)
@@ -506,6 +513,7 @@ def list_approver_warnings(
     return [
         *_iter_payee_warnings(session, actor, payment_request),
         *_iter_amount_warnings(session, payment_request, account),
+        *_iter_closed_year_warnings(payment_request, account),
         *_iter_plan_warnings(session, payment_request, account),
         *_iter_earlier_payment_warnings(session, payment_request.initiative, account),
         *_iter_evidence_warnings(session, payment_request),
@@ -571,6 +579,17 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
                 f"{format_kronor(total_paid)} skulle bli utbetalt."
             )
     yield from _iter_disallowed_warnings(payment_request, account)
+
+
+def _iter_closed_year_warnings(payment_request: PaymentRequest, account: Account) -> Iterator[str]:
+    """Yield a warning for each closed year whose costs stay unpaid while the request uses a later year."""
+    requested = sum_by_key((key.year, ore) for key, ore in payment_request.amounts.items())
+    for year, unpaid in account.unpaid_by_closed_year.items():
+        if unpaid > requested[year] and year < max(requested):
+            yield (
+                f"{format_kronor(unpaid - requested[year])} av de godtagna kostnaderna för {year} är inte utbetalt. "
+                f"Kontrollera att beloppet för {max(requested)} inte gäller {year}."
+            )
 
 
 def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:
