@@ -28,8 +28,17 @@ def compute_unused(
         line = account.get_line(key)
         budget = line.in_force + carried.get(key, 0)  # ``in_force``, the present budget, lacks the carried money
         unused[key] = budget - max(reported.get(key, 0), line.approved)
-    claimed_unused = max(claimed - sum(line.disallowed for line in lines), 0)
-    remaining = max(sum(unused.values()) - claimed_unused, sum(carried.values()))
+    return share_unused(unused, claimed=compute_claimed_unused(account, year, claimed), carried=sum(carried.values()))
+
+
+def compute_claimed_unused(account: Account, year: int, claimed: int) -> int:
+    """Return the part of a year's open claims that is for unused money, and not for disallowed costs."""
+    return max(claimed - sum(line.disallowed for line in account.list_year_lines(year)), 0)
+
+
+def share_unused(unused: Mapping[Key, int], *, claimed: int, carried: int) -> dict[Key, int]:
+    """Do steps 2–4 of :func:`compute_unused`. A report uses it to show the result of its own amounts."""
+    remaining = max(sum(unused.values()) - claimed, carried)
     shares = {}
     for key, ore in unused.items():
         shares[key] = max(min(ore, remaining), 0)

@@ -15,6 +15,8 @@ from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Lis
 from app.funding.figures.domain import goals as goal_rules
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
+from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.carrying import share_unused
 from app.funding.reports.domain import Period
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
@@ -108,6 +110,7 @@ class Sheet:
     years: Sequence[int] = ()  # that a cost can be stated for, with or without money of their own
     carrying_years: Collection[int] = ()  # whose unused money follows into the next
     carried: Mapping[tuple[str, int], int] = field(default_factory=dict)  # what that has added to ``granted`` so far
+    claimed_unused: Mapping[int, int] = field(default_factory=dict)  # by year; it is repaid, and so not carried
     years_moved_from: Collection[int] = ()
     corrected: Mapping[tuple[str, int], int] = field(default_factory=dict)  # costs, since the previous report
 
@@ -458,10 +461,13 @@ def _project_remaining(sheet: Sheet) -> dict[tuple[str, int], int]:
     for name, line in sheet.lines.items():
         budget = line.ore - sheet.carried.get((line.text, line.year), 0)
         remaining[line.text, line.year] = budget - sheet.count(name)
-    for text, year in sorted(remaining):
-        if year in sheet.carrying_years and remaining[text, year] > 0 and (text, year + 1) in remaining:
-            remaining[text, year + 1] += remaining[text, year]
-            remaining[text, year] = 0
+    for year in sheet.carrying_years:
+        unused = {Key(*line): ore for line, ore in remaining.items() if line[1] == year}
+        carried = -sum(ore for (_, carried_year), ore in sheet.carried.items() if carried_year <= year)
+        for key, ore in share_unused(unused, claimed=sheet.claimed_unused.get(year, 0), carried=carried).items():
+            if (key.text, year + 1) in remaining:
+                remaining[key] -= ore
+                remaining[key.text, year + 1] += ore
     return remaining
 
 

@@ -14,6 +14,9 @@ from app.funding.figures import queries as figures
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
+from app.funding.payments.domain.carrying import compute_claimed_unused
+from app.funding.payments.domain.claim_years import sum_claimed_by_year
+from app.funding.payments.queries.debts import list_open_claims
 from app.funding.reports.domain import ReportState
 from app.funding.reports.domain.sheet import Sheet
 from app.funding.reports.queries import Schedule, map_corrected_costs
@@ -42,7 +45,10 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
         carried=sum_carried_by_line(session, schedule.initiative),
     )
     if schedule.initiative.extensions:
-        sheet = replace(sheet, years_moved_from=payments.get_account(session, schedule.initiative).years_moved_from)
+        account = payments.get_account(session, schedule.initiative)
+        claimed = sum_claimed_by_year(list_open_claims(session, schedule.initiative), account)
+        claimed_unused = {year: compute_claimed_unused(account, year, ore) for year, ore in claimed.items()}
+        sheet = replace(sheet, years_moved_from=account.years_moved_from, claimed_unused=claimed_unused)
     if sheet.granted:
         first_year = schedule.initiative.starts_on.year
         if has_earlier_time:  # an imported grant may have been entered without its first years
