@@ -483,7 +483,7 @@ def _to_entry(row: Any, activity: Activity) -> Entry:
 
 @prepared
 def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> Statement:
-    """Select the sum of each money figure in each version of a report, the oldest first."""
+    """Select the sum of each money figure in each accepted version of a report, the oldest first."""
     report, version, initiative = ProgressReport, ReportVersion, Initiative
     disallowed = select(cast(func.sum(DisallowedCost.ore), BigInteger)).where(
         DisallowedCost.report_version_id == version.id,
@@ -519,7 +519,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> Statement:
         .join(version, version.report_id == report.id)
         .join(FigureBatch, FigureBatch.id == version.batch_id)
         .join(Figure, Figure.batch_id == FigureBatch.id)
-        .where(Figure.measure.in_([ReportedMeasure.USED, ReportedMeasure.FORECAST]))
+        .where(Figure.measure.in_([ReportedMeasure.USED, ReportedMeasure.FORECAST]), version.accepted_at.is_not(None))
         .where(_build_scope_filter(scope, keys, Figure.ends_on, initiative.application_id))
         .group_by(initiative.id, report.id, version.id, FigureBatch.id)
         .group_by(Figure.measure, Figure.ends_on)
@@ -537,7 +537,7 @@ def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
         closes_year = row.is_last or row.ends_on >= row.year_end
         if (row.measure is ReportedMeasure.USED) == bool(closes_year):
             yield _to_reported_entry(row, activity, Stage.OWNER_ESTIMATE, row.given_at)
-        if row.measure is ReportedMeasure.USED and row.accepted_at:
+        if row.measure is ReportedMeasure.USED:
             used[row.initiative_id, row.year_end.year].append(
                 _to_reported_entry(row, activity, Stage.USED, row.accepted_at)
             )

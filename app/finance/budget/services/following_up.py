@@ -9,6 +9,7 @@ from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.models import OwnForecast
 from app.finance.budget.services import lock_budget_year, record_change, standing
 from app.finance.ledger.domain import LedgerRow
+from app.finance.ledger.domain.forecast import is_booked_advance
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity
 from app.funding.payments.domain import require_no_personal_numbers
@@ -41,7 +42,8 @@ def set_own_forecast(
         if previous_forecasts:
             record_change(session, actor, budget_year, "expected", f"tog bort sin prognos för {row.label}")
         return
-    if ore < (booked_ore := max(row.sum(Stage.BOOKED) or 0, 0)):
+    booked_ore = 0 if is_booked_advance(row) else max(row.sum(Stage.BOOKED) or 0, 0)
+    if ore < booked_ore:
         raise DomainError("forecast.low", field="ore", least=format_kronor(booked_ore))
     if not why:
         raise DomainError("forecast.why", field="why")

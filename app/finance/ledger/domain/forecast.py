@@ -44,16 +44,11 @@ def _is_raised_since(ledger: Ledger, grant: Activity, estimate: Entry) -> bool:
 
 
 def find_owner_estimate(ledger: Ledger, year: int, grant: Activity) -> Entry | None:
-    """Return the owner's latest estimate, unless it was made before both the year's end and a raise."""
+    """Return the owner's latest estimate, unless it was made before a raise."""
     for estimate in ledger.list_at(Stage.OWNER_ESTIMATE, grant, year)[-1:]:
-        if _is_outcome(estimate) or not _is_raised_since(ledger, grant, estimate):
+        if not _is_raised_since(ledger, grant, estimate):
             return estimate
     return None
-
-
-def _is_outcome(estimate: Entry) -> bool:
-    """Say whether the owner has reported the whole year, so that neither more money nor less time changes it."""
-    return (estimate.covers_to or date.min) >= date(estimate.year, 12, 31)
 
 
 def _is_outdated(ledger: Ledger, grant: Activity, estimate: Entry) -> bool:
@@ -79,7 +74,7 @@ def _estimate_grant(row: LedgerRow, ledger: Ledger, year: int, grant: Activity) 
         deduction = ", minus det som inte godtas" if so_far.disallowed else ""
         ore = compute_accepted(estimate.ore, so_far.disallowed)
         limits.append((ore, f"Insatsägarens besked: {estimate.text}{deduction}"))
-    if not (estimate and _is_outcome(estimate)) and (end := _find_early_end(ledger, year, grant)):
+    if end := _find_early_end(ledger, year, grant):
         share = end.prorate(row.sum(Stage.GRANTED) or 0) if end.last_day.year == year else 0
         ore = max(share, so_far.ore - so_far.waived)
         limits.append((ore, f"Det som hör till tiden fram till avslutet {end.last_day}"))
@@ -113,15 +108,20 @@ def _compute_expected(row: LedgerRow, ledger: Ledger, year: int) -> tuple[int, s
     return row.committed, "Hela det beslutade bidraget"
 
 
+def is_booked_advance(row: LedgerRow) -> bool:
+    """Say whether a grant's payments explain all that is booked. The year end takes out the part that is not used."""
+    paid_out = sum(payment.ore for payment in row.entries_at(Stage.PAID) if payment.ore > 0)
+    return row.grant is not None and 0 < (row.sum(Stage.BOOKED) or 0) <= paid_out
+
+
 def _compute_forecast(row: LedgerRow, ledger: Ledger, year: int, *, is_closed: bool) -> tuple[int, str]:
     """Return (öre, reason): the booked amount if closed or higher, else the expected."""
     booked = row.sum(Stage.BOOKED)
     if is_closed:
         return booked or 0, "Det bokförda: hela året är inläst"
     ore, reason = _compute_expected(row, ledger, year)
-    paid_out = sum(payment.ore for payment in row.entries_at(Stage.PAID) if payment.ore > 0)
-    if row.grant and booked and booked <= paid_out and compute_year_cost(ledger, year, row.grant):
-        return ore, reason  # what is booked beyond the accepted cost is an advance, which the year end takes out
+    if is_booked_advance(row):
+        return ore, reason
     if booked is not None and (booked > ore or not (ore or row.entries_at(Stage.OFFICE_ESTIMATE))):
         return booked, "Det som redan är bokfört, eftersom det är mer än väntat"
     return ore, reason

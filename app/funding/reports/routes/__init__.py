@@ -11,6 +11,7 @@ from app.association.organisation import queries as organisation
 from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE
+from app.funding.payments.queries import get_account
 from app.funding.reports import documents, queries, services
 from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, ReportState, get_write_blocker
 from app.funding.reports.domain.sheet import build_live_texts, check_report, list_changed_answers
@@ -116,6 +117,7 @@ def _render_report_page(
         row=row,
         extension=extension or ExtensionForm(formdata=None, prefix=_EXTENSION),
         review=review,
+        money=get_account(session, schedule.initiative) if review else None,
         costs=costs,
         versions=versions,
         changes=changed,
