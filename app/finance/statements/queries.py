@@ -17,6 +17,7 @@ from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
 from app.finance.ledger.domain import budget_entries
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart
+from app.finance.ledger.domain.pace import map_grants_for_books
 from app.finance.statements import domain
 from app.finance.statements.domain import (
     accounts,
@@ -41,8 +42,8 @@ from app.finance.statements.domain.operations import Expected
 from app.funding.figures.domain.display import is_small
 from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.domain import Stage
-from app.funding.ledger.queries import build_initiative_activity
+from app.funding.ledger.domain import Ledger, Stage
+from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import load_situation
 from app.kernel.core import clock
@@ -140,6 +141,10 @@ def build_money_statements(
     year_books = _load_books(session, year, until, whole=is_annual)
     plan = ledger.find_adopted_budget(session, year, year_books.now.ends_on if year_books else None)
     budgeted = _build_expected(plan, year) if plan else None
+    if budgeted and year_books:
+        booked_to = year_books.now.ends_on
+        grants = Ledger.on(read_entries(session, [year]), None if is_annual else booked_to)
+        budgeted = replace(budgeted, grants=map_grants_for_books(grants, year, booked_to))
     # Without a budget the forecast would only be what is booked so far.
     forecast = _build_forecast(session, plan, year_books) if plan and not is_annual else None
     balance_days = year_books.balance_days if year_books else ()

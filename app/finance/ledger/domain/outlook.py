@@ -325,7 +325,7 @@ def build_outlook(
     complete_stages = {Stage.BUDGET} if budget and budget.adopted else set()
     if booked_to and is_split:
         complete_stages.add(Stage.BOOKED)
-    full_ledger = Ledger([*ledger.entries, *forecast], ledger.as_of, frozenset(complete_stages))
+    full_ledger = Ledger([*ledger.entries, *forecast], ledger.as_of, frozenset(complete_stages), history=ledger.history)
     return Outlook(year, full_ledger, rows, booked_to, budget)
 
 

@@ -23,7 +23,7 @@ from app.finance.ledger.domain import LedgerRow
 from app.finance.ledger.domain.outlook import Outlook
 from app.funding.figures.domain.display import compute_percent, format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
-from app.funding.ledger.domain import Stage
+from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day, join_words
@@ -61,6 +61,16 @@ def count_year_elapsed(outlook: Outlook) -> Elapsed | None:
     return count_elapsed(whole_year, outlook.booked_to) if outlook.booked_to else None
 
 
+def map_grants_for_books(ledger: Ledger, year: int, booked_to: date | None) -> dict[Activity, int]:
+    """Map each grant to the öre that its cost is compared with, if it has no row in the budget.
+
+    A return or a cut after the books' last day does not count, since the books do not have the repayment either.
+    """
+    then = Ledger.on(ledger.history, booked_to) if booked_to else ledger
+    grants = ledger.list_activities(year, [Measure.GRANTED])
+    return {grant: max(ledger.committed(year, grant), then.committed(year, grant)) for grant in grants}
+
+
 @dataclass(frozen=True, slots=True)
 class InitiativePace:
     """An initiative's year so far; None is unknown."""
@@ -68,16 +78,17 @@ class InitiativePace:
     row: LedgerRow
     booked: int | None
     elapsed: Elapsed | None
+    granted: int | None
 
     @property
     def is_held_to_grant(self) -> bool:
         """Whether it was granted from unallocated funds, and so has no budget of its own."""
-        return self.row.budget is None and self.row.committed is not None
+        return self.row.budget is None and self.granted is not None
 
     @property
     def allowed(self) -> int | None:
         """The amount that the cost is compared with: its budget, or else its grant."""
-        return self.row.committed if self.is_held_to_grant else self.row.budget
+        return self.granted if self.is_held_to_grant else self.row.budget
 
     @property
     def booked_percent(self) -> int | None:
@@ -120,12 +131,14 @@ class Pace:
         rows = self.outlook.rows
         # An initiative without bookings has cost 0, unless some cost is booked on no initiative and so may be its own.
         is_all_split = self.outlook.booked_to and not any(row.is_unallocated and row.sum(Stage.BOOKED) for row in rows)
+        grants = map_grants_for_books(self.outlook.ledger, self.outlook.year, self.outlook.booked_to)
         initiatives = []
         for row in rows:
             booked = row.sum(Stage.BOOKED)
             if row.item.activity and (row.budget or row.committed or booked):
                 known_booked = 0 if booked is None and is_all_split else booked
-                initiatives.append(InitiativePace(row, known_booked, self._count_elapsed(row.item.activity)))
+                elapsed = self._count_elapsed(row.item.activity)
+                initiatives.append(InitiativePace(row, known_booked, elapsed, grants.get(row.item.activity)))
         return sorted(initiatives, key=lambda initiative: -(initiative.allowed or initiative.booked or 0))
 
     def _count_elapsed(self, activity: Activity) -> Elapsed | None:

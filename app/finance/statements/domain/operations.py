@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import NamedTuple
 
@@ -47,10 +47,19 @@ class Expected:
     entries: Sequence[Entry]
     href: str = ""
     remark: str = ""  # what its reader must know; printed below the tables
+    grants: Mapping[Activity, int] = field(default_factory=dict)  # of a budget: see ``map_grants_for_books``
 
     def operations(self, lines: Mapping[str, BookLine]) -> dict[str, int]:
         """Return the amounts by row of the driftredovisning."""
         return _compute_operating_rows(lines, self.entries)
+
+    def sum_by_initiative(self) -> Counter[Activity]:
+        """Sum öre by initiative. A grant without a row of its own takes its amount from the unallocated funds."""
+        sums = _sum_by_initiative(self.entries)
+        for grant, ore in self.grants.items():
+            if grant not in sums:
+                sums.update({grant: ore, UNALLOCATED: -ore})
+        return sums
 
 
 def describe_unforecast(rows: Iterable[LedgerRow]) -> str:
@@ -217,7 +226,7 @@ def _map_ore_by_row(amounts: Counter[Activity], items: Mapping[Activity, Item]) 
 def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
     """Build the chart and table of each initiative's cost against its budget, the largest first."""
     spent = {booked.ends_on: _sum_by_initiative(booked.entries) for booked in (books.now, books.before) if booked}
-    expected = [_sum_by_initiative(source.entries) if source else None for source in (budget, forecast)]
+    expected = [source.sum_by_initiative() if source else None for source in (budget, forecast)]
     items = _build_initiative_items([*spent.values(), *filter(None, expected)])
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
@@ -231,6 +240,8 @@ def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected 
         for source, ore in zip((budget, forecast), expected, strict=True)
     )
     columns, remark = _build_comparison_columns(booked_columns, budget_column, forecast_column, books, 1)
+    if budget and budget.grants.keys() - _sum_by_initiative(budget.entries).keys():
+        remark += " För en insats utan egen rad i budgeten visas det beviljade, som är avräknat från det ofördelade."
     if unsplit_headings := [column.heading for column in booked_columns if column.ore.keys() == {"total"}]:
         remark += f" Bokföringen för {join_words(unsplit_headings).lower()} är inte uppdelad på insatser."
     by_size = sorted(items.values(), key=lambda item: [-column.ore.get(item.key, 0) for column in columns])
