@@ -81,9 +81,9 @@ class Balance:
         if self.reported_to == date.max:
             return f"Insatsägaren är skyldig förbundet {amount}."
         if self.reported_to is None:
-            return f"Insatsägaren har fått {amount} som ännu inte är redovisade i en godkänd rapport."
+            return f"Insatsen har fått {amount} som ännu inte är redovisade i en godkänd rapport."
         day = format_day(self.reported_to)
-        text = f"Insatsägaren har fått {amount} mer än de godtagna kostnaderna"
+        text = f"Insatsen har fått {amount} mer än de godtagna kostnaderna"
         finished = [row for row in self.years if row.is_complete and row.ore]
         left_over = sum(row.ore for row in finished)
         if 0 < left_over < self.ore:

@@ -201,7 +201,8 @@ def repayment(initiative_id: int) -> ViewResponse:
     owed = {line.key: line.owed for line in account.lines}
     lines = [line for line in account.lines if line.paid or request.form.get(line.key.field)]
     suggested = debt.claimed_by_line if claims else owed
-    form = forms.build_lines_form(forms.RepaymentForm, lines, suggested if is_placed else {})
+    goes_to = "initiative" if initiative.budgeted_from else "frame"  # a standing initiative is outside the frame
+    form = forms.build_lines_form(forms.RepaymentForm, lines, suggested if is_placed else {}, goes_to=goes_to)
     _offer_vat(form, initiative, sum(open_claim.outstanding_vat for open_claim in claims if is_placed))
     if form.validate_on_submit() and _run_adjustment(
         form,

@@ -116,6 +116,14 @@ def test_an_accepted_year_is_capped_at_its_cost_and_ends_nothing(desk, team, clo
     assert list_finals(desk, team) == [False, False, True]
 
 
+def test_a_team_is_offered_neither_an_application_nor_the_frame(desk, team):
+    home = f"/insatser/{team.id}"
+    ending = desk.send(home, {"do": "end"}).words
+
+    assert ("Avsluta ändå" in ending, "Ansök om avslut" in ending) == (True, False)
+    assert desk.client.get(f"{home}/pengar/aterbetalning").form()["goes_to"] == "initiative"
+
+
 def list_finals(desk, team):
     desk.session.commit()
     desk.session.expire_all()
