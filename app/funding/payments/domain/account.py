@@ -42,7 +42,6 @@ class LineAccount:
     released: int = 0  # given back to the year's frame
     approved: int = 0  # and not yet paid
     paid: int = 0  # less what has been repaid
-    repaid: int = 0
     used: int | None = None  # the accepted cost, once the final report is accepted
     reported: int = 0  # by the accepted report that applies
     disallowed: int = 0  # of what is reported
@@ -271,11 +270,7 @@ class Account:
 
     def with_repaid(self, amounts: Mapping[Key, int]) -> Self:
         """Return a copy of the account as if these amounts had been repaid."""
-        lines = [
-            replace(line, paid=line.paid - ore, repaid=line.repaid + ore)
-            for line in self.lines
-            for ore in [amounts.get(line.key, 0)]
-        ]
+        lines = [replace(line, paid=line.paid - amounts.get(line.key, 0)) for line in self.lines]
         return replace(self, lines=lines)
 
     def with_move(self, source: Key, target: Key, ore: int) -> Self:

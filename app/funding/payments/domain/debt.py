@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from app.funding.payments.domain.account import Account, GrantedPart, Key, compute_set_off
 from app.kernel.core.errors import DomainError
-from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.core.money import format_kronor
 
 
 class OpenClaim(NamedTuple):
@@ -53,21 +53,9 @@ class Debt:
 
     @property
     def claimed_by_line(self) -> Counter[Key]:
-        """The part of each line's debt that the open claims cover.
-
-        The claims are matched to lines, but only each year's total is kept, since a claim names no line. That total
-        covers the year's disallowed costs first, and then its other debt.
-        """
-        owed = Counter({line.key: line.owed for line in self.account.lines})
-        disallowed = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
-        covered = sum(_share_among_claims(owed, self.claims).values(), Counter[Key]())
-        covered_by_year = sum_by_key((key.year, ore) for key, ore in covered.items())
-        shares = Counter[Key]()
-        for year, ore in covered_by_year.items():
-            of_disallowed = _take(ore, _filter_year(disallowed, year))
-            of_other_debt = _take(ore - of_disallowed.total(), owed - of_disallowed, first_years=[year])
-            shares += of_disallowed + of_other_debt
-        return shares
+        """The part of each line's debt that the open claims cover."""
+        owed = {line.key: line.owed for line in self.account.lines}
+        return sum(_share_among_claims(owed, self.claims).values(), Counter[Key]())
 
     @property
     def after_claims(self) -> Account:

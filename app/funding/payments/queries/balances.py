@@ -21,7 +21,6 @@ from app.funding.agreements.queries.carrying import list_carry_overs
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
-from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
 from app.funding.payments.domain.ending import compute_ceiling
@@ -96,15 +95,13 @@ def _add_payments(session: Session, initiative: Initiative, sums: _Sums) -> tupl
     has_claimed_costs = False
     claims_disallow = claimed_costs.select_whether_any(initiative).label("claims_disallow")
     for row in session.execute(
-        select(PaymentPart, Payment.paid_on, Payment.kind, claims_disallow)
+        select(PaymentPart, Payment.paid_on, claims_disallow)
         .join(Payment)
         .where(Payment.initiative_id == initiative.id, Payment.struck_on.is_(None))
         .order_by(PaymentPart.id)
     ):
         part = row.PaymentPart
         sums[part.key]["paid" if row.paid_on else "approved"] += part.ore
-        if row.kind is PaymentKind.REPAID:
-            sums[part.key]["repaid"] -= part.ore  # a repayment is a negative payment
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
         has_claimed_costs = row.claims_disallow  # the same on every row; selected here to save a query
     if parts:  # only paid money can be waived
@@ -119,8 +116,7 @@ def _build_lines(initiative: Initiative, sums: _Sums, costs: ReportedCosts) -> l
     last_unknown_year = clock.today().year if initiative.payments_missing else 0
     lines = []
     for key in sorted(sums, key=lambda key: key.year):
-        has_amount = any(ore for name, ore in sums[key].items() if name != "repaid")  # "paid" is net of repayments
-        if has_amount:
+        if any(sums[key].values()):
             line = LineAccount(key, unknown=key.year <= last_unknown_year, **sums[key])
             line = _apply_costs(line, costs)
             lines.append(replace(line, ceiling=_find_ceiling(initiative, line)))

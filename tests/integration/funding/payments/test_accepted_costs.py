@@ -243,7 +243,7 @@ def test_a_repayment_of_a_claim_goes_on_the_line_that_owes(cashier):
         cashier.adjust(adjusting.record_repayment, amounts=by_line(rent=1_000), day=TODAY, to_frame=True)
     cashier.adjust(adjusting.record_repayment, amounts=by_line(1_000), day=TODAY, to_frame=True)
 
-    assert cashier.account.get_line(STAFF).repaid == 1_000 * KR
+    assert cashier.account.get_line(STAFF).paid == 39_000 * KR
     assert queries.list_outstanding_claims(cashier.session) == []
 
 

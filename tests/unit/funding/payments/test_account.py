@@ -185,12 +185,12 @@ def test_disallowed_costs_fall_first_on_the_year_where_more_is_claimed_than_is_o
     assert allocated == expected
 
 
-def test_a_claim_covers_the_costs_that_are_not_accepted_before_unused_money():
+def test_a_claim_covers_the_debts_of_its_year_in_the_order_of_the_lines():
     lines = [LineAccount(STAFF, 800, paid=800, used=700), LineAccount(RENT, 200, paid=200, used=150, disallowed=20)]
 
     debt = Debt(Account(lines, {(1, 2017): 1000}), [OpenClaim(1, 30, {2017: 30})])
 
-    assert debt.claimed_by_line == {RENT: 20, STAFF: 10}
+    assert debt.claimed_by_line == {STAFF: 30}
 
 
 def test_a_waived_advance_does_not_follow_a_change_to_another_line():

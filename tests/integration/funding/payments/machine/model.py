@@ -47,7 +47,6 @@ class Model:
     carrying_years: range = range(0)
     moved: Counter = field(default_factory=Counter)
     paid: Counter = field(default_factory=Counter)
-    repaid: Counter = field(default_factory=Counter)
     released: Counter = field(default_factory=Counter)
     waived: Counter = field(default_factory=Counter)
     payments: list = field(default_factory=list)
@@ -106,16 +105,10 @@ class Model:
     def left_by_year(self):
         return {year: min(self.compute_room(year), sum(map(self.compute_left, list_lines(year)))) for year in YEARS}
 
-    def compute_unpaid_refusal(self, line):
-        return max(self.report.refused.get(line, 0) - self.repaid[line], 0) if self.report else 0
-
     def compute_excess(self, line):
-        """Return what is paid beyond the budget or the accepted cost. Until the end, unused money is an advance."""
-        above_budget = max(self.paid[line] - self.compute_budget(line), 0)
-        if not self.covers(line[1]):
-            return above_budget
-        excess = max(self.paid[line] - self.compute_cost(line), 0)
-        return excess if self.is_final else max(min(excess, self.compute_unpaid_refusal(line)), above_budget)
+        """Return what is paid beyond the budget, or in a closed year beyond the accepted cost."""
+        limit = self.compute_cost(line) if self.covers(line[1]) else self.compute_budget(line)
+        return max(self.paid[line] - limit, 0)
 
     @property
     def waived_in_effect(self):
@@ -145,17 +138,13 @@ class Model:
 
     @property
     def uncovered_by_line(self):
-        """The debt that the open claims leave. They cover their own year first, and there what is not accepted."""
+        """The debt that the open claims leave. They cover their own year first."""
         owed = self.owed_by_line
         beyond_claims = {year: kronor - self.sum_claimed(year) for year, kronor in sum_years(owed).items()}
         uncovered = spread(self.owed - self.claimed, beyond_claims)
         for year, kronor in sum_years(owed).items():
             covered = kronor - uncovered[year]
-            refused = spread(
-                covered, {line: min(owed[line], self.compute_unpaid_refusal(line)) for line in list_lines(year)}
-            )
-            owed -= refused
-            owed -= spread(covered - refused.total(), {line: owed[line] for line in list_lines(year)})
+            owed -= spread(covered, {line: owed[line] for line in list_lines(year)})
         return owed
 
     @property
@@ -221,7 +210,6 @@ class Model:
     def repay(self, day, line, kronor, *, to_frame):
         self.repaid_claims.append((day, line[1], kronor))
         self.pay(day, line, -kronor)
-        self.repaid[line] += kronor
         if to_frame and not self.is_settled:
             unpaid = max(self.compute_budget(line) - self.paid[line], 0)
             self.released[line] += min(kronor, unpaid, self.compute_room(line[1]))
