@@ -11,11 +11,13 @@ from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
 from app.finance.books.domain import AccountChart
 from app.finance.budget import queries
-from app.finance.ledger.queries import read_ledger
-from app.finance.statements.queries import build_closing_statements
+from app.finance.ledger.queries import read_follow_up, read_ledger
+from app.finance.statements.domain import PaperKind
+from app.finance.statements.queries import build_closing_statements, build_statements
 from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
+from app.funding.reports.services import accept_report
 from app.funding.rulings.queries import frame as frame_queries
 from app.reporting.year_end.queries.exports import build_export
 from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
@@ -109,7 +111,9 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
 def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, initiative, clock, sign_in):
     send_report(desk.session, desk.actor, initiative, {STAFF: 30_000 * KR}, accept=True)
     clock.stop("2018-02-20T12:00")
-    send_report(desk.session, desk.actor, initiative, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
+    row = send_report(desk.session, desk.actor, initiative, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
+    assert read_ledger(desk.session, 2017).by_initiative(Measure.FORECAST, 2017) == {initiative.id: 95_000 * KR}
+    accept_report(desk.session, actor=desk.actor, initiative=initiative, number=row.number, version=row.version_id)
     forecast = read_ledger(desk.session, 2017).by_initiative(Measure.FORECAST, 2017)
     assert forecast == {initiative.id: 50_000 * KR}
     import_books(desk, date(2017, 12, 31))
@@ -124,6 +128,22 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, initi
     assert desk.plan().by_line() == {"state": 100_000 * KR, "individual": 45_000 * KR, "rent": 7_000 * KR}
     assert queries.name_budget_using_line(desk.session, "rent") == "budgeten för 2018"
     assert queries.name_budget_using_line(desk.session, "audit") == ""
+
+
+def test_both_tables_compare_the_books_with_the_grant_on_their_last_day(desk, initiative):
+    desk.draft(2017, "300 000")
+    form = desk.client.get("/budget/2017/1/andra").form()
+    (item,) = (item for item in desk.plan(2017).amounts if item.activity)
+    desk.send("/budget/2017/1/andra", form | {item.field(0): ""})
+    desk.enter(2017)
+    import_books(desk, date(2017, 6, 30))  # 5 000 kr was returned in August
+
+    (pace,) = read_follow_up(desk.session, 2017).pace.initiatives
+    statements = build_statements(desk.session, PaperKind.INTERIM, 2017, signed=())
+
+    budgets = {row.label: row.cells[1].value for row in statements.exhibits["costs"][0].table.rows}
+    assert pace.allowed == budgets["Vägen vidare"] == 100_000 * KR
+    assert sum(budgets.values()) == 2 * budgets["Summa insatser"]
 
 
 def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, initiative, counting):

@@ -227,7 +227,7 @@ def test_the_office_is_asked_about_an_old_claim_and_its_cost_is_not_offered_agai
     assert answer("6000") == (3_000, 0)
 
 
-@pytest.mark.parametrize(("repaid", "owed"), [(0, 1_000), (400, 600), (1_000, 0), (5_000, 0)])
+@pytest.mark.parametrize(("repaid", "owed"), [(0, 11_000), (400, 10_600), (11_000, 0), (15_000, 0)])
 def test_a_refused_cost_is_owed_once_beside_an_unused_advance(repaid, owed):
     line = LineAccount(STAFF, 18_000, paid=18_000, disallowed=1_000, accepted_for_year=7_000)
 

@@ -12,7 +12,9 @@ from app.funding.agreements.queries import in_force
 from app.funding.initiatives.queries.granted import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
+from app.funding.payments.queries import check_request, list_payments
 from app.funding.payments.queries.costs import read_balance
+from app.funding.payments.routes.requesting import list_approver_warnings
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
 from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field, sum_unused
@@ -49,8 +51,10 @@ class Grant(Cashier):
 
     def change(self, topic, amounts=None, **answers):
         application = self.story.send(self.story.write(topic, amounts, **answers))
+        owed = self.account.owed
+        assert "Återkräv" not in self.story.office.get("/oversikt").words
         clauses = self.story.decide(application)
-        assert self.account.owed == 0
+        assert self.account.owed == owed
         self.story.agree(application)
         self.session.expire_all()
         assert list_money_violations(self.session, application) == []
@@ -145,6 +149,84 @@ def test_a_correction_within_what_was_carried_is_not_overspending(paid_grant):
 
     sheet = build_sheet(grant.session, get_schedule(grant.session, grant.initiative), 2)
     assert list(iter_money_warnings(sheet)) == [f"{STAFF}: överföringen till 2018 minskar när rapporten godkänns."]
+
+
+def test_a_closed_years_unused_money_is_deducted_and_the_deduction_voided(paid_grant, outbox):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    office, page = grant.story.office, f"/insatser/{grant.initiative.id}/pengar"
+    assert "Återkräv eller räkna av 30 000 kr" in office.get("/oversikt").words
+
+    form = office.get(f"{page}/avrakna").form()
+    result = office.post(f"{page}/avrakna", data=form, follow_redirects=True)
+
+    assert "Makulera avräkning på 30 000 kr" in result.words
+    assert office.post(f"{page}/avrakna", data=form).status_code == 422
+    assert grant.years == [(100_000, 70_000, 70_000), (100_000, 0, 30_000)]
+    assert (grant.account.owed, grant.account.left) == (0, 70_000 * KR)
+    assert "Återkräv" not in office.get("/oversikt").words
+
+    deduction = list_payments(grant.session, grant.initiative)[-1]
+    grant.adjust(adjusting.request_voiding, row=deduction)
+    grant.adjust(adjusting.void_entry, actor=grant.director, row=deduction)
+    assert (grant.account.owed, grant.account.left) == (30_000 * KR, 100_000 * KR)
+
+
+def test_a_corrected_report_opens_a_deducted_amount_again(paid_grant):
+    grant = paid_grant(2018)
+    row = grant.report("2018-01-20", 50_000)
+    grant.adjust(adjusting.deduct_debt)
+
+    grant.correct(row, 60_000)
+
+    assert (grant.account.owed, grant.account.unpaid_by_closed_year) == (0, {2017: 10_000 * KR})
+    assert grant.account.left == 80_000 * KR
+
+
+@pytest.mark.parametrize(
+    ("amounts", "warning"),
+    [
+        ({NEXT_STAFF: 10_000}, "10 000 kr av de godtagna kostnaderna för 2017 är inte utbetalt"),
+        ({STAFF: 10_001}, "men sammanlagt 50 001 kr skulle bli utbetalt"),
+    ],
+)
+def test_a_request_beside_a_closed_years_unpaid_cost_gets_a_warning(paid_grant, amounts, warning):
+    grant = paid_grant(2018)
+    grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
+    grant.report("2018-01-20", 50_000)
+    request = grant.send(1)
+    (line,) = request.lines
+    ((key, kronor),) = amounts.items()
+    line.year, line.ore = key.year, kronor * KR
+
+    warnings = list_approver_warnings(grant.session, grant.clerk, request, grant.account)
+
+    assert check_request(grant.session, request) == []
+    assert warning in collapse_whitespace(" ".join(warnings))
+
+
+def test_the_final_report_carries_what_the_settlement_carries(paid_grant):
+    grant = paid_grant(2017)
+    grant.change("time", ends_on="2018-05-31")
+    grant.report("2018-01-20", 30_000, rent=40_000)
+    grant.story.on("2018-06-15")
+    used = {STAFF: 30_000 * KR, RENT: 40_000 * KR, NEXT_STAFF: 45_000 * KR}
+
+    row = send_report(grant.session, grant.director, grant.initiative, used, accept=True)
+
+    sheet = build_sheet(grant.session, get_schedule(grant.session, grant.initiative), row.number)
+    assert sum_unused(sheet) == grant.account.owed == 20_000 * KR
+    assert f"{NEXT_STAFF}: 15 000 kr mer än beviljat" in collapse_whitespace(" ".join(iter_money_warnings(sheet)))
+
+
+def test_the_review_of_a_report_shows_what_is_paid(paid_grant):
+    grant = paid_grant(2018)
+    grant.story.on("2018-01-20")
+    send_report(grant.session, grant.director, grant.initiative, {STAFF: 50 * KR})
+
+    page = grant.story.office.get(f"/insatser/{grant.initiative.id}/rapporter/2")
+
+    assert "Utbetalt hittills: 100 000 kr för 2017." in page.words
 
 
 def test_the_checker_sees_what_can_be_requested_when_the_budget_has_more(paid_grant):

@@ -166,8 +166,8 @@ def test_a_waiver_is_a_cost_while_another_line_is_unpaid_and_until_it_is_repaid(
     assert read_year_end()[0] == 47_000
 
 
-@pytest.mark.parametrize(("last_year", "unused_advance"), [(2017, 0), (2018, 15_000)])
-def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, clock, last_year, unused_advance):
+@pytest.mark.parametrize("last_year", [2017, 2018])
+def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, clock, last_year):
     def accept_all():
         schedule = reports.get_schedule(db_session, cashier.initiative)
         number = max(schedule.accepted)
@@ -176,7 +176,7 @@ def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, cl
         report_services.restate_costs(db_session, actor=cashier.director, statement=statement, **report)
 
     cashier = Cashier(db_session, clock, last_year)
-    cashier.pay(staff=50_000 + unused_advance)
+    cashier.pay(staff=50_000)
     accept(cashier, 30_000)
     accept(cashier, 50_000, refused=6_000)
     cashier.adjust(adjusting.waive_debt, ore=6_000 * KR)

@@ -22,7 +22,7 @@ def forecast(entries, early_end=None, as_of=None):
 
 
 OWNER, OFFICE = entry("owner_estimate", 150, 8), entry("office_estimate", 160, 8)
-OUTCOME = entry("owner_estimate", 170, 10, covers_to=YEAR_END)
+OUTCOME = entry("used", 170, 10, covers_to=YEAR_END)
 ACCEPTED = entry("used", 180, 11, covers_to=YEAR_END, disallowed=70_00)
 
 
@@ -40,6 +40,8 @@ ACCEPTED = entry("used", 180, 11, covers_to=YEAR_END, disallowed=70_00)
         ([OWNER, entry("used", 60, 8, covers_to=AUTUMN, disallowed=20_00)], 130),
         ([OFFICE, ACCEPTED], 110),
         ([ACCEPTED, entry("office_estimate", 115, 12)], 115),
+        ([OWNER, entry("paid", 184, 7), entry("booked", 184, 8)], 150),
+        ([OWNER, entry("paid", 100, 7), entry("booked", 184, 8)], 184),
         ([ACCEPTED, entry("paid", 184, 7), entry("booked", 184, 8)], 110),
         ([ACCEPTED, entry("paid", 184, 7), entry("booked", 200, 8)], 200),
         ([entry("granted", -84, 9), entry("paid", 120, 7), entry("waived", 20, 10)], 120),
