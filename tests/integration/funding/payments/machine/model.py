@@ -82,7 +82,7 @@ class Model:
         return min(self.compute_accepted(line), self.compute_budget(line))
 
     def compute_limit(self, line):
-        """Return the most that may have been paid on a line."""
+        """Return the most that may have been paid on a line. A late invoice above a closed year's cost is let by."""
         year, limit = line[1], self.compute_budget(line)
         if year > self.last_day.year:
             return 0
@@ -94,7 +94,10 @@ class Model:
         return limit
 
     def compute_left(self, line):
-        return max(self.compute_limit(line) - self.paid[line], 0)
+        limit = self.compute_limit(line)
+        if self.covers(line[1]):
+            limit = min(limit, self.compute_cost(line))
+        return max(limit - self.paid[line], 0)
 
     def compute_room(self, year):
         """Return a year's unpaid budget, less what is paid above a line's budget and not waived."""
@@ -230,11 +233,13 @@ class Model:
         return is_within_limits and not (replaced and self.owed > owed.total())
 
     def set_off(self, day):
-        """Move what is paid in excess to the lines that have money left, and mark the grant as settled."""
-        taken = self.coming_set_off
+        """Move what is paid in excess and not claimed to the lines that have money left, and return the kronor."""
+        taken = spread(sum(self.left_by_year.values()), self.uncovered_by_line)
         for line, kronor in taken.items():
             self.pay(day, line, -kronor)
         for year, share in spread(taken.total(), self.left_by_year).items():
-            for line, kronor in spread(share, {line: self.compute_left(line) for line in list_lines(year)}).items():
+            left = Counter({line: self.compute_left(line) for line in list_lines(year)})
+            shares = Counter({line: kronor * share // left.total() for line, kronor in left.items()})
+            for line, kronor in (shares + spread(share - shares.total(), left - shares)).items():
                 self.pay(day, line, kronor)
-        self.is_settled = True
+        return taken.total()

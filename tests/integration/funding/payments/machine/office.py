@@ -41,7 +41,7 @@ from tests.integration.funding.payments.test_payees import AGENCY, AGENCY_GIRO, 
 WEIGHTS = {
     "pay": 6, "overpay": 2, "wait": 2, "report": 3, "restate": 2, "claim": 3, "repay": 3,
     "end": 0.7, "reopen": 1, "settle": 2, "settle_short": 1, "waive": 6, "take_back_waiver": 1,
-    "move": 3, "cut": 6, "extend": 2, "add_money": 0.6, "move_year": 3, "correct": 3,
+    "move": 3, "cut": 6, "extend": 2, "add_money": 0.6, "move_year": 3, "correct": 3, "deduct": 4,
 }  # fmt: skip
 
 
@@ -124,7 +124,8 @@ class Office:
         if self.model.is_settled:
             return None
         line = self.random.choice(LINES)
-        return line, self._require_refusal(lambda: self._pay(line, self.model.compute_left(line) + 1))
+        most = max(self.model.compute_limit(line) - self.model.paid[line], 0)
+        return line, self._require_refusal(lambda: self._pay(line, most + 1))
 
     def wait(self):
         self.go_to(self.today + timedelta(days=self.random.choice((1, 9, 40))))
@@ -408,6 +409,7 @@ class Office:
         if not model.is_final or model.is_settled:
             return None
         model.set_off(self.today)
+        model.is_settled = True
         years = model.unclaimed_by_year
         waives = bool(years) and self.random.random() < 0.4
         claim = self._build_claim(years.total()) if years and not waives else None
@@ -417,6 +419,15 @@ class Office:
         else:
             model.claims += [(self.today, year, kronor) for year, kronor in years.items()]
         return years, waives
+
+    def deduct(self):
+        model = self.model
+        if not model.unclaimed:
+            return None
+        if model.is_final or not any(model.left_by_year.values()):
+            return self._require_refusal(lambda: self._adjust(adjusting.deduct_debt))
+        self._adjust(adjusting.deduct_debt)
+        return model.set_off(self.today)
 
     def waive(self):
         model = self.model

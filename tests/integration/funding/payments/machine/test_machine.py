@@ -10,11 +10,14 @@ from random import Random
 
 import pytest
 
+from app.finance.ledger.queries import read_ledger
+from app.funding.ledger.domain import Measure
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key, LineAccount
 from tests.factories.economy import KR
 from tests.integration.funding.payments.machine.model import LINES, YEARS, sum_years
 from tests.integration.funding.payments.machine.office import WEIGHTS, Office
+from tests.integration.funding.payments.machine.team import Team
 from tests.support.page_lint import text_of
 
 pytestmark = pytest.mark.sqlite_only
@@ -50,6 +53,10 @@ def read_year_end(page):
     return accrued, read_kronor(cells["Fordran enligt återkrav"]), read_signed(cells["Förskott för senare år"])
 
 
+def read_forecast(office, year):
+    return read_ledger(office.session, year).by_initiative(Measure.FORECAST, year).get(office.initiative.id, 0) // KR
+
+
 def check_balance(office, page):
     model = office.model
     rows = page.tree.xpath("//table[contains(caption, 'Saldo per år')]/tbody/tr")
@@ -81,7 +88,7 @@ def check_pages(office, director, owner):
     if model.is_final and not model.is_settled:
         assert "Slutreglera Vägen vidare" in tasks.words
     else:
-        assert sum(find_kronor(tasks, rf"Återkräv {AMOUNT}\skr")) == model.unclaimed
+        assert sum(find_kronor(tasks, rf"Återkräv (?:eller räkna av )?{AMOUNT}\skr")) == model.unclaimed
     assert not (model.owed and "allt är redovisat och betalt" in tasks.words)
 
     waived = model.waived_in_effect.total()
@@ -96,6 +103,8 @@ def check_pages(office, director, owner):
         assert {line: text for line, text in offered.items() if read_kronor(text) > model.compute_left(line)} == {}
 
     for year in YEARS:
+        if model.covers(year):
+            assert (year, read_forecast(office, year)) == (year, model.sum_cost(year))
         if year <= office.today.year:
             accrued, *rest = model.compute_year_end(year)
             assert (year, *read_year_end(director.get(f"/aret/{year}/upplupet"))) == (year, accrued or 0, *rest)
@@ -136,6 +145,48 @@ def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, s
         raise
     finally:
         record_property("steps", [step.split()[:2][-1] for step in script])
+
+    assert len(script) == STEPS
+
+
+def check_team(team, director):
+    model, home = team.model, f"/insatser/{team.initiative.id}"
+    page = director.get(f"{home}/pengar")
+    rows = page.tree.xpath("//table[contains(caption, 'Saldo per år')]/tbody/tr")
+    balances = {int(text_of(row[0])): read_signed(text_of(row[-1])) for row in rows}
+    assert balances == {year: model.paid[year] - model.compute_cost(year) for year in YEARS}
+    assert {int(text_of(row[0])): read_kronor(text_of(row[1])) for row in rows} == model.granted
+    assert find_kronor(page, AMOUNT + r"\skr finns kvar") == [sum(model.left.values())]
+
+    tasks = find_kronor(director.get("/oversikt/att-gora"), rf"Återkräv (?:eller räkna av )?{AMOUNT}\skr")
+    assert sum(tasks) == model.owed.total()
+
+    if not team.period or not team.period.is_late(team.today):
+        form = director.get(f"{home}/rekvirera").tree
+        proposed = sum(map(read_kronor, form.xpath("//input[starts-with(@name, 'line-')]/@value")))
+        unpaid = sum(kronor for year, kronor in model.left.items() if year in model.closed)
+        assert proposed == max(unpaid - model.owed.total(), 0)
+
+    for year in YEARS:
+        assert (year, read_forecast(team, year)) == (year, model.compute_forecast(year))
+
+
+@pytest.mark.thorough(reason="a random search, which every release repeats")
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_standing_team_closes_each_year_and_has_a_forecast(db_session, clock, client, sign_in, seed):
+    team, script = Team(db_session, clock, Random(seed)), []
+
+    try:
+        while len(script) < STEPS:
+            action = team.random.choice(team.actions)
+            if (outcome := action()) is not None:
+                script.append(f"{team.today} {action.__name__} {outcome}")
+                db_session.commit()
+                sign_in(client, team.world.director)
+                check_team(team, client)
+    except Exception as error:
+        error.add_note("\n".join(script))
+        raise
 
     assert len(script) == STEPS
 
