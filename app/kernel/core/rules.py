@@ -441,7 +441,7 @@ PAYMENTS: tuple[Rule, ...] = (
     ),
     Rule(
         "BACK",
-        "Medel som inte har använts begärs tillbaka när slutrapporten är godkänd.",
+        "Medel som inte har använts begärs tillbaka eller räknas av när årets rapport är godkänd.",
         "förbundets villkor",
         (W,),
         "funding.payments.domain",
