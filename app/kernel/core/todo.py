@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING
@@ -21,6 +22,7 @@ class Task:
     ``others``: another person has to do it, and this user can only remind them.
     ``act``: a button label, for a task that comes before all others.
     ``whole``, ``part``: tasks with the same ``whole`` and link are listed as one, with the text "whole: part, part".
+    ``about``: the URL of the thing that it concerns, if the link is not to a page under that URL.
     """
 
     text: str
@@ -32,13 +34,26 @@ class Task:
     act: str = ""
     whole: str = ""
     part: str = ""
+    about: str = ""
 
     def is_overdue(self, today: date) -> bool:
         return self.due is not None and self.due < today
 
 
+@dataclass(frozen=True, slots=True)
+class NextStep:
+    """The reader's most urgent task for one row of a list."""
+
+    task: Task
+    is_overdue: bool
+
+    def format_beside(self, name: str) -> str:
+        """Return the task's text without the name, which the row already shows."""
+        return re.sub(rf"(?: (?:om|av|för|till|i|från))? {re.escape(name)}(?=[ :,]|$)", "", self.task.text, count=1)
+
+
 tasks: Hook[[Session, Actor, date], list[Task]] = Hook()
-"""Subscribers return the tasks that a user can act on, on a given day. Used by ``dashboard``."""
+"""Subscribers return the tasks that a user can act on, on a given day. Used by Översikt and the lists."""
 
 
 def sort_tasks(all_tasks: list[Task]) -> list[Task]:

@@ -222,6 +222,7 @@ _STYLESHEETS = (
     "forms",
     "components",
     "workspace",
+    "lists",
     "paragraph-editor",
     "running-text",
     "rows",

@@ -16,6 +16,7 @@ from app.association.accounts.services import demonstration
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION, format_mid_sentence
 from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.tasks import list_tasks
 from app.association.organisation.services.features import dismiss_first_steps
 from app.association.reminders.domain import OBSTACLE_WORDS
 from app.association.reminders.queries import list_sent_reminders
@@ -25,9 +26,9 @@ from app.finance.ledger.queries import read_standing
 from app.funding.preparation.services import calendar
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.features import Feature, filter_shown
+from app.kernel.core.features import Feature
 from app.kernel.core.settings import has_public_address, settings
-from app.kernel.core.todo import Task, sort_tasks, tasks
+from app.kernel.core.todo import Task, sort_tasks
 from app.kernel.database import db
 from app.kernel.health import heartbeat
 from app.kernel.http import ui
@@ -350,10 +351,7 @@ def _can_check_installation() -> bool:
 
 def _list_actor_tasks() -> list[Task]:
     """Collect the current user's tasks from every visible feature, sorted."""
-    session, actor, today = db.session(), require_actor(), clock.today()
-    subscribers = filter_shown(tasks, organisation.get_hidden_features(session))
-    task_lists = [list_tasks(session, actor, today) for list_tasks in subscribers]
-    return sort_tasks([task for task_list in task_lists for task in task_list])
+    return sort_tasks(list_tasks(db.session(), require_actor(), clock.today()))
 
 
 def _build_more_link(omitted: domain.OmittedTasks) -> dict[str, str]:
