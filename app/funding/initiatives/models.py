@@ -12,7 +12,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
-from app.funding.initiatives.domain import InitiativeState
+from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.kernel.core.errors import NotFound
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only, freeze_once_set
@@ -110,6 +110,10 @@ class Initiative(Base):
     def is_described(self) -> bool:
         """Whether it has a period; only an own project can lack one."""
         return self.case_id is not None
+
+    def is_over(self, today: date) -> bool:
+        """Return whether it is ended or cancelled. Nobody ends an own project: its last day does."""
+        return self.state in FINISHED_STATES or (self.is_own and self.is_described and self.ends_on < today)
 
     @property
     def case_number(self) -> str:

@@ -1,8 +1,7 @@
-"""Pages of initiatives: the list, and one initiative."""
+"""The pages of one initiative. Their list is in ``casework``, with the applications."""
 
 from __future__ import annotations
 
-import math
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, Any
 
@@ -25,7 +24,6 @@ from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import (
     build_initiative_activity,
-    map_granted_totals,
     project_ledgers,
     read_grants,
     read_initiative,
@@ -54,33 +52,7 @@ pages = Blueprint("followup", __name__, url_prefix="/insatser")
 public = Blueprint("initiatives", __name__, url_prefix="/beviljade-insatser")
 
 _MONEY_ORDER = 20
-_PAGE_SIZE = 50
 _LAST_MONTH_OF_YEAR_END = 3  # until then, the office is reporting last year
-
-
-@pages.get("")
-@requires(domain.SEE_INITIATIVES)
-def index() -> ViewResponse:
-    """List what the association finances; those on an owner's side see their own."""
-    actor = require_actor()
-    everything = not domain.sees_only_own(actor)
-    initiatives = queries.list_initiatives(db.session(), actor, everything=everything)
-    running = [initiative for initiative in initiatives if initiative.state is not InitiativeState.ENDED]
-    page_count = max(1, math.ceil(len(initiatives) / _PAGE_SIZE))
-    page = min(max(1, request.args.get("sida", 1, type=int)), page_count)
-    page_initiatives = initiatives[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
-    granted = map_granted_totals(db.session(), [*page_initiatives, *running])
-    return render_template(
-        "funding/initiatives/index.html",
-        initiatives=page_initiatives,
-        page=page,
-        page_count=page_count,
-        status=get_status,
-        granted=granted,
-        may_create=actor.may(domain.HANDLE_INITIATIVE),
-        has_grants=any(not initiative.is_own for initiative in initiatives),
-        total=sum(granted.get(initiative.id, 0) for initiative in running),
-    )
 
 
 @pages.route("/nytt-projekt", methods=GET_POST)

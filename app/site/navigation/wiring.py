@@ -46,8 +46,11 @@ _MEETINGS: Tabs = {
 
 _APPLICATIONS: Tabs = {
     "Ansökningar och insatser": [
-        Page("Ansökningar", "applications.index", covers=("applications.", "following.", "registering.")),
-        Page("Insatser", "followup.index", covers=_INITIATIVE_PAGES),
+        Page(
+            "Ansökningar och insatser",
+            "applications.index",
+            covers=("applications.", "following.", "registering.", *_INITIATIVE_PAGES),
+        )
     ],
     "Utlysningar": [Page("Utlysningar", "applications.calls", covers=("applications.call",))],
     "Uppföljning": [

@@ -34,6 +34,7 @@ export const start = (container) => {
     event.preventDefault();
     container.removeAttribute("data-drag-over");
     container.closest("details")?.toggleAttribute("open", true); // the status is shown there
+    container.hidden = false;
     input.files = event.dataTransfer.files;
     form.requestSubmit();
   });

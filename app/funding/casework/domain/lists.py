@@ -41,8 +41,6 @@ OUTCOMES_BY_GROUP = {
     StateGroup.GRANTED: domain.GRANTED,
     StateGroup.REJECTED: frozenset({domain.ApplicationOutcome.REJECTED}),
 }
-# The pipeline's columns, left to right; decided applications leave it.
-COLUMNS = tuple(state for state in domain.ApplicationState if state in domain.UNDECIDED)
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,18 +18,13 @@ from app.association.register.models import Case
 from app.funding.applications import domain, models, queries
 from app.funding.applications.models import Application, AppliedYear, Call, Submission
 from app.funding.applications.queries import build_visibility_filter
-from app.funding.casework.domain.lists import (
-    COLUMNS,
-    OUTCOMES_BY_GROUP,
-    STATES_BY_GROUP,
-    ApplicationFilter,
-    ApplicationListRow,
-)
+from app.funding.casework.domain.lists import OUTCOMES_BY_GROUP, STATES_BY_GROUP, ApplicationFilter, ApplicationListRow
 from app.funding.casework.domain.own_answers import Submitted
 from app.funding.casework.models import SavedView
+from app.funding.casework.queries.after_decision import list_awaiting_letter
 from app.funding.initiatives.domain import sees_only_own
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.initiatives.queries import build_owned_filter
+from app.funding.initiatives.queries import build_owned_filter, select_signed_applications
 from app.funding.ledger.queries import sum_granted_here
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
@@ -39,7 +34,6 @@ from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import cleaning, search_terms
 
 PAGE_SIZE = 50
-_MAX_PIPELINE_CARDS = 200  # more cards than this are found in the table
 
 
 def _select_list_columns(actor: Actor) -> Select[*tuple[Any, ...]]:
@@ -147,18 +141,25 @@ def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[in
     return {row.application_id: (row.form, row.content["sections"]) for row in submissions if row.own_form}
 
 
-def list_undecided(session: Session, actor: Actor) -> list[ApplicationListRow]:
-    """List up to 200 submitted, undecided applications that the actor sees, oldest first."""
-    return db.fetch_all(session, ApplicationListRow, _select_undecided(actor))
+def list_in_progress(session: Session, actor: Actor) -> list[ApplicationListRow]:
+    """List the unfinished applications that the actor sees, latest first."""
+    query = _select_page(actor, ApplicationFilter(), None).where(_is_in_progress(session))
+    return db.fetch_all(session, ApplicationListRow, query)
 
 
-def _select_undecided(actor: Actor) -> Statement:
-    return (
-        _select_list_columns(actor)
-        .where(build_visibility_filter(actor), Application.state.in_(COLUMNS))
-        .order_by(Application.submitted_at, Application.id)
-        .limit(_MAX_PIPELINE_CARDS)
-    )
+def list_finished(session: Session, actor: Actor, page: int) -> list[ApplicationListRow]:
+    """List a page of the other applications, except those that the actor sees as an initiative."""
+    query = _select_page(actor, ApplicationFilter(), page).where(~_is_in_progress(session), Initiative.id.is_(None))
+    return db.fetch_all(session, ApplicationListRow, query)
+
+
+def _is_in_progress(session: Session) -> ColumnElement[bool]:
+    """Hold for an application that is undecided, or whose decision letter or agreement is still to come."""
+    is_signed = Application.id.in_(select(select_signed_applications().c.application_id))
+    is_granted = Application.outcome.is_not(None) & Application.outcome.in_(sorted(domain.GRANTED)) & _NOT_DECLINED
+    awaits_letter = Application.id.in_([row.application_id for row in list_awaiting_letter(session)])
+    is_pending = (Application.state == domain.ApplicationState.DECIDED) & ~is_signed & (is_granted | awaits_letter)
+    return Application.state.in_(sorted(domain.ONGOING)) | is_pending
 
 
 def list_submission_years(session: Session) -> tuple[int, ...]:

@@ -1,40 +1,66 @@
-"""The list of applications, and its sums as charts."""
+"""The list of applications and initiatives, and the applications' sums as charts."""
 
-from collections.abc import Mapping, Sequence
+from __future__ import annotations
+
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from flask import Response, render_template, request, url_for
 from werkzeug.datastructures import MultiDict
 
+from app.association.organisation.queries import get_hidden_features
+from app.association.organisation.queries.tasks import map_next_steps
+from app.association.register.domain import READ_REGISTER
 from app.funding.applications import policies, routes
-from app.funding.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS
+from app.funding.applications.domain import DIRECTION_WORDS, KIND_WORDS
 from app.funding.casework.domain import lists as list_rules
 from app.funding.casework.domain import own_answers
-from app.funding.casework.domain.lists import ApplicationListRow, Bar, Span
+from app.funding.casework.domain.lists import ApplicationFilter, Bar, Span
 from app.funding.casework.forms import ListForm, ViewForm
 from app.funding.casework.queries import lists
+from app.funding.casework.routes.tasks import map_waiting_texts
 from app.funding.casework.services import saved_views
+from app.funding.initiatives.domain import SEE_INITIATIVES, sees_only_own
+from app.funding.initiatives.queries import list_initiatives
+from app.funding.initiatives.routes import get_status
+from app.funding.initiatives.routes import pages as initiative_pages
+from app.funding.ledger.queries import map_granted_totals
+from app.funding.reports.queries import load_schedules
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, is_auditor, is_office, is_preparatory_member
+from app.kernel.core.actor import Actor, is_preparatory_member
+from app.kernel.core.features import Feature
 from app.kernel.core.money import sum_by_key
 from app.kernel.core.settings import settings
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires, url_if_allowed
-from app.kernel.http.web import download, flash_and_redirect
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text.table_writer import CSV_MIMETYPE, XLSX_MIMETYPE, to_csv, to_xlsx
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
 
 Query = MultiDict[str, str]
 
 _LAST_PAGE = 10_000
-_CARDS = 8  # of one column; the rest are in the table
+_ENDED_INITIATIVES_PER_PAGE = 20
 
 
 @routes.pages.get("")
 @requires(policies.SEE_APPLICATIONS)
 def index() -> str:
-    """List the applications that the user may see; an applicant sees only her own."""
+    """List the applications and initiatives that the user may see; an applicant sees only her own."""
     return _render_index(request.args, ViewForm())
+
+
+@initiative_pages.get("", endpoint="index")
+@requires(SEE_INITIATIVES)
+def initiative_index() -> ViewResponse:
+    """Open the list at its initiatives. An association that takes no applications has only those."""
+    if Feature.APPLICATIONS in get_hidden_features(db.session()):
+        return _render_list(ApplicationFilter(), with_applications=False)
+    page = request.args.get("sida", type=int)
+    return redirect_to("applications.index", sida=page, _anchor="avslutade" if page else "insatser")
 
 
 def _build_filter_form(query: Query) -> ListForm:
@@ -43,48 +69,66 @@ def _build_filter_form(query: Query) -> ListForm:
 
 
 def _render_index(query: Query, view_form: ViewForm) -> str:
-    session, actor = db.session(), require_actor()
     form = _build_filter_form(query)
-    filters = form.to_filter()
+    views = lists.list_saved_views(db.session(), require_actor().person_id)
+    return _render_list(form.to_filter(), with_applications=True, form=form, view_form=view_form, views=views)
+
+
+def _render_list(filters: ApplicationFilter, *, with_applications: bool, **context: Any) -> str:
+    """Render what is in progress, and a page of what is finished. A filter shows only the applications that match."""
+    session, actor = db.session(), require_actor()
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
-    rows = lists.list_applications(session, actor, filters, page=page)
-    sees_others = policies.can_see_others_applications(actor, None)
-    shows_pipeline = sees_others and not filters.narrows and page == 1
+    steps = map_next_steps(session, actor, "app.funding")
+    running, ended = ([], []) if filters.narrows else _split_initiatives(actor, steps)
+    ended = ended[(page - 1) * _ENDED_INITIATIVES_PER_PAGE :]
+    in_progress, folded = [], []
+    if filters.narrows:
+        folded = lists.list_applications(session, actor, filters, page=page)
+    elif with_applications:
+        in_progress, folded = lists.list_in_progress(session, actor), lists.list_finished(session, actor, page)
+    shown_initiatives = [*running, *ended[:_ENDED_INITIATIVES_PER_PAGE]]
+    granted = map_granted_totals(session, shown_initiatives) if shown_initiatives else {}
+    schedules = load_schedules(session, running, with_versions=False) if running else []
     return render_template(
         "funding/casework/index.html",
-        form=form,
-        view_form=view_form,
         case_filter=filters,
-        rows=rows[: lists.PAGE_SIZE],
-        more=len(rows) > lists.PAGE_SIZE,
+        in_progress=in_progress,
+        applied_total=sum(row.applied_ore for row in in_progress if row.applied_ore > 0),
+        schedules=schedules,
+        granted=granted,
+        granted_total=sum(granted.get(initiative.id, 0) for initiative in running),
+        ended=ended[:_ENDED_INITIATIVES_PER_PAGE],
+        folded=folded[: lists.PAGE_SIZE],
+        more=len(folded) > lists.PAGE_SIZE or len(ended) > _ENDED_INITIATIVES_PER_PAGE,
         page=page,
-        columns=_build_pipeline_columns(lists.list_undecided(session, actor), actor) if shows_pipeline else [],
-        views=lists.list_saved_views(session, actor.person_id),
-        calls=lists.list_open_call_rows(session, clock.today()),
-        sees_others=sees_others,
+        steps=steps,
+        waiting=map_waiting_texts(session) if in_progress and actor.may(READ_REGISTER) else {},
+        initiative_status=get_status,
+        with_applications=with_applications,
+        sees_others=policies.can_see_others_applications(actor, None),
+        sees_initiatives=actor.may(SEE_INITIATIVES),
         today=clock.today(),
         upload_limit=settings().max_upload,
         may_apply=actor.may(policies.APPLY),
         may_export=actor.may(policies.EXPORT_APPLICATIONS),
         prepares=is_preparatory_member(actor, None),
-        register=bool(url_if_allowed("registry.index")),
+        **context,
     )
 
 
-def _build_pipeline_columns(
-    rows: list[ApplicationListRow], actor: Actor
-) -> list[tuple[str, list[ApplicationListRow], int]]:
-    """Build (label, cards, overflow count) for each state of the pipeline.
-
-    Empty columns are shown only to those who see every application.
-    """
-    sees_all = is_office(actor, None) or is_auditor(actor, None)
-    by_state = {state: [row for row in rows if row.state is state] for state in list_rules.COLUMNS}
-    return [
-        (OFFICE_WORDS[state], cards[:_CARDS], max(0, len(cards) - _CARDS))
-        for state, cards in by_state.items()
-        if cards or sees_all
-    ]
+def _split_initiatives(actor: Actor, steps: Container[str]) -> tuple[list[Initiative], list[Initiative]]:
+    """Return the running and the ended initiatives that the user may see. One with a next step is not folded away."""
+    running: list[Initiative] = []
+    ended: list[Initiative] = []
+    if not actor.may(SEE_INITIATIVES):
+        return running, ended
+    today = clock.today()
+    for initiative in list_initiatives(db.session(), actor, everything=not sees_only_own(actor)):
+        if initiative.is_over(today) and url_for("followup.initiative", initiative_id=initiative.id) not in steps:
+            ended.append(initiative)
+        else:
+            running.append(initiative)
+    return running, ended
 
 
 @routes.pages.get("/export.<any(xlsx, csv):suffix>")

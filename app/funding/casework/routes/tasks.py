@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, timedelta
 from typing import TYPE_CHECKING
 
@@ -29,6 +30,7 @@ from app.funding.casework.queries.tasks import (
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.routes.summoning import list_sending_tasks
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.queries.agenda import list_placements
 from app.funding.rulings.routes import differences
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
@@ -52,6 +54,9 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
         waiting = [row for row in rows if row.state is not ApplicationState.ON_AGENDA]
         if len(waiting) < len(rows):
             tasks += differences.list_tasks(session)
+        _preload_proposals(
+            session, [row.application_id for row in waiting if row.state is ApplicationState.READY_FOR_BOARD]
+        )
         office_tasks = [_build_office_task(session, row, today) for row in waiting]
         tasks += [task for task in office_tasks if task is not None]
         tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
@@ -60,6 +65,11 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks
+
+
+def _preload_proposals(session: Session, application_ids: Sequence[int]) -> None:
+    if application_ids:
+        ruling_queries.preload_rulings(session, application_ids)
 
 
 def _list_changed_call_tasks(session: Session, today: date) -> list[Task]:
@@ -205,7 +215,8 @@ def _build_letter_task(row: after_decision.WaitingAfterRow) -> Task:
     text, rule = f"Skicka beslutsmeddelandet om {row.name}", "sökanden ska underrättas så snart som möjligt"
     due = next_working_day(row.recorded_on)
     if row.meeting_day:
-        return build_task(text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.LETTER, due, rule)
+        task = build_task(text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.LETTER, due, rule)
+        return replace(task, about=url_for("applications.workspace", application_id=row.application_id))
     return Task(text, url_for("applications.letter", application_id=row.application_id), due, rule)
 
 
@@ -215,9 +226,10 @@ def _build_agreement_task(row: after_decision.WaitingAfterRow) -> Task:
         return Task(f"Registrera underskriften av överenskommelsen om {row.name}", href, rule="den är inlämnad")
     text, rule = f"Skriv överenskommelsen om {row.name}", "verkställer beslutet"
     if row.meeting_day:
-        return build_task(
+        task = build_task(
             text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.AGREEMENT, rule=rule
         )
+        return replace(task, about=url_for("applications.workspace", application_id=row.application_id))
     return Task(text, url_for("applications.agreement", application_id=row.application_id), rule=rule)
 
 
@@ -235,7 +247,9 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
         for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):
             tasks.append(_build_meeting_task(meeting, [row for row in open_rounds if row.meeting is meeting], today))
         tasks += _list_summons_tasks(open_rounds)
-        tasks += [_build_position_task(session, round_) for round_ in due_rounds if round_.meeting is None]
+        without_meeting = [round_ for round_ in due_rounds if round_.meeting is None]
+        _preload_proposals(session, [round_.application_id for round_ in without_meeting if round_.position])
+        tasks += [_build_position_task(session, round_) for round_ in without_meeting]
         tasks += [_build_untold_task(round_, today) for round_ in open_rounds if _is_due_day_to_tell(round_, today)]
     return tasks
 
@@ -326,6 +340,19 @@ def _build_position_task(session: Session, preparation: Preparation) -> Task:
         due=preparation.meets_on or preparation.due_on,
         rule=f"{preparation.group}: {preparation.summary}" if is_divided else f"{preparation.group}",
     )
+
+
+def map_waiting_texts(session: Session) -> dict[int, str]:
+    """Map application ids to what they wait for outside the office: the board, a group or the applicant."""
+    texts = {}
+    for placement in list_placements(session):
+        texts[placement.application.id] = f"{placement.item.meeting.body.name} {placement.item.meeting.held_on}"
+    for round_ in preparation_queries.list_open_rounds(session):
+        texts[round_.application_id] = f"{round_.group} {round_.meets_on or round_.due_on or ''}".strip()
+    for row in list_waiting_applications(session):
+        if row.due_on and row.answered_at is None:
+            texts[row.application_id] = f"Svar senast {row.due_on}"
+    return texts
 
 
 def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:

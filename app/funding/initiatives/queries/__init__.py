@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, Subquery, case, func, select, union
+from sqlalchemy import ColumnElement, Select, Subquery, func, select, union
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import Person
@@ -50,19 +50,16 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
 
 
 def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
-    """List initiatives, unfinished first; only the actor's own unless ``everything``.
+    """List initiatives, the latest last day first; only the actor's own unless ``everything``.
 
     An own project is created as soon as a budget names it, perhaps only in a draft. Until the office has described it,
     it is therefore listed only if it has money budgeted or booked last year or later.
     """
     today = clock.today()
-    # An own project (no application) that has been described (it has a case) is over when its last day has passed.
-    is_over = Initiative.application_id.is_(None) & Initiative.case_id.is_not(None) & (Initiative.ends_on < today)
-    ended_last = case((Initiative.state.in_(FINISHED_STATES) | is_over, 1), else_=0)
-    statement = select(Initiative).order_by(ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id)
+    statement = select(Initiative).order_by(Initiative.ends_on.desc(), Initiative.name, Initiative.id)
     if not everything:
         statement = statement.where(build_owned_filter(actor.person_id))
-    rows = session.scalars(statement.options(joinedload(Initiative.case))).all()
+    rows = session.scalars(statement.options(joinedload(Initiative.extensions))).unique().all()
     if all(row.is_described for row in rows):
         return rows
     with_money = {key for keys in projects_with_money(session, today.year - 1) for key in keys}

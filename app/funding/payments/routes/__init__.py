@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
@@ -59,7 +60,10 @@ def list_payment_tasks(session: Session, actor: Actor, _today: date) -> list[Tas
         initiatives.list_initiatives(session, actor, everything=False) if has_applicant_role(actor, None) else ()
     )
     if actor.may(APPROVE_REQUEST) and has_payments(session):
-        tasks = [task for _, task in _iter_association_tasks(session, actor)]
+        tasks = [
+            replace(task, about=url_for("followup.initiative", initiative_id=initiative_id))
+            for initiative_id, task in _iter_association_tasks(session, actor)
+        ]
         links = {task.href for task in tasks}
         tasks += [task for task in _iter_confirmation_tasks(session, actor) if task.href not in links]
     else:  # nothing can wait for approval, and an unconfirmed login has nothing to approve
