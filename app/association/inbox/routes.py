@@ -198,10 +198,6 @@ def is_in_use() -> bool:
     return settings().imap is not None or demonstration.is_open()
 
 
-def count_waiting_emails(session: Session, actor: Actor) -> int:
-    return queries.count_messages(session).waiting if actor.may(HANDLE_POST) and is_in_use() else 0
-
-
 def list_post_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return one task for all waiting messages, due when the oldest must be registered (rule O1)."""
     if not actor.may(HANDLE_POST) or not is_in_use():

@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.association.inbox import domain, routes, services
 from app.association.inbox.services import checking, fetching, refetching, screening
-from app.association.register.services.hooks import waiting_emails
 from app.kernel.core import errors, todo
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
@@ -15,7 +14,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(refetching.SENTENCES)
     app.register_blueprint(routes.pages)
     todo.tasks.subscribe(routes.list_post_tasks)
-    waiting_emails.provide(routes.count_waiting_emails)
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)
     worker.long_jobs.subscribe(screening.screen_next_message)

@@ -32,6 +32,8 @@ def _parse_optional_int(text: Any) -> int | None:
 class FilterForm(Form):
     """What the list of cases is narrowed to; sent by GET, so it never fails."""
 
+    OF_MEETINGS = "meetings"
+
     text = SearchField("Sök i diariet", filters=[cleaning.clean_query])
     year = SelectField("År", coerce=_parse_optional_int, validate_choice=False)
     state = SelectField(
@@ -40,6 +42,7 @@ class FilterForm(Form):
             "": "Alla",
             **{str(state): word for state, word in domain.STATE_WORDS.items()},
             _LATE: "Sent registrerade",
+            OF_MEETINGS: "Mötesärenden",
         },
         validate_choice=False,
     )
@@ -55,7 +58,8 @@ class FilterForm(Form):
         """Return what to look for; what cannot be understood is left out."""
         year = self.year.data if self.year.data and 1900 < self.year.data < 3000 else None  # noqa: PLR2004 -- centuries that a register can hold
         state = CaseState(self.state.data) if self.state.data in set(CaseState) else None
-        return CaseFilter(self.text.data or "", year, state, late=self.state.data == _LATE)
+        is_late, of_meetings = self.state.data == _LATE, self.state.data == self.OF_MEETINGS
+        return CaseFilter(self.text.data or "", year, state, late=is_late, of_meetings=of_meetings)
 
 
 class CaseForm(EditForm):

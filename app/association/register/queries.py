@@ -37,15 +37,7 @@ class CaseFilter:
     year: int | None = None
     state: CaseState | None = None
     late: bool = False
-
-
-class LatestRecord(NamedTuple):
-    """The newest record of a case."""
-
-    case_id: int
-    dated: date
-    direction: RecordDirection
-    content: str
+    of_meetings: bool = False  # the cases that keep summonses and minutes
 
 
 class CaseRow(NamedTuple):
@@ -56,11 +48,9 @@ class CaseRow(NamedTuple):
     heading: str
     counterpart: str
     state: CaseState
-    opened_on: date
+    latest_on: date  # of its newest record, or else the day that it was opened
     provision: str
-    records: int
     late: int  # records that were registered too late (rule O1)
-    latest: LatestRecord | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,29 +152,8 @@ def list_cases(
         *conditions, *_build_filter_conditions(session, case_filter)
     )
     rows = db.fetch_rows(session, statement).mappings().all()
-    ids = [row["id"] for row in rows]
-    late_counts = _count_late_records(session, ids)
-    latest = {
-        record.case_id: record for record in db.fetch_all(session, LatestRecord, _select_latest_records(case_ids=ids))
-    }
-    return [CaseRow(**row, late=late_counts.get(row["id"], 0), latest=latest.get(row["id"])) for row in rows]
-
-
-def _select_latest_records(*, case_ids: Sequence[int]) -> Statement:
-    newest = (
-        select(Record.id)
-        .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED)
-        .order_by(Record.dated.desc(), Record.serial.desc())
-        .limit(1)
-    )
-    latest_ids = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
-    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(Record.id.in_(latest_ids))
-
-
-def count_cases(session: Session, *conditions: ColumnElement[bool]) -> tuple[int, ...]:
-    """Count the unvoided cases that match each condition, one count per condition."""
-    counts = (select(func.count(Case.id)).where(condition, _CASE_NOT_VOIDED) for condition in conditions)
-    return tuple(session.execute(select(*(count.scalar_subquery() for count in counts))).one())
+    late_counts = _count_late_records(session, [row["id"] for row in rows]) if rows else {}
+    return [CaseRow(**row, late=late_counts.get(row["id"], 0)) for row in rows]
 
 
 def case_in_any(id_selects: Iterable[Select[Any]]) -> ColumnElement[bool]:
@@ -193,6 +162,7 @@ def case_in_any(id_selects: Iterable[Select[Any]]) -> ColumnElement[bool]:
 
 
 def _select_cases(year: int | None, state: CaseState | None, offset: int, limit: int) -> Select[*tuple[Any, ...]]:
+    latest_on = select(func.max(Record.dated)).where(Record.case_id == Case.id, _RECORD_NOT_VOIDED)
     statement = (
         select(
             Case.id,
@@ -200,12 +170,8 @@ def _select_cases(year: int | None, state: CaseState | None, offset: int, limit:
             Case.heading,
             Case.counterpart,
             Case.state,
-            Case.opened_on,
+            func.coalesce(latest_on.scalar_subquery(), Case.opened_on).label("latest_on"),
             Case.confidentiality_provision.label("provision"),
-            select(func.count(Record.id))
-            .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED)
-            .scalar_subquery()
-            .label("records"),
         )
         .where(_CASE_NOT_VOIDED)
         .order_by(Case.opened_on.desc(), Case.id.desc())

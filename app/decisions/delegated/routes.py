@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CaseDeadline, CasePanel
+from app.association.register.domain import CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
@@ -160,11 +160,6 @@ def list_notification_tasks(session: Session, actor: Actor, today: date) -> list
     return [_build_task(pending, days_by_body.get(pending.body_id)) for pending in decisions]
 
 
-def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
-    """Map each case with a decision not yet notified to its label in the register."""
-    return {pending.case_id: CaseDeadline("Ska anmälas") for pending in queries.list_unreported(session)}
-
-
 def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
     decision_url = url_for("delegation.decision", decision_id=pending.id)
     return Task(
@@ -172,6 +167,7 @@ def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
         href=url_for("meetings.agenda", day=day, _anchor="att-ta-upp") if day else decision_url,
         due=day,
         rule="nästa sammanträde",
+        about=url_for("registry.case", case_id=pending.case_id),
     )
 
 

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.organisation.services.numbering import number_series
-from app.association.register.services.hooks import case_deadlines, case_panels
+from app.association.register.services.hooks import case_panels
 from app.association.register.services.readers import exposures
 from app.decisions.delegated import domain, routes, services
 from app.kernel.core import errors
@@ -22,7 +22,6 @@ def init_app(app: Flask) -> None:
     number_series.subscribe(services.list_decision_series)
     tasks.subscribe(routes.list_notification_tasks)
     workspace_panels.subscribe(routes.build_notification_panel)
-    case_deadlines.subscribe(routes.map_case_deadlines)
     case_panels.subscribe(routes.build_case_panel)
     exposures.subscribe(services.list_exposures)
     matter_names.subscribe(services.name_waiting_matter)

@@ -202,5 +202,7 @@ def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             if number in unanswered or due_on - today <= domain.TASK_LEAD_TIME:
                 href = url_for("own_duties.show", duty_id=duty.id, _anchor=f"gang-{number}")
                 is_mine = duty.responsible_id == actor.person_id
-                tasks.append(Task(queries.get_listed_heading(session, duty), href, due_on, rule, mine=is_mine))
+                about = url_for("registry.case", case_id=duty.case_id) if duty.case_id else ""
+                heading = queries.get_listed_heading(session, duty)
+                tasks.append(Task(heading, href, due_on, rule, mine=is_mine, about=about))
     return tasks

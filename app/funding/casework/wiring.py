@@ -9,7 +9,6 @@ from app.decisions.after_meeting.services import rows as after_meeting_rows
 from app.decisions.matters.services.appeals import hold_changed, hold_recipients
 from app.funding.casework import cli
 from app.funding.casework.domain import registration
-from app.funding.casework.queries.tasks import select_unregistered_case_ids
 from app.funding.casework.routes import (
     after_meeting,
     applicant_page,
@@ -38,8 +37,7 @@ def init_app(app: Flask) -> None:
     app.add_template_global(timeline.list_upcoming, "list_grant_upcoming")
     app.add_template_global(timeline.list_history, "list_grant_history")
     register_hooks.matter_panels.subscribe(workspace.build_matter_panel)
-    register_hooks.case_deadlines.subscribe(tasks.map_case_deadlines)
-    register_hooks.unregistered_cases.provide(select_unregistered_case_ids)
+    register_hooks.case_subjects.provide(tasks.map_case_subjects)
     todo.tasks.subscribe(tasks.list_preparation_tasks)
     todo.tasks.subscribe(tasks.list_handling_tasks)
     todo.tasks.subscribe(tasks.list_post_decision_tasks)

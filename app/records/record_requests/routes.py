@@ -10,7 +10,7 @@ from flask import request as http_request
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register.domain import DIRECTION_WORDS, CaseDeadline, CasePanel
+from app.association.register.domain import DIRECTION_WORDS, CasePanel
 from app.decisions.delegated.queries import map_deciders
 from app.documents.screening.queries import screen_uploads_ahead
 from app.kernel.core.actor import Actor
@@ -255,6 +255,7 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             url_for("record_requests.show", record_request_id=request.id),
             _get_due_day(request, step),
             _TASKS[step][1],
+            about=url_for("registry.case", case_id=request.case_id),
         )
         for request in requests
         for step in request.steps
@@ -264,14 +265,6 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 def _get_due_day(request: RecordRequest, step: Step) -> date | None:
     days = {Step.DECIDE: request.decision_asked_on, Step.FORWARD: request.appealed_on}
     return days.get(step, request.received_on)
-
-
-def list_deadlines(session: Session) -> dict[int, CaseDeadline]:
-    """Map each pending request's case id to the label of its next step."""
-    return {
-        request.case_id: CaseDeadline(domain.STEP_LABELS[request.steps[0]])
-        for request in queries.list_pending_requests(session)
-    }
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

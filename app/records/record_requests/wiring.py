@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services.hooks import case_deadlines, case_panels
+from app.association.register.services.hooks import case_panels
 from app.kernel.core import errors, todo
 from app.records.record_requests import domain, routes
 
@@ -11,5 +11,4 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     todo.tasks.subscribe(routes.list_tasks)
-    case_deadlines.subscribe(routes.list_deadlines)
     case_panels.subscribe(routes.build_case_panel)

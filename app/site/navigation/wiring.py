@@ -78,13 +78,7 @@ _ECONOMY: Tabs = {
 }
 
 _REGISTER: Tabs = {
-    "Ärenden": [
-        Page("Pågående", "registry.ongoing"),
-        Page("Avslutade", "registry.closed"),
-        Page("Mötesärenden", "registry.of_meetings"),
-        Page("Nya ansökningar", "registry.unregistered"),
-        Page("Alla ärenden", "registry.index", covers=("registry.", "saved_mail.", "reported_records.")),
-    ],
+    "Ärenden": [Page("Ärenden", "registry.index", covers=("registry.", "saved_mail.", "reported_records."))],
     "Inkommet": [
         Page("Inkommet", "inbox.index", lists=("inbox.dismissed",), covers=("inbox.",), shown_if=is_inbox_in_use)
     ],

@@ -337,18 +337,12 @@ class CasePanel:
     links: tuple[PanelLink, ...] = ()
 
 
-class CaseDeadline(NamedTuple):
-    """What a case waits for, in a word or two; ``ours`` when the office is to do it."""
+class CaseSubject(NamedTuple):
+    """The thing that a case is about, such as an application. The tasks under its URL are the case's next steps."""
 
-    text: str
-    due: date | None = None
-    ours: bool = True
-
-    def mark(self, today: date) -> str:
-        """Return the tag style: "late" if overdue, "warning" if ours, else "coming"."""
-        if self.due is not None and self.due < today:
-            return "late"
-        return "warning" if self.ours else "coming"
+    href: str
+    name: str  # as its tasks name it
+    waiting: str = ""  # what comes next, for a reader without a task
 
 
 @dataclass(frozen=True, slots=True)

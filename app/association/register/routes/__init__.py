@@ -1,17 +1,16 @@
 """Pages of the register, for the office and the auditors."""
 
 from collections.abc import Mapping, Sequence
-from functools import cache
 from typing import Any
 
 from flask import Blueprint, render_template, request
-from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.tasks import map_next_steps
 from app.association.register import domain, queries
-from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
+from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.forms import CaseForm, CorrectRecordForm, FilingForm, FilterForm, MarkForm, RecordForm
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
@@ -34,87 +33,51 @@ pages = Blueprint("registry", __name__, url_prefix="/diarium")
 _CASE = "/<int:case_id>"
 _RECORD = f"{_CASE}/handling/<int:serial>"
 _FILE = f"{_RECORD}/fil/<int:file_version_id>"
+_LAST_PAGE = 10_000
+_TASK_PACKAGES = ("app.funding", "app.decisions.delegated", "app.decisions.own_duties", "app.records.record_requests")
 
 
 @pages.get("")
 @requires(domain.READ_REGISTER)
 def index() -> ViewResponse:
-    """List all cases, or those that match the filter."""
-    form = FilterForm.from_query(request.args, queries.list_case_years(db.session()))
-    return _render_case_list(form.to_filter(), form=form)
-
-
-@pages.get("/pagar")
-@requires(domain.READ_REGISTER)
-def ongoing() -> ViewResponse:
-    """List the open cases, without those of the meetings themselves."""
-    deadlines = {
-        case_id: deadline for answer in hooks.case_deadlines(db.session()) for case_id, deadline in answer.items()
-    }
-    return _render_case_list(CaseFilter(), "Pågående", deadlines, empty="Inga ärenden pågår")
-
-
-@pages.get("/avslutade")
-@requires(domain.READ_REGISTER)
-def closed() -> ViewResponse:
-    """List the closed cases, without those of the meetings themselves."""
-    return _render_case_list(CaseFilter(), "Avslutade", empty="Inga ärenden är avslutade")
-
-
-@pages.get("/sammantraden")
-@requires(domain.READ_REGISTER)
-def of_meetings() -> ViewResponse:
-    """List the cases that keep summonses and minutes."""
-    return _render_case_list(CaseFilter(), "Mötesärenden", empty="Inga sammanträden är planerade")
-
-
-@pages.get("/oregistrerat")
-@requires(domain.READ_REGISTER)
-def unregistered() -> ViewResponse:
-    """List the applications that have a number but that the office has not yet marked as complete."""
-    return _render_case_list(CaseFilter(), "Nya ansökningar", empty="Ingen ansökan väntar på kansliets kontroll")
-
-
-_COUNTED = ("Pågående", "Nya ansökningar")  # what there is to do; the other tabs only grow
-
-
-@cache
-def _build_tab_conditions() -> dict[str, ColumnElement[bool]]:
-    """Return which cases each tab has, by its label."""
-    meetings = queries.case_in_any(hooks.meeting_cases())
-    return {
-        "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
-        "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
-        "Mötesärenden": meetings,
-        "Nya ansökningar": Case.id.in_(hooks.unregistered_cases()),
-    }
-
-
-def _render_case_list(
-    case_filter: CaseFilter, tab: str = "", deadlines: dict[int, CaseDeadline] | None = None, **context: Any
-) -> ViewResponse:
-    session, tabs = db.session(), _build_tab_conditions()
-    conditions = [tabs[tab]] if tab else []
-    page = max(1, request.args.get("sida", 1, type=int))
-    rows = queries.list_cases(session, case_filter, *conditions, page=min(page, 10_000))
-    ongoing_count, unregistered_count = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
-    waiting_emails = hooks.waiting_emails(session, require_actor())
+    """List the open cases and, folded, a page of the others; or only a page of those that match the filter."""
+    session, actor = db.session(), require_actor()
+    form = FilterForm.from_query(request.args, queries.list_case_years(session))
+    case_filter = form.to_filter()
+    is_filtered = case_filter != CaseFilter()
+    page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
+    of_meetings = queries.case_in_any(hooks.meeting_cases())
+    is_ongoing = (Case.state == CaseState.OPEN) & ~of_meetings
+    ongoing = queries.list_cases(session, case_filter, is_ongoing) if page == 1 and not is_filtered else []
+    conditions = [] if is_filtered else [~is_ongoing]
+    if case_filter.of_meetings:
+        conditions.append(of_meetings)
+    folded = queries.list_cases(session, case_filter, *conditions, page=page)
     return render_template(
         "association/register/index.html",
-        heading=tab or "Alla ärenden",
+        form=form,
         case_filter=case_filter,
-        cases=rows[: queries.PAGE],
-        deadlines=deadlines,
-        directions=domain.DIRECTION_WORDS,
-        filter_counts=dict(zip(_COUNTED, (ongoing_count, unregistered_count), strict=True)),
-        waiting_emails=waiting_emails,
-        more=len(rows) > queries.PAGE,
+        is_filtered=is_filtered,
+        ongoing=ongoing,
+        folded=folded,
         page=page,
+        page_size=queries.PAGE,
+        subjects=hooks.case_subjects(session, [row.id for row in (*ongoing, *folded)]),
+        steps=map_next_steps(session, actor, *_TASK_PACKAGES),
         today=clock.today(),
-        may_keep=require_actor().may(domain.KEEP_REGISTER),
+        may_keep=actor.may(domain.KEEP_REGISTER),
         upload_limit=settings().max_upload,
-        **context,
     )
+
+
+@pages.get("/<any(pagar, oregistrerat, avslutade, sammantraden):view>")
+@requires(domain.READ_REGISTER)
+def former_list(view: str) -> ViewResponse:
+    """Open the list at the cases that earlier releases had a page for."""
+    page = request.args.get("sida", type=int)
+    states = {"avslutade": CaseState.CLOSED, "sammantraden": FilterForm.OF_MEETINGS}
+    state = states.get(view, CaseState.OPEN if page else None)
+    return redirect_to("registry.index", state=state, sida=page, _anchor="avslutade" if state else "pagaende")
 
 
 @pages.route("/nytt", methods=GET_POST)

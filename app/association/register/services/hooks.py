@@ -33,14 +33,8 @@ case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook()
 meeting_cases: Hook[[], Select[int]] = Hook()
 """Selects the ids of the cases that hold a meeting's own records."""
 
-unregistered_cases: QuestionHook[[], Select[int | None]] = QuestionHook()
-"""Selects the ids of the cases with an incoming document that the office has yet to register."""
-
-waiting_emails: QuestionHook[[Session, Actor], int] = QuestionHook()
-"""Returns the number of messages that wait for the user in the inbox (Inkommet)."""
-
-case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook()
-"""Returns the deadlines of open cases, by case id."""
+case_subjects: QuestionHook[[Session, Collection[int]], dict[int, domain.CaseSubject]] = QuestionHook()
+"""Maps those of some case ids that are about an application or an initiative to their subjects."""
 
 matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook()
 """Returns a package's panel of links for the sidebar of the case's agenda item or §."""

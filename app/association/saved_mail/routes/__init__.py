@@ -39,7 +39,7 @@ def _get_origin() -> int | None:
 
 def _redirect_to_origin() -> ViewResponse:
     case_id = _get_origin()
-    return redirect_to("registry.case", case_id=case_id) if case_id else redirect_to("registry.ongoing")
+    return redirect_to("registry.case", case_id=case_id) if case_id else redirect_to("registry.index")
 
 
 @pages.post("/e-post")

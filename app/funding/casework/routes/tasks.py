@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import TYPE_CHECKING
@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CaseDeadline, compute_registration_deadline
+from app.association.register.domain import CaseSubject, compute_registration_deadline
 from app.decisions.after_meeting.domain import Topic, build_task
 from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.domain.opinions import Unity
@@ -22,7 +22,7 @@ from app.funding.casework.queries import after_decision
 from app.funding.casework.queries.reminders import list_unsigned_agreements
 from app.funding.casework.queries.tasks import (
     WaitingRow,
-    list_case_ids,
+    list_case_subjects,
     list_own_open_completions,
     list_unanswered_questions,
     list_waiting_applications,
@@ -355,29 +355,16 @@ def map_waiting_texts(session: Session) -> dict[int, str]:
     return texts
 
 
-def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
-    """Map each application's case id to what it waits for, for the register's list."""
-    deadlines_by_application = {
-        waiting_row.application_id: CaseDeadline(
-            "Registrera underskriften" if waiting_row.is_handed_in else "Överenskommelse saknas"
-        )
-        for waiting_row in after_decision.list_awaiting_agreement(session)
-    }
-    for waiting_row in after_decision.list_awaiting_letter(session):
-        deadlines_by_application[waiting_row.application_id] = CaseDeadline(
-            "Ge besked", next_working_day(waiting_row.recorded_on)
-        )
-    for round_ in preparation_queries.list_open_rounds(session):
-        deadlines_by_application[round_.application_id] = CaseDeadline("Bereds", round_.by_when, ours=False)
-    for row in list_waiting_applications(session):
-        if row.answered_at is not None:
-            deadlines_by_application[row.application_id] = CaseDeadline("Granska svaret")
-        elif row.number is not None:
-            deadlines_by_application[row.application_id] = CaseDeadline("Svar", row.due_on, ours=False)
-        elif row.state is ApplicationState.SUBMITTED:
-            deadlines_by_application[row.application_id] = CaseDeadline("Registrera", _build_register_task(row).due)
-    return {
-        case_id: deadlines_by_application[application_id]
-        for application_id, case_id in list_case_ids(session, deadlines_by_application)
-        if case_id
-    }
+def map_case_subjects(session: Session, case_ids: Collection[int]) -> dict[int, CaseSubject]:
+    """Map case ids to their applications, or to the initiatives that these have become."""
+    rows = list_case_subjects(session, case_ids)
+    texts = map_waiting_texts(session) if rows else {}
+    subjects = {}
+    for case_id, key, name, is_initiative in rows:
+        if is_initiative:
+            subjects[case_id] = CaseSubject(url_for("followup.initiative", initiative_id=key), name)
+        else:
+            subjects[case_id] = CaseSubject(
+                url_for("applications.workspace", application_id=key), name, texts.get(key, "")
+            )
+    return subjects
