@@ -53,11 +53,7 @@ _APPLICATIONS: Tabs = {
         )
     ],
     "Utlysningar": [Page("Utlysningar", "applications.calls", covers=("applications.call",))],
-    "Uppföljning": [
-        Page("Rapporter", "results.index", covers=("results.", "figures.")),
-        Page("Insatsuppföljning", "results.situation"),
-        Page("Statistik", "applications.statistics", listed_for=FOLLOW_MONEY),
-    ],
+    "Rapporter": [Page("Rapporter", "results.index", covers=("results.", "figures."))],
 }
 
 _ECONOMY: Tabs = {

@@ -1,4 +1,4 @@
-"""Pages about all initiatives: who has reported, and Läget i insatserna."""
+"""Pages about all initiatives: the list of reports, with the year's follow-up (Insatsuppföljning)."""
 
 from collections.abc import Iterable
 
@@ -6,6 +6,7 @@ from flask import Blueprint, flash, render_template, request
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
+from app.association.organisation.queries.tasks import map_next_steps
 from app.association.reminders import services as reminders
 from app.association.reminders.domain import OBSTACLE_WORDS
 from app.documents.files import services as files
@@ -15,7 +16,7 @@ from app.documents.word import marks
 from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
-from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL
+from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL, ReportState
 from app.funding.reports.notifications import list_awaited
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
@@ -26,7 +27,6 @@ from app.kernel.text.swedish import pluralize
 from app.kernel.text.table_writer import XLSX_MIMETYPE, Row, to_xlsx
 
 pages = Blueprint("results", __name__, url_prefix="/rapporter")
-_QUARTERS = ("Till och med mars", "Till och med juni", "Till och med september", "Till och med december")
 
 
 def _load_years() -> tuple[list[int], int]:
@@ -39,38 +39,39 @@ def _load_years() -> tuple[list[int], int]:
 @pages.get("")
 @requires(SEE_ALL)
 def index() -> ViewResponse:
-    """Show each initiative's reports by quarter, and what the office must review or chase."""
-    session, today = db.session(), clock.today()
+    """List the reports to review and those that are awaited; folded, a year's follow-up and its finished reports."""
+    session, actor, today = db.session(), require_actor(), clock.today()
     years, year = _load_years()
     schedules = queries.list_schedules_since(session, year)
-    handles = require_actor().may(HANDLE_REPORTS)
-    rows = [
-        (
-            schedule.initiative,
-            [
-                (_QUARTERS[(period.ends_on.month - 1) // 3], period)
-                for period in schedule.periods
-                if period.ends_on.year == year
-            ],
-        )
-        for schedule in schedules
-    ]
-    filled = {quarter for _, cells in rows for quarter, _ in cells}
+    handles = actor.may(HANDLE_REPORTS)
+    to_review, awaited, finished = [], [], []
+    for schedule in schedules:
+        for period in schedule.periods:
+            if period.state is ReportState.SENT:
+                to_review.append((schedule.initiative, period))
+            elif period is schedule.owed or period.is_late(today):
+                awaited.append((schedule.initiative, period))
+            elif period.ends_on.year == year and not period.owed:
+                finished.append((schedule.initiative, period))
     states = reminders.build_states(session, list_awaited(session, today, schedules)) if handles else []
     obstacles = {
         state.awaited.key: "Stoppad" if state.stopped else OBSTACLE_WORDS.get(state.find_obstacle(db.session()) or "")
         for state in states
     }
+    overview = _load_situation(year, exact=handles)
     return render_template(
         "funding/reports/index.html",
-        year=year,
         years=year_tabs(years, year, "results.index", "ar"),
-        columns=[quarter for quarter in _QUARTERS if quarter in filled],
-        rows=[row for row in rows if row[1]],
-        to_review=queries.list_reports_to_review(session) if handles else (),
-        states=states,
+        to_review=to_review,
+        awaited=sorted(awaited, key=lambda row: row[1].deadline),
+        finished=finished,
+        steps=map_next_steps(session, actor, "app.funding.reports"),
+        states={state.awaited.place: state for state in states},
         obstacles=obstacles,
         to_remind=[state.awaited.subject.id for state in states if not obstacles[state.awaited.key]],
+        situation=overview,
+        d=_build_context(overview),
+        columns=documents.PARTICIPANTS,
         may_manage=handles,
         today=today,
     )
@@ -116,19 +117,9 @@ def _build_context(overview: queries.Situation) -> documents.Context:
 @pages.get("/laget")
 @requires(SEE_ALL)
 def situation() -> ViewResponse:
-    """Show the year's overview of all initiatives (Läget i insatserna)."""
-    years, year = _load_years()
-    handles = require_actor().may(HANDLE_REPORTS)
-    overview = _load_situation(year, exact=handles)
-    return render_template(
-        "funding/reports/situation.html",
-        situation=overview,
-        d=_build_context(overview),
-        charts=overview.results.charts,
-        columns=documents.PARTICIPANTS,
-        years=year_tabs(years, year, "results.situation", "ar"),
-        may_manage=handles,
-    )
+    """Open the list of reports at a year's follow-up."""
+    _, year = _load_years()
+    return redirect_to("results.index", ar=year, _anchor="uppfoljning")
 
 
 @pages.get("/laget.docx")
