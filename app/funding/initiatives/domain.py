@@ -1,7 +1,7 @@
 """An initiative's life: agreed, running, ended. Pure."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 from typing import Any
@@ -9,7 +9,6 @@ from typing import Any
 from app.funding.applications.domain import InitiativeDirection
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.state_machine import StateMachine, Transition
-from app.kernel.core.todo import Task
 from app.kernel.text.swedish import format_day
 
 
@@ -51,20 +50,6 @@ class InitiativeAccess:
     """Who is on the owner's side of one initiative, by person id."""
 
     owner_side: frozenset[int] = frozenset()
-
-
-@dataclass(frozen=True, slots=True)
-class InitiativePanel:
-    """A part of an initiative's page: a template that is rendered with ``values``.
-
-    The page's own parts have the orders 20 (money) and 40 (goals). A panel with one
-    of those orders replaces that part. ``tasks`` come first on the page.
-    """
-
-    order: int
-    template: str
-    values: Mapping[str, object] = field(default_factory=dict)
-    tasks: tuple[Task, ...] = ()
 
 
 def _guard_agreement_signed(facts: InitiativeFacts) -> str | None:

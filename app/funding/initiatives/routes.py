@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request, url_for
-from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
@@ -18,7 +17,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain.form import FOLLOW_UP_METHODS
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import domain, forms, queries, services
-from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
+from app.funding.initiatives.domain import InitiativeEvent, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
@@ -30,13 +29,14 @@ from app.funding.ledger.queries import (
     sum_granted,
 )
 from app.funding.payments.queries import debts
+from app.funding.payments.routes import build_money_overview
 from app.funding.reports.queries import get_schedule
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import NotFound
-from app.kernel.core.features import Feature, filter_shown
+from app.kernel.core.features import Feature
 from app.kernel.core.money import format_kronor
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import sort_tasks
@@ -51,7 +51,6 @@ if TYPE_CHECKING:
 pages = Blueprint("followup", __name__, url_prefix="/insatser")
 public = Blueprint("initiatives", __name__, url_prefix="/beviljade-insatser")
 
-_MONEY_ORDER = 20
 _LAST_MONTH_OF_YEAR_END = 3  # until then, the office is reporting last year
 
 
@@ -70,24 +69,18 @@ def new_project() -> ViewResponse:
 @pages.get("/<int:initiative_id>")
 @requires(domain.READ_INITIATIVE)
 def initiative(initiative_id: int) -> ViewResponse:
-    """Show an initiative's summary: its next steps, history, money and goals."""
+    """Show an initiative's summary: its next steps and its history."""
     session = db.session()
     shown_initiative = queries.get_permitted_initiative(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
     actor, access = require_actor(), queries.load_access(session, shown_initiative)
     build_values = _build_own_values if shown_initiative.is_own else _build_grant_values
-    panels, values = build_values(session, shown_initiative, actor)
-    # An own project needs no applications.
-    hidden = get_hidden_features(session) - ({Feature.APPLICATIONS} if shown_initiative.is_own else set())
-    builders = filter_shown(services.initiative_panels, hidden)
-    panels += filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders))
-    tasks = [task for panel in panels for task in panel.tasks]
+    values = build_values(session, shown_initiative, actor)
+    tasks = values["funds"]["tasks"] if values.get("funds") else []
     tasks += report_panels.list_initiative_tasks(session, shown_initiative, actor)
     return render_template(
         f"funding/initiatives/{'own' if shown_initiative.is_own else 'granted'}.html",
         doubts=list_doubts(db.session(), shown_initiative.application_ids),
         initiative=shown_initiative,
-        funds=next((panel.values for panel in panels if panel.order == _MONEY_ORDER), None),
-        panels=_render_panels(shown_initiative, panels),
         tasks=sort_tasks(tasks),
         today=clock.today(),
         may_manage=actor.may(domain.HANDLE_INITIATIVE, access),
@@ -102,29 +95,30 @@ def initiative(initiative_id: int) -> ViewResponse:
 @pages.get("/<int:initiative_id>/rapporter")
 @requires(domain.READ_INITIATIVE)
 def reports(initiative_id: int) -> ViewResponse:
-    """List an initiative's reports with their states."""
-    session = db.session()
-    shown_initiative = queries.get_permitted_initiative(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
-    periods = get_schedule(session, shown_initiative).periods
+    """List an initiative's reports, with its results, goals and surveys."""
+    session, actor = db.session(), require_actor()
+    shown_initiative = queries.get_permitted_initiative(session, actor, initiative_id, domain.READ_INITIATIVE)
+    uses_surveys = Feature.SURVEYS not in get_hidden_features(session)
     return render_template(
-        "funding/initiatives/reports.html", initiative=shown_initiative, periods=periods, today=clock.today()
+        "funding/initiatives/reports.html",
+        initiative=shown_initiative,
+        periods=get_schedule(session, shown_initiative).periods,
+        results=report_panels.build_results_panel(session, shown_initiative, actor),
+        links=services.survey_links(session, shown_initiative, actor) if uses_surveys else (),
+        today=clock.today(),
     )
 
 
-_GOALS_PANEL = InitiativePanel(40, "funding/initiatives/_goals.html")
-_PageValues = tuple[list[InitiativePanel], dict[str, Any]]
-
-
-def _build_own_values(session: Session, project: Initiative, actor: Actor) -> _PageValues:
+def _build_own_values(session: Session, project: Initiative, actor: Actor) -> dict[str, Any]:
     """Build an own project's part of the page: its description and its money."""
     is_closed = project.id in queries.list_closed_ids(session, actor)
     answers = None if is_closed or not project.is_described else domain.OwnAnswers(**project.own_answers)
-    money = [] if Feature.MONEY in get_hidden_features(session) else [_build_own_money_panel(session, project)]
-    return [*money, _GOALS_PANEL], {"answers": answers, "methods": FOLLOW_UP_METHODS}
+    money = {} if Feature.MONEY in get_hidden_features(session) else _build_own_money(session, project)
+    return {"answers": answers, "methods": FOLLOW_UP_METHODS, **money}
 
 
-def _build_own_money_panel(session: Session, project: Initiative) -> InitiativePanel:
-    """Build the panel of every year in which the project has money."""
+def _build_own_money(session: Session, project: Initiative) -> dict[str, Any]:
+    """Build the amounts of every year in which the project has money."""
     activity = build_initiative_activity(project)
     ledgers = project_ledgers(session, activity)
     measures = (Measure.BUDGET, Measure.BOOKED, Measure.FORECAST)
@@ -132,12 +126,11 @@ def _build_own_money_panel(session: Session, project: Initiative) -> InitiativeP
         year: [ledger.amount(measure, year, activity) for measure in measures] for year, (ledger, _) in ledgers.items()
     }
     incomes = {year: income for year, (_, income) in ledgers.items() if income}
-    values = {"measures": measures, "amounts": amounts, "incomes": incomes}
-    return InitiativePanel(_MONEY_ORDER, "funding/initiatives/_own_money.html", values)
+    return {"measures": measures, "amounts": amounts, "incomes": incomes}
 
 
-def _build_grant_values(session: Session, shown_initiative: Initiative, actor: Actor) -> _PageValues:
-    """Build a granted initiative's part of the page: its decisions, changes and people."""
+def _build_grant_values(session: Session, shown_initiative: Initiative, actor: Actor) -> dict[str, Any]:
+    """Build a granted initiative's part of the page: its money, decisions, changes and people."""
     access = queries.load_access(session, shown_initiative)
     ids = shown_initiative.application_ids
     changes = [
@@ -147,7 +140,9 @@ def _build_grant_values(session: Session, shown_initiative: Initiative, actor: A
     readable_ids = application_queries.filter_readable_ids(session, actor, [*ids, *(change.id for change in changes)])
     ledger = read_initiative(session, shown_initiative) if shown_initiative.budgeted_from else None
     may_extend = actor.may(domain.EXTEND_INITIATIVE, access)
-    return [_GOALS_PANEL], {
+    shows_money = Feature.APPLICATIONS not in get_hidden_features(session)
+    return {
+        "funds": build_money_overview(session, shown_initiative, actor) if shows_money else None,
         "budgeted": ledger.list_entries(Measure.GRANTED) if ledger else (),
         "extends": may_extend and _can_be_changed(session, shown_initiative, actor),
         "changes": [_build_change_link(change) for change in changes if change.id in readable_ids],
@@ -177,11 +172,7 @@ def public_initiative(initiative_id: int) -> ViewResponse:
     if not grants or not all(grant.open for grant in grants):
         raise NotFound
     cited = {DecisionCited(grant.record_id, grant.paragraph_label) for grant in grants}
-    results = report_panels.build_public_panel(session, shown_initiative)
-    panels = [results] if results else []
-    if open_data_queries.get_masked_application_ids(session).isdisjoint(grant.application_id for grant in grants):
-        money = {"ledger": read_initiative(session, shown_initiative), "measures": Measure}
-        panels.insert(0, InitiativePanel(_MONEY_ORDER, "funding/initiatives/_money.html", money))
+    shows_money = open_data_queries.get_masked_application_ids(session).isdisjoint(row.application_id for row in grants)
     return render_template(
         "funding/initiatives/public.html",
         initiative=shown_initiative,
@@ -194,7 +185,9 @@ def public_initiative(initiative_id: int) -> ViewResponse:
             for url_by_decision in decisions_published(session, cited)
             for key, page in url_by_decision.items()
         },
-        panels=_render_panels(shown_initiative, panels),
+        ledger=read_initiative(session, shown_initiative) if shows_money else None,
+        measures=Measure,
+        results=report_panels.build_public_panel(session, shown_initiative),
     )
 
 
@@ -249,15 +242,6 @@ def _build_change_link(application: Application) -> PanelLink:
         url_for("applications.workspace", application_id=application.id),
         note="Gäller när den nya överenskommelsen är undertecknad",
     )
-
-
-def _render_panels(shown_initiative: Initiative, panels: Iterable[InitiativePanel]) -> list[Markup]:
-    """Render the panels in order; of two with the same order, the later one wins."""
-    panel_by_order = {panel.order: panel for panel in panels}
-    return [
-        Markup(render_template(panel.template, **{"initiative": shown_initiative, **panel.values}))  # noqa: S704 -- a template's own output
-        for _, panel in sorted(panel_by_order.items())
-    ]
 
 
 def _list_import_entries(session: Session, shown_initiative: Initiative) -> list[audit_log.AuditEntry]:

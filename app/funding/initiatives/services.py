@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import asdict, replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -20,7 +21,7 @@ from app.funding.applications import queries as applications
 from app.funding.applications.domain import GRANTED, INHERITING, InitiativeDirection
 from app.funding.applications.domain.changes import Topic
 from app.funding.initiatives import domain, queries
-from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativePanel, InitiativeState
+from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.ledger.queries import build_initiative_activity, sum_granted
@@ -36,8 +37,8 @@ from app.kernel.database import audit_log, counters, db
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
 
-initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook()
-"""Answers with a part of an initiative's page, which its owner reads too, for this reader."""
+survey_links: QuestionHook[[Session, Initiative, Actor], Sequence[object]] = QuestionHook()
+"""Answered by ``reporting.surveys`` with the initiative's open survey links that the reader may hand out."""
 
 own_project_named: QuestionHook[[Session, Activity], int | None] = QuestionHook()
 """Answered by ``finance.activities``, which stores the project unless it has that name, with its ``activity_id``."""

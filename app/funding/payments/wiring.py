@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.register.services.hooks import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
-from app.funding.initiatives.services import initiative_panels, last_day_changed
+from app.funding.initiatives.services import last_day_changed
 from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
@@ -27,5 +27,4 @@ def init_app(app: Flask) -> None:
     last_day_changed.subscribe(adjusting.on_last_day_changed)
     awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(routes.list_payment_tasks)
-    initiative_panels.subscribe(routes.build_money_panel)
     case_panels.subscribe(routes.build_payments_panel)

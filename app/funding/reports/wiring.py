@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.association.outgoing.services import named_only
 from app.association.reminders.services import awaited
-from app.funding.initiatives.services import initiative_panels
 from app.funding.reports import domain, notifications, queries, routes
 from app.funding.reports.routes import following, panels, results
 from app.funding.reports.services.offers import offer_situation
@@ -22,4 +21,3 @@ def init_app(app: Flask) -> None:
     named_only.subscribe(queries.list_named_only)
     annex_offers.subscribe(offer_situation)
     tasks.subscribe(panels.list_report_tasks)
-    initiative_panels.subscribe(panels.build_results_panel)

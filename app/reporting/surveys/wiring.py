@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.funding.initiatives.services import initiative_panels
+from app.funding.initiatives.services import survey_links
 from app.kernel.core import errors
 from app.kernel.core.todo import tasks
 from app.reporting.surveys import domain, routes
@@ -14,4 +14,4 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(answering.pages)
     tasks.subscribe(routes.list_survey_tasks)
-    initiative_panels.subscribe(links.build_initiative_panel)
+    survey_links.provide(links.list_links_to_hand_out)

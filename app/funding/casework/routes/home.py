@@ -17,7 +17,6 @@ from app.funding.applications.models import Application
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.routes import find_readable_initiative, get_status
-from app.funding.reports.queries import get_schedule
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, url_if_allowed
 
@@ -93,7 +92,7 @@ def _map_tabs(initiative: Initiative | None, application: Application | None, ca
         tabs["Ansökan"] = url_for("applications.workspace", application_id=application.id)
     if initiative and not initiative.is_own:
         tabs["Ekonomi"] = url_for("money.show", initiative_id=initiative.id)
-    if initiative and get_schedule(db.session(), initiative).periods:
+    if initiative:
         tabs["Rapporter"] = url_for("followup.reports", initiative_id=initiative.id)
     if case and (case_url := url_if_allowed("registry.case", case_id=case.id)):
         tabs["Handlingar"] = case_url

@@ -40,7 +40,12 @@ class Milestone(NamedTuple):
     text: str
     href: str = ""
     note: str = ""
-    mark: str = "done"  # or "current", "coming" or "late"
+    kind: str = "done"  # or "current", "coming" or "late"
+
+    @property
+    def state(self) -> str:
+        """The day, which ``link_list`` shows beside the mark."""
+        return f"Försenat, {self.day}" if self.kind == "late" else str(self.day or "")
 
 
 def list_upcoming(initiative: Initiative, tasks: Sequence[Task]) -> list[Milestone]:

@@ -15,7 +15,7 @@ from app.association.register.services.hooks import map_decision_urls
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
+from app.funding.initiatives.domain import has_applicant_role
 from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.funding.payments.domain.debt import Debt
@@ -315,18 +315,15 @@ def list_former_request_links(session: Session, application_id: int, actor: Acto
     ]
 
 
-def build_money_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
-    """Build the initiative page's panel with yearly amounts, requests and the user's tasks."""
-    if initiative.is_own:
-        return None
-    panel_tasks = (
-        *(task for initiative_id, task in _iter_association_tasks(session, actor) if initiative_id == initiative.id),
-        *_iter_owner_tasks(session, actor, initiative),
-    )
+def build_money_overview(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any]:
+    """Build the amounts, the warnings and the user's tasks for a grant's summary."""
     values = build_money_summary(session, initiative, actor)
     values |= {"years": queries.list_year_accounts(session, initiative, values["money"]), "columns": list_columns()}
-    values["may_manage"] = actor.may(HANDLE_MONEY)
-    return InitiativePanel(20, "funding/payments/_panel.html", values, panel_tasks)
+    values["tasks"] = [
+        *(task for initiative_id, task in _iter_association_tasks(session, actor) if initiative_id == initiative.id),
+        *_iter_owner_tasks(session, actor, initiative),
+    ]
+    return values
 
 
 def build_payments_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

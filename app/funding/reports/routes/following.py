@@ -62,7 +62,6 @@ def index() -> ViewResponse:
 def report(initiative_id: int, number: int) -> ViewResponse:
     schedule = db.or_404(next((row for row in _load_followed() if row.initiative.id == initiative_id), None))
     version = db.or_404(_map_approved(schedule).get(number))
-    results = build_public_panel(db.session(), schedule.initiative)
     return render_template(
         "funding/reports/following_report.html",
         schedule=schedule,
@@ -70,5 +69,5 @@ def report(initiative_id: int, number: int) -> ViewResponse:
         initiative=schedule.initiative,
         refused={line: refusal.ore for line, refusal in version.refusals.items() if refusal.ore},
         d=omit_participant_counts(db.require(version.file_version.data)),
-        **(results.values if results else {}),
+        results=build_public_panel(db.session(), schedule.initiative),
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from flask import url_for
 from sqlalchemy.orm import Session
@@ -14,7 +14,6 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import READ_REGISTER
 from app.funding.figures.domain.display import format_count
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import InitiativePanel
 from app.funding.reports import documents, notifications, queries
 from app.funding.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
 from app.funding.reports.queries import InitiativeResults, Schedule, compute_initiative_results, compute_public_results
@@ -25,8 +24,6 @@ from app.kernel.text import sensitive
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
-
-_RESULTS = 40  # in the place of the page's own goals
 
 
 def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -90,7 +87,7 @@ def list_initiative_tasks(session: Session, initiative: Initiative, actor: Actor
     return _list_owner_tasks(session, actor, [queries.get_schedule(session, initiative)], clock.today())
 
 
-def build_results_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
+def build_results_panel(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any] | None:
     """Build the panel of results since the start; small groups are hidden if secret."""
     schedule = queries.get_schedule(session, initiative)
     can_read_secret = actor.may(READ_REGISTER) or _can_write(session, actor, initiative)
@@ -99,13 +96,13 @@ def build_results_panel(session: Session, initiative: Initiative, actor: Actor) 
     return _build_panel(compute_initiative_results(session, schedule, schedule.sent, least=least))
 
 
-def build_public_panel(session: Session, initiative: Initiative) -> InitiativePanel | None:
+def build_public_panel(session: Session, initiative: Initiative) -> dict[str, Any] | None:
     """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
     least = settings_queries.get_charter(session).smallest_group
     return _build_panel(compute_public_results(session, queries.get_schedule(session, initiative), least=least))
 
 
-def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
+def _build_panel(totals: InitiativeResults | None) -> dict[str, Any] | None:
     """Build the results panel; with small groups hidden, omit reasons and goal texts."""
     if totals is None:
         return None
@@ -120,6 +117,4 @@ def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
         totals = replace(totals, results=replace(totals.results, reasons=(), referrers=()))
     labels = results.COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if totals.final else {})
     counted = {labels[name]: format_count(count) for name, count in totals.results.whole.items() if count != 0}
-    return InitiativePanel(
-        _RESULTS, "funding/reports/_results.html", {"totals": totals, "goals": goals, "counted": counted}
-    )
+    return {"totals": totals, "goals": goals, "counted": counted}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -15,7 +16,6 @@ from app.documents.kinds.year import ENKAT
 from app.documents.word import marks
 from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import InitiativePanel
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -53,12 +53,10 @@ def _format_public_label(link: SurveyInvitation, translator: wording.Translator)
     return " – ".join(filter(None, [group, translator.name_link(link.name, initiative_name)]))
 
 
-def build_initiative_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
-    """Build the panel of an initiative's open survey links, for users who hand them out."""
+def list_links_to_hand_out(session: Session, initiative: Initiative, actor: Actor) -> Sequence[SurveyInvitation]:
+    """List an initiative's open survey links, for users who hand them out."""
     links = queries.list_open_links(session, initiative.id) if actor.may(HAND_OUT) else ()
-    if links and actor.may(HAND_OUT, initiatives.load_access(session, initiative)):
-        return InitiativePanel(55, "reporting/surveys/_links.html", {"links": links})
-    return None
+    return links if links and actor.may(HAND_OUT, initiatives.load_access(session, initiative)) else ()
 
 
 @routes.pages.route(f"{routes.SURVEY_PATH}/lank/ny", methods=GET_POST)
