@@ -15,7 +15,7 @@ CONTAINERS |= {"WeakKeyDictionary", "WeakValueDictionary"}
 SHARED = {
     "made from the program alone: statements, schemas, registrations, class defaults": """
         association/organisation/queries/__init__:_select_board
-        association/register/routes/__init__:_build_tab_conditions association/register/queries:_build_is_bound
+        association/register/queries:_build_is_bound
         kernel/jobs/worker:punctual_jobs
         kernel/jobs/worker:throttle
         decisions/notice_board/queries:_select_appeal_facts decisions/extracts/queries:_is_outdated

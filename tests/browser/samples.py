@@ -331,6 +331,7 @@ BY_ARGUMENTS: dict[frozenset[str], Maker] = {
     frozenset({"application_id"}): _sample_applications,
     frozenset({"application_id", "key"}): _sample_form_sections,
     frozenset({"suffix"}): lambda _session: [{"suffix": "xlsx"}, {"suffix": "csv"}],
+    frozenset({"view"}): lambda _session: [{"view": "pagar"}, {"view": "sammantraden"}],
     frozenset({"application_id", "file_id"}): _sample_attachments,
     frozenset({"document"}): lambda _session: [{"document": "kallelse"}],
     frozenset({"call_id"}): _sample_first_ids(Call, "call_id"),

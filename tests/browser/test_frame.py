@@ -94,9 +94,9 @@ def test_response_is_closed_when_the_browser_disconnects():
 def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(live_server, open_page, enter, axe):
     page = open_page(live_server(make_association), width=320)
     enter(page, Role.DIRECTOR)
-    page.goto("/diarium")
+    page.goto("/arkiv")
 
-    for row, present in (("Diarium", "Ärenden"), ("Visa", "Alla ärenden")):
+    for row, present in (("Diarium", "Arkiv"), ("Visa", "Arkiv och kontroll")):
         links = page.get_by_role("navigation", name=row, exact=True).get_by_role("link")
         expect(links.filter(has_text=present)).to_be_in_viewport(ratio=1)
         assert len({link.bounding_box()["y"] for link in links.all()}) == 1

@@ -146,7 +146,7 @@ def test_from_a_notice_to_what_was_decided_is_one_step(guest: Any) -> None:
 def test_from_an_initiative_to_the_paragraph_that_granted_it_is_one_step(guest: Any) -> None:
     page, history = guest("margareta")
     page.goto("/insatser")
-    page.get_by_role("main").get_by_role("table").get_by_role("link").first.click()
+    page.get_by_role("link", name="Stegen vidare", exact=True).click()
     pages_before = len(history.pages)
     page.get_by_role("main").get_by_role("link", name=re.compile("^Beslut § ")).first.click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Protokoll från den")
@@ -156,7 +156,8 @@ def test_from_an_initiative_to_the_paragraph_that_granted_it_is_one_step(guest: 
 def test_rejected_applicant_sees_the_reasons_and_how_to_appeal(guest: Any) -> None:
     page, history = guest("fatima")
     page.goto("/ansokningar")
-    refused = page.get_by_role("row").filter(has_text="Avslagen")
+    page.get_by_text("Avslutade och avslagna").click()
+    refused = page.get_by_role("listitem").filter(has_text="Avslagen")
     refused.get_by_role("link").first.click()
     rejection_heading = page.get_by_role("heading", name="Styrelsen har beslutat att avslå er ansökan")
     expect(rejection_heading).to_be_visible()

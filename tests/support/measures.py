@@ -59,7 +59,7 @@ def list_places(initiative, year):
         f"/bokforing/{year}",
         f"/aret/{year}/bokslut",
         f"/aret/{year}/upplupet",
-        f"/rapporter/laget?ar={year}",
+        f"/rapporter?ar={year}",
     )
     by_year = (f"/insatser/{initiative.id}", f"/beviljade-insatser/{initiative.id}")
     return dict.fromkeys(by_name, initiative.name) | dict.fromkeys(by_year, str(year))

@@ -71,8 +71,8 @@ def test_reminded_owner_reports_and_office_accepts(app, live_server, open_page, 
     fill_and_send(owner)
 
     office.reload()
-    expect(office.locator("#vantas tbody tr")).to_have_count(1)
-    office.get_by_role("link", name="Lägesrapport 1: Bryggan").click()
+    expect(office.locator("#vantas").get_by_text("Påmind i dag")).to_have_count(1)
+    office.get_by_role("link", name="Bryggan, lägesrapport 1", exact=True).click()
     axe(office)
     office.get_by_role("button", name="Godkänn rapporten").click()
     expect(office.locator("#perioder").get_by_text("Godkänd")).to_have_count(2)

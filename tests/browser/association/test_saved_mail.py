@@ -34,7 +34,7 @@ def test_a_drop_and_one_press_register_a_message_and_one_more_makes_an_annex(app
     office = open_house(load_remiss).visitor()
     enter(office.page, Role.DIRECTOR)
     counter = Counter(office)
-    office.goto("/diarium/pagar", "Pågående")
+    office.goto("/diarium", "Ärenden")
     office.page.wait_for_load_state("networkidle")  # until the script listens
 
     with office.turning("Diarieför e-post"):
@@ -59,6 +59,7 @@ def test_a_record_is_moved_and_the_cases_are_linked(app, open_house, enter, cloc
         case_id = saved_mail.register(session, actor, MESSAGE).case_id
     office.goto(f"/diarium/{case_id}")
 
+    office.page.locator(".page-actions summary").click()
     office.link("Hänvisa till ett annat ärende")
     office.select("Ärende", "2017/0002 Remiss om en ny plan")
     office.press("Lägg till hänvisningen")

@@ -394,7 +394,6 @@ def sign_agreement(helena):
 
 def the_initiative_exists(helena):
     helena.menu("Ansökningar")
-    helena.tab("Visa", "Insatser", "Insatser")
     helena.link(NAME, NAME)
     helena.expect_text(re.compile("320"))
 

@@ -67,17 +67,17 @@ def test_extension_without_new_funds_changes_dates_but_not_amounts(open_house, c
 
     fatima.log_in_by_request("fatima")
     open_the_initiative(fatima)
-    fatima.expect_text(re.compile(r"1\smaj\s2017 – 30\sjuni\s2019"))
+    fatima.expect_text(re.compile("2017-05-01 – 2019-06-30"))
     fatima.link("Rapporter", NAME)
     expect(fatima.page.locator("main")).to_contain_text("2019-08-29")  # the final report
     expect(fatima.page.locator("main")).not_to_contain_text("2019-03-01")
-    fatima.goto("/insatser", "Insatser")
-    fatima.expect_text(re.compile(r"avslutade: 480\s000\skr"))
+    fatima.goto("/insatser", "och insatser")
+    fatima.expect_text(re.compile(r"beviljat 480\s000\skr"))
 
 
 def open_the_initiative(visitor):
-    visitor.goto("/insatser", "Insatser")
-    visitor.link(NAME, NAME)
+    visitor.goto("/insatser", "och insatser")
+    visitor.link(re.compile(f"^{NAME}$"), NAME)
 
 
 def open_the_change(visitor):

@@ -53,7 +53,7 @@ def test_a_meeting_goes_from_an_empty_agenda_to_a_posted_notice(open_house, cloc
 
 
 def open_cases(helena):
-    helena.menu("Diarium", "Pågående")
+    helena.menu("Diarium", "Ärenden")
     for heading, counterpart in (
         ("Ansökan om medfinansiering, Vägen vidare", "Medlefors folkhögskola"),
         (SUS, "Försäkringskassan"),
@@ -62,7 +62,7 @@ def open_cases(helena):
         helena.fill("Ärendemening", heading)
         helena.fill("Avsändare eller mottagare", counterpart)
         helena.press("Skapa ärendet", heading)
-        helena.menu("Diarium", "Pågående")
+        helena.menu("Diarium", "Ärenden")
 
 
 def plan_meeting(helena):

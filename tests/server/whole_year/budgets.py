@@ -29,7 +29,7 @@ def register_earlier_budget(director: Person, *, to_apply_for: int, own_project:
 
 
 def describe_own_project(director: Person) -> None:
-    director.start("Ansökningar", "Insatser", OWN_PROJECT, "Beskriv projektet")
+    director.start("Ansökningar", OWN_PROJECT, "Beskriv projektet")
     director.press(
         "Spara beskrivningen", summary="Gemensamma utbildningar.", starts_on="2027-01-01", ends_on="2027-12-31"
     )
@@ -58,6 +58,6 @@ def propose_next_budget(director: Person) -> None:
 
 
 def report_on_own_project(director: Person) -> None:
-    director.start("Ansökningar", "Insatser", OWN_PROJECT, "Slutrapport", "Skriv rapporten")
+    director.start("Ansökningar", OWN_PROJECT, "Slutrapport", "Skriv rapporten")
     director.press("Granska och skicka in", FINAL_WORDS, attended=80, happened="Fyra utbildningar har hållits.")
     director.press("Skicka in rapporten")

@@ -79,17 +79,17 @@ def accept_report_except(director: Person, kronor: int, reason: str) -> None:
 
 
 def end_early(director: Person, name: str, last_day: str) -> None:
-    director.start("Ansökningar", "Insatser", name).press("Avsluta insatsen").press("Avsluta ändå", last_day=last_day)
+    director.start("Ansökningar", name).press("Avsluta insatsen").press("Avsluta ändå", last_day=last_day)
 
 
 def claim(director: Person, name: str, kronor: int) -> None:
-    director.start("Ansökningar", "Insatser", name, "Alla kostnader", "Återkräv medel")
+    director.start("Ansökningar", name, "Ekonomi", "Återkräv medel")
     note = "Medlen kommer inte att användas."
     director.press("Skicka återkravet", amount=kronor, giro=ASSOCIATIONS_GIRO, note=note)
 
 
 def register_repayment(director: Person, name: str, kronor: int) -> None:
-    director.start("Ansökningar", "Insatser", name, "Alla kostnader", "Registrera en återbetalning")
+    director.start("Ansökningar", name, "Ekonomi", "Registrera en återbetalning")
     amount = {director.find_field("Medfinansiering 2027"): kronor}
     director.press("Registrera återbetalningen", amount, day=today(), goes_to="De återförs", note="Verifikation A 12")
 

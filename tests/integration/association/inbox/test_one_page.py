@@ -80,9 +80,6 @@ def test_a_press_shows_the_next_and_automatic_replies_go_together(office, db_ses
             build_eml(subject=subject), Auto_Submitted="auto-replied" if "Borta" in subject else "no"
         )
         create_inbox_message(db_session, content)
-    assert office.get("/diarium/oregistrerat").tree.xpath(f"//main//p/a[@href='{INBOX}']/text()") == [
-        "5 meddelanden väntar i Inkommet"
-    ]
     page = office.get(office.get(INBOX).tree.xpath("//a[.='Visa nästa']/@href")[0])
 
     page = office.post(page.tree.xpath("//main//form/@action")[0], data=page.form(), follow_redirects=True)

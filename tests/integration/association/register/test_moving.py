@@ -65,7 +65,7 @@ def test_a_moved_record_shows_in_both_cases_and_is_found_and_erased_in_the_new_o
     assert "Flyttad 2017-02-15 från handling 2017/0001-1" in office.get(f"/diarium/{right.id}").words
     assert office.get(f"/diarium/{wrong.id}/handling/1/fil/{after.files[0].id}").status_code == 404
     assert {(row.case_number, row.serial) for row in list_rows(db_session, 2017)} == {(right.number, n) for n in (1, 2)}
-    assert [(row.records, row.late) for row in queries.list_cases(db_session, queries.CaseFilter())] == [(2, 1), (0, 0)]
+    assert [row.late for row in queries.list_cases(db_session, queries.CaseFilter())] == [1, 0]
     db_session.commit()
     while search.read_files():
         pass

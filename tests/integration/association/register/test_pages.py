@@ -53,25 +53,22 @@ def register_record(session, case: Case, **values) -> None:
 def test_an_empty_register_says_what_to_do_first(office):
     page = office.get("/diarium")
 
-    assert page.heading == "Alla ärenden"
+    assert page.heading == "Ärenden"
     assert "Diariet är tomt" in page.words
     assert "Skapa ärende" in page.words
 
 
 @pytest.mark.both_databases
-def test_list_shows_each_cases_latest_event(office, db_session, case):
+def test_list_shows_the_day_of_each_cases_latest_event(office, db_session, case):
     register_record(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
     register_record(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
     register_cases.open_case(db_session, actor=None, heading="Utan handlingar")
     named = register_cases.open_case(db_session, actor=None, heading="Remiss, ny plan")
     register_record(db_session, named, dated=date(2017, 2, 10), content="Remiss, ny plan")
 
-    words = office.get("/diarium").words
+    days = office.get("/diarium").tree.xpath("//*[@class='list-figure']/text()")
 
-    assert "2017-02-14 Komplettering" in words
-    assert "i efterhand" not in words
-    assert "2017-02-15 Öppnat" in words
-    assert "2017-02-10 Inkommen" in words
+    assert sorted(days) == ["2017-02-10", "2017-02-14", "2017-02-15"]
 
 
 def test_the_list_shows_cases_with_their_state(office, db_session, case):
@@ -96,8 +93,7 @@ def test_list_can_be_filtered_and_shows_an_empty_state(office, case):
 
 
 @pytest.mark.both_databases
-def test_each_tab_lists_its_own_cases(office, db_session, world, case):
-    assert "Inga ärenden är avslutade" in office.get("/diarium/avslutade").words
+def test_each_group_lists_its_own_cases(office, db_session, world, case):
     closed = register_cases.open_case(db_session, actor=None, heading="Hyra av lokal")
     register_cases.close_case(db_session, actor=None, case_id=closed.id)
     meeting = meetings.create_meeting(db_session, world).case
@@ -107,19 +103,14 @@ def test_each_tab_lists_its_own_cases(office, db_session, world, case):
     )
     all_cases = [case, closed, meeting, new, registered]
 
-    for tab, listed in (
-        ("/pagar", [case, new, registered]),
-        ("/avslutade", [closed]),
-        ("/sammantraden", [meeting]),
-        ("/oregistrerat", [new]),
-        ("", all_cases),
+    for query, group, listed in (
+        ("", "pagaende", [case, new, registered]),
+        ("", "avslutade", [closed, meeting]),
+        ("?state=closed", "avslutade", [closed]),
+        ("?state=meetings", "avslutade", [meeting]),
     ):
-        words = office.get(f"/diarium{tab}").words
-        assert [candidate for candidate in all_cases if candidate.number in words] == listed, tab
-
-    page = office.get("/diarium/pagar")
-    assert {"Pågående 3", "Avslutade", "Nya ansökningar 1"} <= {a.text for a in page.tree.iter("a")}
-    assert "Registrera senast" in page.words
+        words = office.get(f"/diarium{query}").tree.get_element_by_id(group).text_content()
+        assert [candidate for candidate in all_cases if candidate.number in words] == listed, query
 
 
 def test_a_long_list_has_pages(office, db_session, case, monkeypatch):
@@ -129,11 +120,11 @@ def test_a_long_list_has_pages(office, db_session, case, monkeypatch):
     first = office.get("/diarium?state=open")
     second = office.get("/diarium?state=open&sida=2")
 
-    assert "Äldre ärenden" in first.words
-    assert "Nyare ärenden" not in first.words
+    assert "Sida 1 Äldre" in first.words
+    assert not first.tree.xpath("//a[@rel='prev']")
     assert "sida=2" in first.text
     assert "Ansökan från Älvby kommun" in second.words
-    assert "Nyare ärenden" in second.words
+    assert "Nyare Sida 2" in second.words
 
 
 def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session, case, counting):

@@ -77,10 +77,10 @@ def test_cases_are_found(db_session, three_cases, values, expected):
     assert list_headings(db_session, **values) == expected
 
 
-def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(db_session, three_cases):
+def test_a_list_row_tells_how_many_records_came_late(db_session, three_cases):
     rows = queries.list_cases(db_session, CaseFilter())
 
-    assert [(row.records, row.late) for row in rows] == [(1, 1), (0, 0), (0, 0)]
+    assert [row.late for row in rows] == [1, 0, 0]
 
 
 def test_cases_come_a_page_at_a_time(db_session, clock, monkeypatch):

@@ -135,7 +135,7 @@ def test_rule_k17_the_public_pages_have_no_menu_of_the_office(db_session, world,
 
     hrefs = [a.get("href") for a in page.tree.find(".//header").iter("a")]
     assert "/anslagstavla" in hrefs
-    assert not {"/sammantraden", "/diarium/pagar", "/forbundet"} & set(hrefs)
+    assert not {"/sammantraden", "/diarium", "/forbundet"} & set(hrefs)
     assert ("/oversikt" in hrefs, "/logga-in" in hrefs) == (inside, not inside)
     alternate = [link.get("href") for link in page.tree.iter("link") if link.get("rel") == "alternate"]
     assert alternate == [FEED]

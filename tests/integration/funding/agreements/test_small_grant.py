@@ -80,6 +80,7 @@ def test_six_forms_and_two_people_pay_a_small_grant(db_session, world, director,
     director.submit("Registrera underskriften", signed_on="2017-02-24", file=(BytesIO(PDF), "Avtal.pdf"))
     initiative = find_initiative_for_application(db_session, application.id)
     director.open(f"/insatser/{initiative.id}")
+    director.follow("Ekonomi")
     director.follow("Rekvirera medel")
     invoice = {"purpose": "Föreläsning", "giro": "5050-1055", "file": (BytesIO(PDF), "Faktura.pdf")}
     director.submit("Registrera och lämna till attest", **invoice, **{"entry-assured": "y"})

@@ -92,29 +92,16 @@ def test_list_is_filtered_by_text_year_state_kind_direction_and_kommun(db_sessio
     assert list(lists.list_municipalities(db_session)) == ["Malå", "Norsjö", "Skellefteå"]
 
 
-def test_the_page_shows_the_pipeline_the_table_and_the_filters(db_session, world, sign_in, client):
+def test_the_page_shows_each_application_once_and_the_filters(db_session, world, sign_in, client):
     create_application(db_session, state=S.SUBMITTED, answers=answers_named("Åter i arbete"))
     sign_in(client, Role.DIRECTOR)
 
     page = client.get("/ansokningar")
 
     assert page.status_code == 200
-    assert "Pågående ansökningar" in page.text
-    assert page.text.count("Åter i arbete") == 2  # a card and a row
+    assert page.tree.xpath("//*[@class='list-name']/a/text()") == ["Åter i arbete"]
     narrowed = client.get("/ansokningar?text=finns+inte&year=1999&kind=nonsens")
     assert "Inga ansökningar matchar urvalet" in narrowed.text
-
-
-def test_board_sees_no_empty_placeholder_for_hidden_stages(db_session, world, sign_in, client):
-    create_application(db_session, state=S.SUBMITTED, answers=answers_named("Åter i arbete"))
-    create_application(db_session, state=S.ON_AGENDA, answers=answers_named("Bron"))
-    sign_in(client, Role.DIRECTOR)
-    assert "Ingen just nu." in client.get("/ansokningar").words
-    sign_in(client, Role.REGULAR)
-
-    page = client.get("/ansokningar")
-    assert "Pågående ansökningar" in page.words
-    assert "Ingen just nu." not in page.words
 
 
 def test_a_choice_of_filters_is_saved_used_and_removed(db_session, world, sign_in, client):
@@ -226,22 +213,6 @@ def test_before_the_first_application_the_pages_say_what_to_do(world, sign_in, c
 
     assert "Inga ansökningar ännu" in client.get("/ansokningar").text
     assert "Ingen statistik ännu" in client.get("/ansokningar/statistik").text
-
-
-@pytest.mark.parametrize("count", [3, 60])
-def test_the_list_costs_as_many_statements_however_many_there_are(
-    db_session, world, sign_in, client, counting, clock, count
-):
-    for _ in range(count):
-        clock.move(hours=1)
-        create_application(db_session, state=S.SUBMITTED, answers=answers_named("En av många"))
-    sign_in(client, Role.DIRECTOR)
-    client.get("/ansokningar")
-
-    with counting() as statements:
-        client.get("/ansokningar")
-
-    assert len(statements) <= 12
 
 
 def test_the_pages_of_a_long_list_hold_each_application_once(db_session, world, clock):

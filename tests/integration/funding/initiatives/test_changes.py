@@ -203,7 +203,7 @@ def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
     assert any("/inbjudan/" in email.body for email in to_tove)
     token = to_tove[-1].body.partition("/svara/konto/")[2].split()[0]  # she has not chosen a password yet
     assert find_link(story.session, token).target == f"/insatser/{initiative.id}"
-    assert "Inga insatser ännu" in story.owner.get("/insatser").words
+    assert not story.owner.get("/ansokningar").tree.xpath("//main//a[starts-with(@href, '/insatser/')]")
     assert "Vägen vidare" not in story.owner.get("/ansokningar/ny").words
     for address in (
         f"/insatser/{initiative.id}",

@@ -302,7 +302,7 @@ def test_an_application_without_period_begins_nothing(db_session, world):
 def test_office_views_starts_and_ends_initiative(new_client, sign_in, db_session, world, initiative, clock):
     office = new_client()
     sign_in(office, world.director)
-    page = office.get("/insatser").text
+    page = office.get("/insatser", follow_redirects=True).text
     assert "Vägen vidare" in page
     assert "600\xa0000\xa0kr" in page
     detail_html = office.get(f"/insatser/{initiative.id}").text
@@ -330,9 +330,9 @@ def test_owners_see_their_own_and_nobody_elses(new_client, sign_in, db_session, 
     mine, other = new_client(), new_client()
     sign_in(mine, owner)
     sign_in(other, stranger)
-    assert "Vägen vidare" in mine.get("/insatser").text
+    assert "Vägen vidare" in mine.get("/insatser", follow_redirects=True).text
     assert mine.get(f"/insatser/{initiative.id}").status_code == 200
-    assert "Inga insatser ännu" in other.get("/insatser").text
+    assert "Du har inga ansökningar ännu" in other.get("/insatser", follow_redirects=True).text
     assert other.get(f"/insatser/{initiative.id}").status_code == 404
 
 
@@ -383,8 +383,8 @@ def _read_home(page) -> tuple[str, str, dict[str, str]]:
 
 def _read_list_row(page) -> tuple[str, str]:
     """Return the link and the status of a list's only row."""
-    [href] = page.tree.xpath("//*[@data-label='Insats']//a/@href")
-    return href, page.tree.xpath("normalize-space(//td[@data-label='Status'])")
+    [href] = page.tree.xpath("//*[@class='list-name']/a/@href")
+    return href, page.tree.xpath("normalize-space(//*[@class='list-status'])")
 
 
 @pytest.mark.slow
@@ -402,7 +402,7 @@ def test_every_tab_and_list_has_the_same_status(as_user, db_session, world, init
         for href in tabs.values():
             assert _read_home(client.get(href)) == ("Vägen vidare", status, tabs)
         for path in ("/ansokningar", "/insatser"):
-            assert _read_list_row(client.get(path)) == (url, status)
+            assert _read_list_row(client.get(path, follow_redirects=True)) == (url, status)
 
 
 @pytest.mark.slow

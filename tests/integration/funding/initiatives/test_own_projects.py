@@ -163,10 +163,10 @@ def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
         "following.choose",
     }
     assert shown[office.team.id] == {*shown[office.dialogue.id], "reports.report", "reports.word"}
-    listed = office.client.get("/insatser").words
-    assert "Teamet Eget projekt 2015-09-01 – 2017-12-31 – Pågår" in listed
-    assert "Dialogen Eget projekt – – Saknar beskrivning" in listed
-    for path in ("/rapporter", "/rapporter/laget", f"/insatser/{office.team.id}/rapporter/3/skriv"):
+    listed = office.client.get("/insatser", follow_redirects=True).words
+    assert "Teamet Eget projekt Pågår" in listed
+    assert "Dialogen Eget projekt Saknar beskrivning" in listed
+    for path in ("/rapporter", "/rapporter", f"/insatser/{office.team.id}/rapporter/3/skriv"):
         assert "Teamet" in office.client.get(path).words
     assert "Teamet" not in office.client.get("/beviljade-insatser").words
 
@@ -233,7 +233,7 @@ def test_annual_report_has_the_project_and_sets_its_participants_against_its_cos
 @pytest.mark.both_databases
 def test_a_mark_on_its_case_makes_the_project_secret(office):
     office.describe(office.team, name="Bron")
-    assert "Bron" in office.client.get("/insatser").words
+    assert "Bron" in office.client.get("/insatser", follow_redirects=True).words
     mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", date(2017, 2, 20))
 
     register_marks.mark_case(office.session, actor=office.actor, case_id=office.team.case_id, mark=mark)
@@ -351,7 +351,12 @@ def test_projects_are_described_and_reported_without_the_module_for_applications
     lacks = build_statements(office.session, PaperKind.ANNUAL, 2016).lacks
     assert [lack.href for lack in lacks if "inte beskrivet" in lack.text] == [f"/insatser/{office.dialogue.id}"]
     sign_in(applicant := new_client(), Role.APPLICANT)
-    assert applicant.get("/insatser").tree.xpath("//nav[@aria-label='Huvudmeny']//a[@href='/insatser']") == []
+    assert (
+        applicant.get("/insatser", follow_redirects=True).tree.xpath(
+            "//nav[@aria-label='Huvudmeny']//a[@href='/insatser']"
+        )
+        == []
+    )
 
 
 def test_a_label_has_one_amount_when_a_project_is_booked_on_the_other_directions_account(office):
@@ -461,7 +466,9 @@ def test_its_page_has_the_income_that_is_booked_on_it(office):
 
 
 def test_the_office_creates_a_project_that_a_budget_then_finds_by_name(office):
-    [path] = office.client.get("/insatser").tree.xpath("//a[normalize-space()='Skapa eget projekt']/@href")
+    [path] = office.client.get("/insatser", follow_redirects=True).tree.xpath(
+        "//a[normalize-space()='Skapa eget projekt']/@href"
+    )
 
     def create(name, **values):
         values = DESCRIPTION | {"name": name, "direction": "structural"} | values

@@ -114,12 +114,12 @@ def test_a_report_is_written_returned_accepted_and_corrected(
     submit_form(owner, first_report_url, action=correct)
     submit_form(owner, write, {"new-men": "99"})
     assert "Slutför rättelsen" in owner.get(f"/insatser/{initiative.id}").words
-    assert "Inte godkänt" not in clerk.get("/rapporter/laget").words
+    assert "Inte godkänt" not in clerk.get("/rapporter").words
     assert "Rätta rapporten" in submit_form(owner, first_report_url, action=correct).words
     assert submit_form(owner, first_report_url, action=correct).value("new-men") == "14"
     submit_form(owner, write, {"new-men": "15", "from-af": "10", "reason": "Ännu en."})
     submit_form(owner, send)
-    assert "33 deltagare" in clerk.get("/rapporter/laget").words
+    assert "33 deltagare" in clerk.get("/rapporter").words
     assert "32 deltagare" in client.get(public).words
     assert ">31<" in read_zip_part(owner.get(f"{first_report_url}/version-1.docx"))
     assert "Version 3. Ännu en." in read_zip_part(owner.get(f"{first_report_url}/version-3.docx"))
@@ -162,11 +162,11 @@ def test_report_visibility_depends_on_role_and_confidentiality(
     } == {404}
     assert owner.get(f"{first_report_url}9").status_code == 404
     assert "15 av 20" in board.get(first_report_url).words
-    assert "dolt" in board.get("/rapporter/laget").words
+    assert "dolt" in board.get("/rapporter").words
     assert "dolt" not in board.get(f"/insatser/{initiative.id}").words
     public_text = client.get(public).words
     assert [words in public_text for words in ("12 av 23", "15 av 20", "Sjukdom")] == [True, False, False]
-    assert "dolt" not in clerk.get("/rapporter/laget").words + owner.get(f"/insatser/{initiative.id}").words
+    assert "dolt" not in clerk.get("/rapporter").words + owner.get(f"/insatser/{initiative.id}").words
     assert ">dolt<" in read_zip_part(clerk.get("/rapporter/laget.docx"))
     for name, word in {"laget": "2 av 2 uppnådda", "diagram": "dolt", "siffror": office.name}.items():
         assert word in read_zip_part(clerk.get(f"/rapporter/{name}.xlsx"), "xl/sharedStrings.xml")
@@ -195,8 +195,8 @@ def test_final_report_covers_whole_period(db_session, office, initiative, clock,
     clerk, final = browser_for(Role.DIRECTOR), f"/insatser/{initiative.id}/rapporter/3"
     for words in ("Deltagare under hela tiden", "36 av 69 avslutade", "30 000 kr av det beviljade"):
         assert words in clerk.get(final).words
-    assert "47 deltagare, mot 62" in clerk.get("/rapporter/laget").words  # 16 stayed, 31 came
-    assert "64 deltagare i sina aktiviteter" in clerk.get("/rapporter/laget?ar=2017").words
+    assert "47 deltagare, mot 62" in clerk.get("/rapporter").words  # 16 stayed, 31 came
+    assert "64 deltagare i sina aktiviteter" in clerk.get("/rapporter?ar=2017").words
     submit_form(clerk, final, action=final)
     db_session.expire_all()
     assert load_reported_costs(db_session, initiative).reported == used
@@ -299,7 +299,7 @@ def test_the_association_has_breakdowns_of_its_own(db_session, office, initiativ
         assert message in submit_form(clerk, f"/indelningar/{key}", form_values).words
     page_text = clerk.get(f"{first_report_url[:-1]}2/skriv").words
     assert [word in page_text for word in ("Lönebidrag", "Kriminalvården", "Sjukdom")] == [True, False, False]
-    assert "Sjukdom" in clerk.get("/rapporter/laget").words
+    assert "Sjukdom" in clerk.get("/rapporter").words
 
 
 def test_concurrent_edits_merge_unless_same_field(first_report_url, owner):
@@ -329,12 +329,12 @@ def test_a_correction_reaches_later_goals_and_the_public_sees_no_small_group(
     comments = [name for name in owner.get(f"{first_report_url}/skriv").form() if name.endswith("-comment")]
     submit_form(owner, f"{first_report_url}/skriv", {comments[0]: "Fler är på väg."})
     assert "Avslutade, annat" not in submit_form(owner, f"{first_report_url}/skicka").words
-    owner_text = owner.get(f"/insatser/{initiative.id}").words
+    owner_text = owner.get(f"/insatser/{initiative.id}/rapporter").words
     assert owner_text.count("17 av 46 avslutade (37 %)") == 2
     assert "36 av 63 deltagare (57 %) är kvinnor" in owner_text
     assert "Ytterligare 40 räknas bara som antal" in owner_text
     clerk = browser_for(Role.DIRECTOR)
-    assert "har inte nått målet ”Deltagare går vidare" in clerk.get("/rapporter/laget").words
+    assert "har inte nått målet ”Deltagare går vidare" in clerk.get("/rapporter").words
     submit_form(clerk, first_report_url, action=first_report_url)
     public_text = client.get(f"/beviljade-insatser/{initiative.id}").words.replace(" ", "")
     assert "Kvinnor36MändoltAnnatellerokäntdolt" in public_text

@@ -144,7 +144,7 @@ def test_reviewers_confirm_the_conditions_in_effect_and_explain_early_money(db_s
     requesting.submit_request(db_session, actor=clerk, row=row, version=row.version_id)
     db_session.commit()
     assert {"punkt": CONDITION} in row.frozen["avser"]
-    for url in (f"/insatser/{initiative.id}", f"/insatser/{initiative.id}/pengar", row.place):
+    for url in (f"/insatser/{initiative.id}/pengar", row.place):
         assert CONDITION in client.get(url).words
 
     def check(page, **answers):

@@ -65,7 +65,7 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
         "2024-31",
     )
     assert "§ 61, 2023-12-08" in office.get("/ansokningar/ram").words
-    assert "Gröna rummet" in office.get("/insatser").words
+    assert "Gröna rummet" in office.get("/insatser", follow_redirects=True).words
     page = office.get(f"/insatser/{ended_initiative.id}").words
     assert "Delegationsbeslut Beviljat: 90 000 kr" in page
     assert "14 februari 2025" in page
@@ -79,7 +79,7 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     assert "Inget är beviljat" not in new_client().get("/beviljade-insatser").words
     assert "importerade insatser är inte med" in office.get("/ansokningar/statistik").words
     assert "2024: 1 100 000 kr" in office.get("/ansokningar/ram").words
-    assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
+    assert "kom tidigare: Öppen ingång." in office.get("/rapporter?ar=2025").words
     assert ended_initiative not in payments.list_with_missing_payments(db_session)
     send_due_reminders(db_session)
     assert (outbox(), reports.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == ([], [])

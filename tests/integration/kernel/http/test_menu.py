@@ -120,8 +120,8 @@ def test_no_two_menu_items_share_a_label(app):
 def test_every_menu_item_has_the_heading_of_its_page(app, client, db_session, sign_in):
     create_world(db_session, logins=False)
     sign_in(client, Role.DIRECTOR)
-    # "Publika sidor" leads to another menu, not to a page of its own.
-    items = [item for item in app.extensions["menu"] if item.label != PUBLIC_PAGES]
+    # "Publika sidor" leads to another menu, not to a page of its own. A fallback is not in this menu.
+    items = [item for item in app.extensions["menu"] if item.label != PUBLIC_PAGES and not item.fallback_for]
     with app.test_request_context():
         urls = {item.label: url_for(item.endpoint) for item in items if not item.shown_if or item.shown_if()}
 

@@ -286,7 +286,7 @@ def test_the_menu_holds_only_what_one_may_see(client, sign_in, db_session):
 
     menu = [link.get("href") for link in client.get("/oversikt").tree.iter("a")]
 
-    assert "/diarium/pagar" in menu
+    assert "/diarium" in menu
 
 
 def test_building_a_url_compiles_nothing(make_app, monkeypatch):

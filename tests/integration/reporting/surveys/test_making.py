@@ -211,7 +211,7 @@ def test_an_owner_reaches_the_links_of_their_own_initiative_only(db_session, dir
     services.transition_survey(db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN)
 
     assert build_link_path(link) in owner.get("/oversikt").text
-    assert build_link_path(link) in owner.get(f"/insatser/{initiative.id}").text
+    assert build_link_path(link) in owner.get(f"/insatser/{initiative.id}/rapporter").text
     target = absolute_url(f"/svara/{link.code}")
     page = submit_form(owner, build_link_path(link), asked="24")
     assert (link.asked, target in page.words) == (24, True)

@@ -223,14 +223,3 @@ def test_a_year_may_be_written_with_two_digits():
     assert domain.format_case_number(pattern, year=2025, serial=14) == "14/25"
     assert domain.parse_case_number(pattern, "14/25") == (2025, 14)
     assert domain.parse_case_number(pattern, "14/2025") is None
-
-
-def test_a_deadline_has_colour_only_when_the_office_must_act_or_the_day_has_passed():
-    day = date(2017, 2, 15)
-    deadlines = [
-        domain.CaseDeadline("Registrera", day),
-        domain.CaseDeadline("Svar", day, ours=False),
-        domain.CaseDeadline("Svar", date(2017, 2, 14), ours=False),
-    ]
-
-    assert [deadline.mark(day) for deadline in deadlines] == ["warning", "coming", "late"]

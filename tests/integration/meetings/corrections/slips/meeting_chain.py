@@ -147,7 +147,7 @@ class MeetingChain(Visitor):
         letter = build_eml(
             subject="Felbeskrivning", sender="Felsändare AB <a@b.example>", date="9 Feb 2017 10:00 +0100"
         )
-        page = self.submit(self.open("/diarium/pagar"), "Läs in", message=upload(letter, "brev.eml"))
+        page = self.submit(self.open("/diarium"), "Läs in", message=upload(letter, "brev.eml"))
         page = self.submit(page, "Diarieför meddelandet")
         self.case = page.request.path
         self.submit(self.follow(page, "Anmäl"), "Anmäl", approves_title="y")
