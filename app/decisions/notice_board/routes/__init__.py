@@ -27,7 +27,7 @@ from app.decisions.notice_board.services.last_day import describe_early_notices
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Permission, has_meeting_seat, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.settings import has_public_address, settings
+from app.kernel.core.settings import settings
 from app.kernel.core.todo import Task
 from app.kernel.database import db, editing
 from app.kernel.http import ui
@@ -332,8 +332,6 @@ def render_section(session: Session, meeting: Meeting, actor: Actor, forms: Mapp
         "decisions/notice_board/_boards.html",
         meeting=meeting,
         groups=[_build_version_group(minutes, forms) for minutes in attested],
-        kept_at=attested[0].kept_at,
-        has_public_address=has_public_address(),
         has_mail_server=bool(settings().smtp_host),
         lacks_court=not get_charter(session).appeal_court,
     )

@@ -99,12 +99,13 @@ def count(session, model):
     return session.scalar(select(func.count()).select_from(model))
 
 
-def test_the_ticks_come_first_and_the_button_counts_them(world, granted, as_user):
+def test_each_duty_has_one_row_with_the_ticked_first_and_the_button_counts_them(world, granted, as_user):
     page = as_user(world.director).get(PAGE)
 
-    names = page.tree.xpath("//form[@id='utskick']//input[not(@type='hidden')]/@name")
-    assert names[:6] == ["row"] * 6
-    assert "row" not in names[6:]
+    rows = page.tree.xpath("//form[@id='utskick']//li")
+    assert [row.xpath(".//input[@name='row']")[0].checked for row in rows] == [True] * 5 + [False]
+    assert [bool(row.xpath("details[@open]")) for row in rows] == [True, False, False, False, False, True]
+    assert page.words.count("Protokollet till styrelsen") == 1
     (button,) = page.tree.xpath("//*[@data-final-button]/button")
     assert button.text_content() == "Skicka och registrera det markerade (5 av 6)"
 
