@@ -227,7 +227,7 @@ def _list_links_before_year(year_status: Year) -> Iterator[PanelLink]:
     mark, state_label = STATE_TAGS[year_status.budgets[0].state] if year_status.budgets else ("", "Inte påbörjad")
     version = f"Version {year_status.budgets[0].number}" if year_status.budgets[1:] else ""
     yield PanelLink("Budget", f"/budget/{year}", version, state_label, mark)
-    yield PanelLink("Förbundets mål", url_if_allowed("social_accounts.year", year=year))
+    yield PanelLink("Förbundets mål", url_if_allowed("social_accounts.year", year=year), "Styrkort och socialt bokslut")
     if consultation:
         note = f"{sum(bool(view.answer) for view in consultation.views)} av {len(consultation.views)} har svarat"
         state_label, mark = ("Avslutat", "done") if consultation.closed_on else ("Pågår", "current")
@@ -240,6 +240,7 @@ def _list_links_before_year(year_status: Year) -> Iterator[PanelLink]:
 def _list_links_during_year(year_status: Year, closing: Statements | None) -> Iterator[PanelLink]:
     facts, year = year_status.facts, year_status.facts.year
     yield PanelLink("Budgetuppföljning", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
+    yield PanelLink("Insatser", url_if_allowed("followup.index"))
     if facts.booked_to:
         note = f"Inläst till och med den {format_day(facts.booked_to)}"
         yield PanelLink("Bokföring", f"/bokforing/{year}", note)
@@ -266,12 +267,9 @@ def _list_links_after_year(year_status: Year, closing: Statements | None) -> Ite
 def _list_pages_of_all_years() -> list[PanelLink]:
     links = [
         PanelLink("Årets dokument", url_for("annual_report.index"), "Planer, delårsrapporter och årsredovisningar"),
-        PanelLink("Sammanträdesplan", url_for("planning.this_year"), "Årshjul och återkommande uppgifter"),
-        PanelLink("Mål", url_for("social_accounts.this_year"), "Styrkort och socialt bokslut"),
     ]
     if Feature.SURVEYS not in get_hidden_features(db.session()):
         links.append(PanelLink("Enkäter", url_for("surveys.index")))
-        links.append(PanelLink("Indikatorer", url_for("indicators.index")))
     return links
 
 
