@@ -66,7 +66,7 @@ def test_overview_with_nothing_planned_shows_empty_states(client: HtmlClient, si
     assert page.heading == "Översikt"
     assert "Onsdag 15 februari 2017" in page.words
     assert "Inget sammanträde är planerat" in page.words
-    assert "Inga händelser det senaste året." in page.words
+    assert "Ingen annan har gjort något det senaste året." in page.words
 
 
 def test_the_next_meetings_are_shown_with_how_far_they_have_come(
