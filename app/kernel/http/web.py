@@ -86,6 +86,7 @@ class _SessionInterface(SecureCookieSessionInterface):
 
 def init_app(app: Flask) -> None:
     """Register cookies, headers and error handlers."""
+    app.add_template_global(year_tabs)
     app.session_interface = _SessionInterface()
     app.after_request(_add_security_headers)
     app.register_error_handler(HTTPException, _handle_http_error)
@@ -123,10 +124,10 @@ def flash_and_redirect(message: str, endpoint: str, /, **values: Any) -> Respons
 def year_tabs(
     years: Iterable[int], current_year: int, endpoint: str, url_arg: str = "year", /, **values: Any
 ) -> list[dict[str, Any]]:
-    """Build one ``section_nav`` tab per year; ``url_arg`` is the URL argument for the year."""
+    """Build the links of a ``year_picker``, the latest year first; ``url_arg`` is the URL argument for the year."""
     return [
         {"label": year, "href": url_for(endpoint, **{**values, url_arg: year}), "current": year == current_year}
-        for year in years
+        for year in sorted(years, reverse=True)
     ]
 
 

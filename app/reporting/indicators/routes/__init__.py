@@ -94,7 +94,7 @@ def year(year: int) -> ViewResponse:
     return render_template(
         "reporting/indicators/year.html",
         **context,
-        years=year_tabs(sorted(years.intersection(YEARS), reverse=True), year, "indicators.year"),
+        years=year_tabs(years.intersection(YEARS), year, "indicators.year"),
         public=bool(row and row.public),
         events=audit_log.list_entries(session, row) if row and context["edits"] else (),
     )

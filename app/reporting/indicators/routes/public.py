@@ -8,7 +8,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
-from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect
+from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, year_tabs
 from app.reporting.indicators import queries, routes, services
 from app.reporting.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer, report
 from app.reporting.indicators.forms import PublicForm
@@ -49,10 +49,7 @@ def year(year: int) -> ViewResponse:
             PanelLink(offer.title, url_for("public_results.part", year=year, key=key), offer.note)
             for key, offer in _get_public_offers_or_404(year).items()
         ],
-        years=[
-            (public_year, url_for("public_results.year", year=public_year), public_year == year)
-            for public_year in queries.map_public_keys_by_year(db.session())
-        ],
+        years=year_tabs(queries.map_public_keys_by_year(db.session()), year, "public_results.year"),
     )
 
 
