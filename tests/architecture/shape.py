@@ -32,7 +32,12 @@ APPLICATION_PARTS = {
     f"funding/{name}" for name in ("calls", "applying", "preparation", "rulings", "agreements", "casework")
 }
 # Every kind of matter is decided in the same fields, and leads to its § in the same way.
-SHARED_MODULES = ("app.meetings.minutes.forms.rulings", "app.decisions.matters.routes")
+# The list of meetings has a second URL, for the groups' members.
+SHARED_MODULES = (
+    "app.meetings.minutes.forms.rulings",
+    "app.decisions.matters.routes",
+    "app.meetings.agenda.routes.listing",
+)
 # What each of the lower layers may import, also from another package.
 _READING = {"queries", "policies", "models", "domain"}
 MAY_IMPORT = {"queries": _READING, "policies": _READING, "models": {"models", "domain"}, "domain": {"domain"}}

@@ -68,6 +68,8 @@ REASONS = {
         "Payments are limited by the decision in effect, and a revised decision adjusts the money.",
     ("funding/preparation", "funding/rulings"):
         "The preparation puts a proposed ruling on the agenda, and a changed ruling renews its briefs.",
+    ("meetings/agenda", "meetings/calendar"):
+        "A plan's days become meetings, and the list of meetings shows the plan's deadlines.",
     ("meetings/agenda", "meetings/legacy_minutes"):
         "The agenda links to imported minutes and reuses their headings, and those follow the agenda's access rule.",
     ("meetings/agenda", "meetings/minutes"):

@@ -44,6 +44,7 @@ from app.meetings.agenda.services import (
     matter_taken_up,
     outdated_annexes,
     summons_leaving,
+    unscheduled,
 )
 from app.meetings.calendar.services import feed_events
 from app.meetings.minutes.services import unlocked
@@ -75,6 +76,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(meeting_link.pages)
     link_kinds.subscribe(recipients.list_link_kinds)
     calendar_entries.subscribe(calendar.list_meetings)
+    unscheduled.subscribe(calendar.list_unscheduled)
     feed_events.subscribe(invitations.list_feed_events)
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     outdated.subscribe(summons_queries.is_email_outdated)

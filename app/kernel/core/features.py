@@ -34,6 +34,7 @@ REQUIRES: Mapping[Feature, tuple[Feature, ...]] = {
 FEATURES_BY_NAME: Mapping[str, AbstractSet[Feature]] = {
     "app.meetings": {Feature.MEETINGS},
     "app.meetings.calendar": {Feature.YEAR},
+    "app.meetings.calendar.routes.list_calendar_entries": {Feature.MEETINGS},
     "app.meetings.calendar.routes.list_plan_tasks": {Feature.MEETINGS},
     "app.decisions": {Feature.MEETINGS},
     "app.funding": {Feature.APPLICATIONS},

@@ -32,6 +32,7 @@ from app.meetings.agenda.routes import (  # add pages
     by_link,
     change_notices,
     headings,
+    listing,
     offers,
     outside,
     parts,

@@ -53,15 +53,6 @@ class Deadline:
         return DEADLINE_WORDS[self.kind]
 
 
-def choose_day_mark(held_on: date, today: date, *, cancelled: bool, has_meeting: bool) -> str:
-    """Return the style of the state tag of a day in the plan."""
-    if cancelled:
-        return "late"
-    if held_on < today:
-        return "done"
-    return "current" if has_meeting else "draft"
-
-
 def compute_deadlines(held_on: date, charter: Charter) -> tuple[Deadline, ...]:
     """Compute a meeting's deadlines from its date, in order.
 

@@ -53,6 +53,12 @@ def list_year_days(session: Session, plan: MeetingPlan | None, *, body_id: int, 
     return sorted(year_days, key=lambda day: day.hours.begins)
 
 
+def list_proposed_days(session: Session, since: date) -> Sequence[PlannedMeeting]:
+    """Return the plans' days that have not become meetings, from a day on."""
+    is_proposed = PlannedMeeting.meeting_id.is_(None) & (PlannedMeeting.held_on >= since)
+    return session.scalars(select(PlannedMeeting).where(is_proposed).order_by("held_on")).all()
+
+
 def get_planned_day(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
     """Return one day of a plan; raises NotFound for another plan's."""
     return db.or_404(next((day for day in plan.days if day.id == day_id), None))

@@ -25,12 +25,12 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda.domain import describe_state
-from app.meetings.calendar import documents, domain, notifications, queries, services
+from app.meetings.agenda.domain.calendar import CalendarEntry
+from app.meetings.calendar import domain, notifications, queries, services
 from app.meetings.calendar.domain import Duty, DutyOccurrence, PlanState, compute_deadlines
 from app.meetings.calendar.forms import DayForm, DutyForm
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
-from app.meetings.minutes.queries.held import TimeAndPlace, map_time_and_place
+from app.meetings.minutes.queries.held import map_time_and_place
 from app.meetings.minutes.queries.writing import list_day_adjournments
 
 if TYPE_CHECKING:
@@ -78,13 +78,12 @@ def latest() -> ViewResponse:
 @pages.get(YEAR)
 @requires(domain.SEE_PLAN)
 def year(year: int) -> ViewResponse:
-    """Show a year's meetings with their deadlines, the annual wheel and the yearly duties."""
+    """Show a year's proposed meetings, the annual wheel and the yearly duties."""
     session, today = db.session(), clock.today()
     charter = settings_queries.get_charter(session)
     plan = _find_board_plan(session, year)
     board_id = organisation.get_board(session).id
     days = queries.list_year_days(session, plan, body_id=board_id, year=year)
-    shown = map_time_and_place(session, (day.meeting for day in days if day.meeting))
     year_duties = queries.list_duties(session, year)
     own_duties = queries.list_own_duties(session, year)
     planned_days = [day.held_on for day in days if not day.cancelled]
@@ -94,7 +93,7 @@ def year(year: int) -> ViewResponse:
         years=year_tabs((year - 1, year, year + 1), year, "planning.year"),
         plan=plan,
         word=domain.PLAN_WORDS[plan.state] if plan else "",
-        rows=[_build_day_row(day, shown, charter, today) for day in days],
+        proposed=[_build_entry(session, require_actor(), day) for day in days if day.meeting is None],
         plan_warnings=domain.check_meeting_plan(planned_days, year, today) if plan else [],
         duties=[_build_duty_row(duty, today) for duty in year_duties],
         wheel=domain.build_wheel(year, _iter_wheel_marks(days, charter, [*year_duties, *own_duties]), today),
@@ -103,29 +102,29 @@ def year(year: int) -> ViewResponse:
         may_plan=require_actor().may(domain.MAKE_PLAN),
         adopted=plan is not None and plan.state is PlanState.ADOPTED,
         plan_version=_compute_plan_version(plan) if plan else 0,
-        unmade=sum(day.meeting is None for day in days),
         events=audit_log.list_entries(session, plan) if plan else [],
-        calendar_href=url_for("planning.calendar"),
     )
 
 
-def _build_day_row(
-    day: PlannedMeeting, shown: dict[int, TimeAndPlace], charter: Charter, today: date
-) -> dict[str, Any]:
-    meeting = day.meeting
-    hours, place = shown[meeting.id] if meeting else (day.hours, day.place)
-    held_on = meeting.day if meeting else day.held_on
-    return {
-        "id": day.id,
-        "day": documents.format_short_day(held_on, weekday=True),
-        "held_on": held_on,
-        "hours": hours.text,
-        "place": place,
-        "href": url_for("meetings.workspace", day=held_on) if meeting else "",
-        "state": describe_state(meeting.state, meeting.not_held_cause) if meeting else "I planen",
-        "mark": domain.choose_day_mark(held_on, today, cancelled=day.cancelled, has_meeting=meeting is not None),
-        "deadlines": {str(deadline.kind): deadline.day for deadline in compute_deadlines(held_on, charter)},
-    }
+def list_calendar_entries(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
+    """List the coming days of the plans that are not meetings yet."""
+    days = queries.list_proposed_days(session, max(since, clock.today())) if actor.may(domain.SEE_PLAN) else ()
+    return [_build_entry(session, actor, day) for day in days]
+
+
+def _build_entry(session: Session, actor: Actor, day: PlannedMeeting) -> CalendarEntry:
+    board = organisation.get_board(session)
+    return CalendarEntry(
+        day=day.held_on,
+        starts_at=day.starts_at,
+        name=board.name,
+        href=url_for("planning.edit_day", year=day.held_on.year, day_id=day.id) if actor.may(domain.MAKE_PLAN) else "",
+        note=f"{day.hours.text}, {day.place}",
+        tag=("draft", "I planen"),
+        is_coming=True,
+        is_finished=False,
+        deadlines=services.describe_deadlines(session, actor, board.id, day.held_on),
+    )
 
 
 def _build_duty_row(duty: Duty, today: date) -> dict[str, Any]:

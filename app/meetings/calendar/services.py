@@ -21,11 +21,20 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
+from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours
 from app.meetings.calendar import documents, queries
-from app.meetings.calendar.domain import DutyKind, PlanState, build_duties, propose_meeting_days
+from app.meetings.calendar.domain import (
+    SEE_PLAN,
+    DeadlineKind,
+    DutyKind,
+    PlanState,
+    build_duties,
+    compute_deadlines,
+    propose_meeting_days,
+)
 from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
 
 _record_audit = audit_log.Recorder("planning")
@@ -274,3 +283,14 @@ def remove_feed(session: Session, *, actor: Actor) -> None:
     _record_audit(session, actor, feed, "feed_removed", "tog bort sin kalenderadress")
     session.delete(feed)
     session.flush()
+
+
+def describe_deadlines(session: Session, actor: Actor, body_id: int | None, held_on: date) -> str:
+    """Name the deadlines that remain before a board meeting, to those who may see the plan."""
+    if body_id != organisation.get_board(session).id or not actor.may(SEE_PLAN):
+        return ""
+    days = {
+        deadline.kind: deadline.day for deadline in compute_deadlines(held_on, settings_queries.get_charter(session))
+    }
+    words = {DeadlineKind.APPLY: "söks senast", DeadlineKind.GROUP: "grupp", DeadlineKind.SUMMONS: "kallelse"}
+    return capfirst(", ".join(f"{word} {days[kind]}" for kind, word in words.items() if days[kind] >= clock.today()))

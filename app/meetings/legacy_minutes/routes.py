@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from datetime import date, time
 from typing import TYPE_CHECKING
 
 from flask import Blueprint, render_template, url_for
@@ -17,6 +18,7 @@ from app.kernel.database import db, secrecy
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
+from app.meetings.agenda.domain.calendar import CalendarEntry
 from app.meetings.legacy_minutes import queries, services
 from app.meetings.legacy_minutes.domain import (
     OWN_CASE,
@@ -119,22 +121,17 @@ def _list_readable_files(records: list[register.RecordRow]) -> list[tuple[int, r
     ]
 
 
-def list_meeting_links(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
-    """Return (year, link) for each imported meeting that the user may read."""
-    return [
-        (row.held_on.year, _build_meeting_link(row))
-        for row in queries.list_minutes(session)
-        if actor.may(READ_EARLIER, row)
-    ]
+def list_calendar_entries(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
+    """List the imported meetings that the user may read."""
+    rows = queries.list_minutes(session)
+    return [_build_calendar_entry(row) for row in rows if row.held_on >= since and actor.may(READ_EARLIER, row)]
 
 
-def _build_meeting_link(row: queries.MinutesRow) -> PanelLink:
+def _build_calendar_entry(row: queries.MinutesRow) -> CalendarEntry:
     numbers = format_paragraph_range({number for number in (row.first, row.last) if number})
-    return PanelLink(
-        f"{row.body_name} {ui.short_date(row.held_on)}",
-        url_for("earlier.read", minutes_id=row.id),
-        note=", ".join(filter(None, (numbers, row.place))),
-    )
+    note = ", ".join(filter(None, (numbers, row.place)))
+    href, tag = url_for("earlier.read", minutes_id=row.id), ("done", "Före Klubba")
+    return CalendarEntry(row.held_on, time.min, row.body_name, href, note, tag, is_coming=False, is_finished=True)
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

@@ -31,10 +31,10 @@ _PERSON_PAGES = (
 )
 
 _MEETINGS: Tabs = {
-    "Kalender": [
-        Page("Kalender", "meetings.index", covers=_MEETING_PAGES),
-        Page("Gruppernas möten", "applications.group_meetings", covers=("applications.group_",)),
-        Page("Sammanträdesplan", "planning.this_year", lists=("planning.year",), covers=("planning.", "own_duties.")),
+    # One list at two URLs, since a group's members may open only the second.
+    "Alla möten": [
+        Page("Möten", "meetings.index", covers=(*_MEETING_PAGES, "planning.", "own_duties.")),
+        Page("Möten", "applications.group_meetings", covers=("applications.group_",)),
     ],
     "Beslut": [
         Page("Beslutsförteckning", "minutes.latest_decisions", lists=("minutes.decisions",)),

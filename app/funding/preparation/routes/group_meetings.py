@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from datetime import date
 from typing import Any
 
-from flask import flash, render_template, request
+from flask import flash, request
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -22,7 +21,7 @@ from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes import old_posts
 from app.funding.preparation.routes.reading import map_backgrounds
-from app.funding.preparation.services import attendance, calendar, handover, meetings, recipients, summoning
+from app.funding.preparation.services import attendance, handover, meetings, recipients, summoning
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.passing_on import list_next_groups
 from app.funding.preparation.services.sheet import Sheet, load_sheet
@@ -30,7 +29,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires, url_if_allowed
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.autosave import InvalidField, list_invalid_fields
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import (
@@ -43,7 +42,7 @@ from app.kernel.http.web import (
     wants_json,
 )
 from app.kernel.text.swedish import join_words, pluralize
-from app.meetings.agenda.domain.calendar import group_entries
+from app.meetings.agenda.routes.listing import render_list
 
 _LIST = "/grupper"
 _ONE = f"{_LIST}/<int:meeting_id>"
@@ -70,16 +69,8 @@ def _get_meeting_for_report(meeting_id: int) -> tuple[GroupMeeting, Sheet]:
 @routes.pages.get(_LIST)
 @requires(READ_GROUPS)
 def group_meetings() -> ViewResponse:
-    """List the meetings of the groups that the person may read of."""
-    session, actor = db.session(), require_actor()
-    open_rounds = queries.list_open_rounds(session) if actor.may(KEEP_GROUPS) else ()
-    return render_template(
-        "funding/preparation/group_meetings.html",
-        without_meeting=[round_ for round_ in open_rounds if round_.meeting_id is None],
-        groups=group_entries(calendar.list_meetings(session, actor, date.min)),
-        followed_url=url_if_allowed("following.index"),
-        may_keep=actor.may(KEEP_GROUPS),
-    )
+    """Show the list of meetings, at the URL that the groups' members may open."""
+    return render_list()
 
 
 @routes.pages.route(f"{_LIST}/ny", methods=GET_POST)
@@ -97,7 +88,7 @@ def group_meeting_new() -> ViewResponse:
         )
     ):
         if len(planned) > 1:
-            return flash_and_redirect(f"{len(planned)} möten är skapade.", "applications.group_meetings")
+            return flash_and_redirect(f"{len(planned)} möten är skapade.", "meetings.index")
         return flash_and_redirect("Mötet är skapat.", "applications.group_meeting", meeting_id=planned[0].id)
     return form.render("funding/preparation/group_meeting_new.html")
 

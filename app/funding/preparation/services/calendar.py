@@ -4,11 +4,13 @@ from datetime import date, time
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.policies import READ_GROUPS
+from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
+from app.funding.preparation import queries
 from app.funding.preparation.domain import choose_meeting_tag
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.panels import PanelLink
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain.calendar import CalendarEntry
 
@@ -17,6 +19,18 @@ def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarE
     """List the meetings that the actor may read from a day on, the earliest first."""
     rows = meeting_queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
     return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))
+
+
+def list_unscheduled(session: Session, actor: Actor) -> list[PanelLink]:
+    """List, for the office, the applications that a group has been given without a meeting."""
+    rounds = queries.list_open_rounds(session) if actor.may(KEEP_GROUPS) else ()
+    return [
+        PanelLink(
+            f"Välj möte för {row.application.name}", f"/ansokningar/{row.application_id}/beredning/tid", row.group
+        )
+        for row in rounds
+        if row.meeting_id is None
+    ]
 
 
 def _build_entry(row: meeting_queries.CalendarRow) -> CalendarEntry:

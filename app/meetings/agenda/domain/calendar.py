@@ -1,10 +1,10 @@
 """The entries of the calendar, which lists the meetings of all bodies and groups together."""
 
 from collections.abc import Iterable
-from datetime import date, time, timedelta
+from datetime import date, time
 from typing import NamedTuple
 
-NEAR_FUTURE = timedelta(days=92)  # how far the current year's calendar reaches into the next year
+from app.kernel.core.days import format_meeting_number
 
 
 class CalendarEntry(NamedTuple):
@@ -18,17 +18,20 @@ class CalendarEntry(NamedTuple):
     tag: tuple[str, str]  # the status mark and its label
     is_coming: bool
     is_finished: bool  # a past meeting is unfinished while work remains, such as its minutes
-    is_summoned: bool
+    is_summoned: bool = False
+    deadlines: str = ""
+
+    @property
+    def label(self) -> str:
+        return f"{self.name} {self.day.isoformat()}{format_meeting_number(self.day)}"
 
 
-def group_entries(entries: Iterable[CalendarEntry]) -> dict[str, list[CalendarEntry]]:
-    """Group meetings by heading: upcoming, unfinished and finished (latest first). Empty groups are left out."""
-    groups: dict[str, list[CalendarEntry]] = {"Kommande": [], "Inte klara": [], "Klara": []}
+def group_entries(entries: Iterable[CalendarEntry], today: date) -> dict[str, list[CalendarEntry]]:
+    """Group the meetings that are not finished by heading, the earliest first. Empty groups are left out."""
+    groups: dict[str, list[CalendarEntry]] = {"I dag": [], "Inte klara": [], "Kommande": []}
     for entry in sorted(entries):
         if entry.is_coming:
-            groups["Kommande"].append(entry)
-        elif entry.is_finished:
-            groups["Klara"].insert(0, entry)
-        else:
+            groups["I dag" if entry.day <= today else "Kommande"].append(entry)
+        elif not entry.is_finished:
             groups["Inte klara"].append(entry)
     return {heading: group for heading, group in groups.items() if group}

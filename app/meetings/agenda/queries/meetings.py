@@ -24,7 +24,6 @@ from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import describe_election, is_close
-from app.meetings.agenda.domain.calendar import NEAR_FUTURE
 from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
@@ -483,31 +482,8 @@ def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
     )
 
 
-def list_year_with_next_meeting(session: Session, year: int, today: date) -> tuple[list[MeetingRow], MeetingRow | None]:
-    """Return a year's meetings and the next one, which may be of another year; one statement.
-
-    The current year also has the unfinished meetings of earlier years, and those of the next three months.
-    """
-    statement = _select_between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
-    rows = db.fetch_all(session, MeetingRow, statement)
-    coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
-    upcoming = min(coming, key=lambda row: row.hours.get_next_day(today), default=None)
-    if year != today.year:
-        return [row for row in rows if row.held_on.year == year], upcoming
-    return [row for row in rows if row.held_on.year <= year or row.held_on <= today + NEAR_FUTURE], upcoming
-
-
-@prepared
-def _select_between_or_coming(*, first: date, last: date, today: date) -> Statement:
-    """Select the meetings in a period, all upcoming ones, and unfinished earlier ones."""
-    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(domain.NOT_OVER)
-    unfinished = (Meeting.held_on < first) & Meeting.state.not_in(domain.FINISHED)
-    return _select_meeting_rows().where(or_(Meeting.held_on.between(first, last), coming, unfinished))
-
-
-def list_meeting_years(session: Session) -> tuple[int, ...]:
-    """Return the years that hold meetings, the latest first."""
-    return db.list_years(session, Meeting.held_on)
+def list_meeting_rows(session: Session) -> list[MeetingRow]:
+    return db.fetch_all(session, MeetingRow, _select_meeting_rows())
 
 
 def list_meetings_to_summon(session: Session, until: date, today: date) -> list[MeetingRow]:

@@ -14,12 +14,10 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain
 from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
 from app.meetings.agenda.domain import MeetingState, PanelLack, agenda, journey
-from app.meetings.agenda.domain.calendar import CalendarEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow
-from app.meetings.agenda.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
+from app.meetings.agenda.queries.meetings import MeetingWhole, RecipientRow, SummonsRow
 from app.meetings.agenda.services.revising import plan_revision
-from app.meetings.minutes.queries.held import TimeAndPlace
 
 # Prefixes of the audit actions that make the sent summons out of date.
 AGENDA_CHANGE_ACTIONS = ("agenda.", "agenda_item.", "meeting.edited", "meeting.invitees", "meeting.put_back")
@@ -138,20 +136,6 @@ STATE_MARKS = {
     MeetingState.FINAL: "done",
     MeetingState.CANCELLED: "rejected",
 }
-
-
-def to_calendar_entry(row: MeetingRow, shown: TimeAndPlace, today: date) -> CalendarEntry:
-    return CalendarEntry(
-        day=row.held_on,
-        starts_at=shown.hours.starts_at,
-        name=row.body_name,
-        href=url_for("meetings.workspace", day=row.held_on),
-        note=f"{shown.hours.text}, {shown.place}",
-        tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
-        is_coming=row.state in domain.NOT_OVER and row.hours.last_day >= today,
-        is_finished=row.state in domain.FINISHED,
-        is_summoned=row.state not in domain.UNSENT,
-    )
 
 
 def describe_delivery(recipients: Sequence[RecipientRow]) -> str:

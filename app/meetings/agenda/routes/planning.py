@@ -1,7 +1,6 @@
-"""Routes to list, plan, edit and cancel meetings, and for waiting and removed matters."""
+"""Routes to plan, edit and cancel meetings, and for waiting and removed matters."""
 
 from datetime import date
-from functools import partial
 from typing import Any
 from zlib import crc32
 
@@ -17,7 +16,6 @@ from app.association.register.services import hooks as register_hooks
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_reasons
-from app.kernel.core.features import Feature, filter_shown
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
@@ -26,7 +24,6 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda import domain, queries, routes, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason, agenda
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.domain.calendar import NEAR_FUTURE, group_entries
 from app.meetings.agenda.domain.change_notices import Audience, list_names
 from app.meetings.agenda.domain.headings import quote_headings
 from app.meetings.agenda.forms import (
@@ -39,13 +36,12 @@ from app.meetings.agenda.forms import (
     WishForm,
 )
 from app.meetings.agenda.models import Meeting, WaitingMatter
-from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
+from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
+from app.meetings.agenda.queries.meetings import find_latest_meeting
 from app.meetings.agenda.queries.notice_recipients import map_recipients
 from app.meetings.agenda.routes.change_notices import NOTIFIED_MESSAGE, redirect_after_change
-from app.meetings.agenda.routes.parts import to_calendar_entry
 from app.meetings.agenda.routes.reported import list_record_rows
 from app.meetings.agenda.services import (
     carrying,
@@ -58,49 +54,8 @@ from app.meetings.agenda.services import (
     waiting,
 )
 from app.meetings.agenda.services.reporting import take_up_records
-from app.meetings.legacy_minutes import routes as legacy_routes
-from app.meetings.minutes.queries.held import map_time_and_place
 
 _MEETING_PATH = "/<day:day>"
-
-
-@routes.pages.get("")
-@requires(READ_MEETINGS)
-def index() -> ViewResponse:
-    """Show one year's calendar, with the next meeting of the board or a committee on top."""
-    session = db.session()
-    today = clock.today()
-    year = request.args.get("ar", today.year, type=int)
-    year = min(max(year, 1), 9998)  # the years that have a plan
-    # users see the meetings of their own bodies
-    may_read = partial(require_actor().may, READ_MEETINGS)
-    rows, upcoming = list_year_with_next_meeting(session, year, today)
-    upcoming = upcoming if upcoming and year == today.year and may_read(upcoming) else None
-    shown = map_time_and_place(session, [*rows, *filter(None, [upcoming])])
-    entries = [to_calendar_entry(row, shown[row.id], today) for row in rows if row != upcoming and may_read(row)]
-    imported_links = legacy_routes.list_meeting_links(session, require_actor())
-    other_years = {today.year, *dict(imported_links)} if imported_links else set()
-    hidden_features = organisation_queries.get_hidden_features(session)
-    for list_meetings in filter_shown(services.calendar_entries, hidden_features):
-        for entry in list_meetings(session, require_actor(), date(min(year, today.year), 1, 1)):
-            other_years |= {today.year, entry.day.year}
-            if entry.day.year == year or (year == today.year and entry.day <= today + NEAR_FUTURE):
-                entries.append(entry)
-    return render_template(
-        "meetings/agenda/index.html",
-        year=year,
-        years=tuple(sorted({*list_meeting_years(session), *other_years}, reverse=True)),
-        earlier=tuple(link for link_year, link in imported_links if link_year == year),
-        upcoming=upcoming,
-        upcoming_tag=to_calendar_entry(upcoming, shown[upcoming.id], today).tag if upcoming else None,
-        shown=shown,
-        is_today=upcoming is not None and upcoming.hours.get_next_day(today) <= today,
-        today=today,
-        groups=group_entries(entries),
-        has_plan_filter=Feature.YEAR not in hidden_features,
-        uses_groups=Feature.APPLICATIONS not in hidden_features,
-        may_plan=require_actor().may(PLAN_MEETINGS),
-    )
 
 
 @routes.pages.route("/nytt", methods=GET_POST)

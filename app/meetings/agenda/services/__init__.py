@@ -6,6 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
+from app.kernel.core.panels import PanelLink
 from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.domain.calendar import CalendarEntry
@@ -50,6 +51,9 @@ from app.meetings.agenda.services.withdrawing import readable_annexes_changed
 
 calendar_entries: Hook[[Session, Actor, date], list[CalendarEntry]] = Hook()
 """Subscribers return the other meetings that a user may see in the calendar, from a day on."""
+
+unscheduled: Hook[[Session, Actor], list[PanelLink]] = Hook()
+"""Subscribers return the applications that the user has yet to choose a meeting for."""
 
 workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook()
 """Answers with what minutes and publication show on the meeting's page."""

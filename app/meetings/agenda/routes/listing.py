@@ -1,0 +1,81 @@
+"""The list of meetings, which has those of all bodies and groups together."""
+
+from datetime import date
+
+from flask import render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_hidden_features
+from app.association.organisation.queries.tasks import map_next_steps
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.features import Feature, filter_shown
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, year_tabs
+from app.meetings.agenda import domain, routes, services
+from app.meetings.agenda.domain.calendar import CalendarEntry, group_entries
+from app.meetings.agenda.policies import READ_MEETINGS
+from app.meetings.agenda.queries.meetings import list_meeting_rows
+from app.meetings.agenda.routes.parts import STATE_MARKS
+from app.meetings.calendar.services import describe_deadlines
+from app.meetings.minutes.queries.held import map_time_and_place
+
+_TASK_PACKAGES = ("app.meetings", "app.decisions", "app.funding.casework")
+
+
+@routes.pages.get("")
+@requires(READ_MEETINGS)
+def index() -> ViewResponse:
+    """Show the list of meetings."""
+    return render_list()
+
+
+def render_list() -> ViewResponse:
+    """List the meetings that the user may read. The finished ones are folded, one year at a time."""
+    session, actor, today = db.session(), require_actor(), clock.today()
+    hidden = get_hidden_features(session)
+    entries = _list_entries(session, actor, today)
+    for list_other_entries in filter_shown(services.calendar_entries, hidden):
+        entries += list_other_entries(session, actor, date.min)
+    steps = map_next_steps(session, actor, *_TASK_PACKAGES)
+    # A meeting that has a task for the reader is never folded.
+    entries = [entry._replace(is_finished=False) if entry.href in steps else entry for entry in entries]
+    finished = sorted((entry for entry in entries if entry.is_finished), reverse=True)
+    years = {entry.day.year for entry in finished}
+    year = request.args.get("ar", min(max(years, default=today.year), today.year), type=int)
+    return render_template(
+        "meetings/agenda/index.html",
+        groups=group_entries(entries, today),
+        unscheduled=[link for hook in filter_shown(services.unscheduled, hidden) for link in hook(session, actor)],
+        finished=[entry for entry in finished if entry.day.year == year],
+        year=year,
+        years=year_tabs({*years, year}, year, str(request.endpoint), "ar", _anchor="tidigare"),
+        steps=steps,
+        uses_groups=Feature.APPLICATIONS not in hidden,
+    )
+
+
+def _list_entries(session: Session, actor: Actor, today: date) -> list[CalendarEntry]:
+    """List the meetings of the board and the committees. Members see those of their own bodies."""
+    rows = [row for row in list_meeting_rows(session) if actor.may(READ_MEETINGS, row)]
+    shown = map_time_and_place(session, rows)
+    entries = []
+    for row in rows:
+        hours, place = shown[row.id]
+        is_coming = row.state in domain.NOT_OVER and row.hours.last_day >= today
+        is_summoned = row.state not in domain.UNSENT
+        entry = CalendarEntry(
+            day=(row.hours.get_resumption_day(today) if is_coming else None) or row.held_on,
+            starts_at=hours.starts_at,
+            name=row.body_name,
+            href=url_for("meetings.workspace", day=row.held_on),
+            note=f"{hours.describe_next(today) if is_coming else hours.text}, {place}",
+            tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
+            is_coming=is_coming,
+            is_finished=row.state in domain.FINISHED,
+            is_summoned=is_summoned,
+            deadlines="" if is_summoned else describe_deadlines(session, actor, row.body_id, row.held_on),
+        )
+        entries.append(entry)
+    return entries
