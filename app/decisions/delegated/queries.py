@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from datetime import date, timedelta
 
-from sqlalchemy import Select, exists, select
+from sqlalchemy import ColumnElement, Select, exists, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation import queries as organisation
@@ -47,16 +47,14 @@ def get_decision(session: Session, decision_id: int) -> DelegatedDecision:
     return db.or_404(session.get(DelegatedDecision, decision_id, options=options))
 
 
-def list_decisions(session: Session, *, year: int, kind: DecisionKind | None = None) -> Sequence[DelegatedDecision]:
-    """Return a year's decisions, of one kind or all, the latest first."""
+def list_decisions(session: Session, *, year: int) -> Sequence[DelegatedDecision]:
+    """Return a year's decisions and the unreported ones of other years, the latest first."""
     statement = (
         select(DelegatedDecision)
-        .where(DelegatedDecision.year == year)
+        .where((DelegatedDecision.year == year) | _is_unreported())
         .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.kind, DelegatedDecision.number.desc())
         .options(joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.replacement))
     )
-    if kind is not None:
-        statement = statement.where(DelegatedDecision.kind == kind)
     return session.scalars(statement).all()
 
 
@@ -88,18 +86,19 @@ def _select_unscheduled() -> Statement:
     return _select_unreported().where(~placed)
 
 
+def _is_unreported() -> ColumnElement[bool]:
+    return DelegatedDecision.notified_in.is_(None) & ~DelegatedDecision.replacement.has()
+
+
 def _select_unreported() -> Select[DelegatedDecision]:
     return (
-        select(DelegatedDecision)
-        .where(DelegatedDecision.notified_in.is_(None), ~DelegatedDecision.replacement.has())
-        .order_by(DelegatedDecision.decided_on, DelegatedDecision.id)
+        select(DelegatedDecision).where(_is_unreported()).order_by(DelegatedDecision.decided_on, DelegatedDecision.id)
     )
 
 
-def list_years(session: Session) -> list[int]:
-    """Return the years that have decisions, the latest first."""
-    year = DelegatedDecision.year
-    return list(session.scalars(select(year).distinct().order_by(year.desc())))
+def list_kinds_and_years(session: Session) -> list[tuple[DecisionKind, int]]:
+    rows = session.execute(select(DelegatedDecision.kind, DelegatedDecision.year).distinct())
+    return [(row.kind, row.year) for row in rows]
 
 
 def list_for_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]:

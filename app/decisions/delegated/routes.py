@@ -15,17 +15,17 @@ from app.decisions.governing.queries import list_delegation_rules
 from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.routes import between
 from app.decisions.matters.services.between import find_undecided_matter, get_matter
-from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import capfirst, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, Panel, PanelLack, WaitingReason
+from app.meetings.minutes.domain.decision_list import ListedDecision
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -38,22 +38,41 @@ pages = Blueprint("delegation", __name__, url_prefix="/delegationsbeslut")
 @pages.get("")
 @requires(domain.READ_DELEGATED)
 def index() -> ViewResponse:
-    """List a year's decisions, highlighting those not yet notified (rules F17/K16)."""
-    session = db.session()
-    years = queries.list_years(session) or [clock.today().year]
-    year_param = request.args.get("ar", "")
-    year = int(year_param) if year_param.isdigit() and int(year_param) in years else years[0]
-    kind_param = request.args.get("slag", "")
-    kind = domain.DecisionKind(kind_param) if kind_param in set(domain.DecisionKind) else None
-    return render_template(
-        "decisions/delegated/index.html",
-        decisions=queries.list_decisions(session, year=year, kind=kind),
-        unreported=queries.list_unreported(session),
-        year=year,
-        years=years,
-        kind=kind,
-        kinds=domain.KIND_WORDS,
-        may_register=require_actor().may(domain.REGISTER_DELEGATED),
+    """Open the list of decisions at those made on delegation."""
+    kind, year = request.args.get("slag", ""), request.args.get("ar", type=int)
+    kind_filter = f"delegation-{kind}" if kind in set(domain.DecisionKind) else "delegation"
+    if year in {listed_year for _, listed_year in list_years(db.session())}:
+        return redirect_to("minutes.decisions", year=year, slag=kind_filter)
+    return redirect_to("minutes.latest_decisions", slag=kind_filter)
+
+
+def list_years(session: Session) -> set[tuple[str, int]]:
+    return {(f"delegation-{kind}", year) for kind, year in queries.list_kinds_and_years(session)}
+
+
+def list_decisions(session: Session, actor: Actor, year: int) -> list[ListedDecision]:
+    """List a year's decisions, and all that are not yet notified (rules F17/K16)."""
+    decisions = queries.list_decisions(session, year=year) if actor.may(domain.READ_DELEGATED) else ()
+    return [_build_list_row(listed) for listed in decisions]
+
+
+def _build_list_row(listed: DelegatedDecision) -> ListedDecision:
+    status = ("warning", "Inte anmält")
+    if listed.replacement:
+        status = ("skipped", f"Ersatt av {listed.replacement.label}")
+    elif listed.notified_in:
+        status = ("done", f"Anmält {listed.notified_on}, {listed.notified_in}")
+    return ListedDecision(
+        kind=f"delegation-{listed.kind}",
+        name=listed.heading,
+        href=url_for("delegation.decision", decision_id=listed.id),
+        source=listed.label,
+        day=listed.decided_on,
+        status=status,
+        lines=[listed.decided_by],
+        case_number=listed.case.number,
+        case_id=listed.case_id,
+        is_finished=bool(listed.replacement or listed.notified_in),
     )
 
 
@@ -167,7 +186,7 @@ def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
         href=url_for("meetings.agenda", day=day, _anchor="att-ta-upp") if day else decision_url,
         due=day,
         rule="nästa sammanträde",
-        about=url_for("registry.case", case_id=pending.case_id),
+        about=(decision_url, url_for("registry.case", case_id=pending.case_id)),
     )
 
 

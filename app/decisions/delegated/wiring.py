@@ -11,6 +11,7 @@ from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.minutes.services import attested, attested_immediately
+from app.meetings.minutes.services.access import decision_years, decisions_between_meetings
 
 
 def init_app(app: Flask) -> None:
@@ -19,6 +20,8 @@ def init_app(app: Flask) -> None:
     attested.subscribe(services.on_minutes_attested)
     attested.subscribe(services.queue_committee_minutes)
     attested_immediately.subscribe(services.queue_committee_minutes)
+    decisions_between_meetings.subscribe(routes.list_decisions)
+    decision_years.subscribe(routes.list_years)
     number_series.subscribe(services.list_decision_series)
     tasks.subscribe(routes.list_notification_tasks)
     workspace_panels.subscribe(routes.build_notification_panel)

@@ -204,5 +204,5 @@ def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
                 is_mine = duty.responsible_id == actor.person_id
                 about = url_for("registry.case", case_id=duty.case_id) if duty.case_id else ""
                 heading = queries.get_listed_heading(session, duty)
-                tasks.append(Task(heading, href, due_on, rule, mine=is_mine, about=about))
+                tasks.append(Task(heading, href, due_on, rule, mine=is_mine, about=(about,)))
     return tasks

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Select, and_, exists, or_, select
+from sqlalchemy import Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 from sqlalchemy.orm.interfaces import ORMOption
 
@@ -45,6 +45,12 @@ def list_questions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDec
     if not drafts:
         statement = statement.where(PerCapsulamDecision.sent_at.is_not(None))
     return session.scalars(statement.order_by(PerCapsulamDecision.id.desc())).all()
+
+
+def list_days(session: Session) -> Sequence[date]:
+    """Return the day of each question that has been sent: that of the decision, or else the last day to answer."""
+    day = func.coalesce(PerCapsulamDecision.decided_on, PerCapsulamDecision.deadline)
+    return session.scalars(select(day).where(PerCapsulamDecision.sent_at.is_not(None))).all()
 
 
 def list_open_question_ids(session: Session) -> Sequence[int]:

@@ -30,6 +30,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
+from app.meetings.minutes.domain.decision_list import ListedDecision
 from app.meetings.minutes.domain.sentences import describe_vacant_seats
 
 if TYPE_CHECKING:
@@ -39,6 +40,7 @@ if TYPE_CHECKING:
 pages = Blueprint("per_capsulam", __name__, url_prefix="/per-capsulam")
 
 QUESTION_PATH = "/<int:decision_id>"
+_KIND = "per-capsulam"  # in the list of decisions
 
 
 @pages.get(f"{QUESTION_PATH}/handlingar/<int:paper_id>")
@@ -180,15 +182,40 @@ def call_in(decision_id: int, voter_id: int) -> ViewResponse:
 @pages.get("")
 @requires(policies.READ_PER_CAPSULAM)
 def index() -> ViewResponse:
-    """List every question, with what is uncertain about the form (rule PC)."""
-    session, actor = db.session(), require_actor()
-    may_prepare = actor.may(policies.PREPARE_PER_CAPSULAM)
-    return render_template(
-        "decisions/per_capsulam/index.html",
-        decisions=queries.list_questions(session, drafts=may_prepare),
-        states=STATE_WORDS,
-        turned_on=settings_queries.get_charter(session).per_capsulam,
-        may_prepare=may_prepare,
+    """Open the list of decisions at those made per capsulam."""
+    if not settings_queries.get_charter(db.session()).per_capsulam:
+        flash(SENTENCES["per_capsulam.off"], "info")
+    return redirect_to("minutes.latest_decisions", slag=_KIND)
+
+
+def list_years(session: Session) -> set[tuple[str, int]]:
+    return {(_KIND, day.year) for day in queries.list_days(session)}
+
+
+def list_decisions(session: Session, actor: Actor, year: int) -> list[ListedDecision]:
+    """List a year's questions, and all that are unfinished. Only the office sees drafts."""
+    questions = queries.list_questions(session, drafts=actor.may(policies.PREPARE_PER_CAPSULAM))
+    rows = [_build_list_row(question) for question in questions if actor.may(policies.READ_PER_CAPSULAM, question)]
+    return [row for row in rows if not row.is_finished or (row.day and row.day.year == year)]
+
+
+def _build_list_row(question: PerCapsulamDecision) -> ListedDecision:
+    word, mark = STATE_WORDS[question.state]
+    lines = [f"{len(question.counted)} av {len(question.holders)} har svarat"] if question.voters else []
+    if question.number:
+        lines.append(f"Anmält, {question.notified_in}" if question.notified_in else "Inte anmält")
+    awaits_notification = bool(question.number and not question.notified_in)
+    return ListedDecision(
+        kind=_KIND,
+        name=question.heading,
+        href=url_for("per_capsulam.decision", decision_id=question.id),
+        source=question.label,
+        day=question.decided_on or question.deadline,
+        status=(mark, word),
+        lines=lines,
+        case_number=question.case.number if question.case else "",
+        case_id=question.case_id,
+        is_finished=question.state not in {PcState.DRAFT, PcState.ASKED} and not awaits_notification,
     )
 
 

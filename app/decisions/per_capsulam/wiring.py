@@ -15,6 +15,7 @@ from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.minutes.services import attested
+from app.meetings.minutes.services.access import decision_years, decisions_between_meetings
 
 
 def init_app(app: Flask) -> None:
@@ -22,6 +23,8 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.on_minutes_attested)
+    decisions_between_meetings.subscribe(routes.list_decisions)
+    decision_years.subscribe(routes.list_years)
     number_series.subscribe(services.list_decision_series)
     tasks.subscribe(routes.list_per_capsulam_tasks)
     case_panels.subscribe(routes.build_case_panel)

@@ -22,7 +22,7 @@ class Task:
     ``others``: another person has to do it, and this user can only remind them.
     ``act``: a button label, for a task that comes before all others.
     ``whole``, ``part``: tasks with the same ``whole`` and link are listed as one, with the text "whole: part, part".
-    ``about``: the URL of the thing that it concerns, if the link is not to a page under that URL.
+    ``about``: the URLs of the things that it concerns, where the link is not to a page under them.
     """
 
     text: str
@@ -34,7 +34,7 @@ class Task:
     act: str = ""
     whole: str = ""
     part: str = ""
-    about: str = ""
+    about: tuple[str, ...] = ()
 
     def is_overdue(self, today: date) -> bool:
         return self.due is not None and self.due < today

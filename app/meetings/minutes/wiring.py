@@ -22,6 +22,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     added_files,
     attendance,
     cases,
+    decision_list,
     held,
     locking,
     panel,

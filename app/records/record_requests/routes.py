@@ -255,7 +255,7 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             url_for("record_requests.show", record_request_id=request.id),
             _get_due_day(request, step),
             _TASKS[step][1],
-            about=url_for("registry.case", case_id=request.case_id),
+            about=(url_for("registry.case", case_id=request.case_id),),
         )
         for request in requests
         for step in request.steps

@@ -37,9 +37,12 @@ _MEETINGS: Tabs = {
         Page("Möten", "applications.group_meetings", covers=("applications.group_",)),
     ],
     "Beslut": [
-        Page("Beslutsförteckning", "minutes.latest_decisions", lists=("minutes.decisions",)),
-        Page("Delegationsbeslut", "delegation.index", covers=("delegation.",)),
-        Page("Beslut per capsulam", "per_capsulam.index", covers=("per_capsulam.",)),
+        Page(
+            "Beslutsförteckning",
+            "minutes.latest_decisions",
+            lists=("minutes.decisions",),
+            covers=("delegation.", "per_capsulam."),
+        )
     ],
     "Styrelsens uppdrag": [Page("Styrelsens uppdrag", "commissions.index", covers=("commissions.",))],
 }

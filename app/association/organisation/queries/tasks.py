@@ -34,7 +34,7 @@ def map_next_steps(session: Session, actor: Actor, *packages: str) -> dict[str, 
     for task in sorted(tasks, key=lambda task: (task.due or date.max, not task.mine, task.text)):
         if task.others and not task.is_overdue(today):
             continue
-        for url in filter(None, (task.href, task.about)):
+        for url in (task.href, *task.about):
             path = PurePosixPath(urlsplit(url).path)
             for parent in (path, *path.parents):
                 steps.setdefault(str(parent), NextStep(task, task.is_overdue(today)))

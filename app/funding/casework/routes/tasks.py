@@ -216,7 +216,7 @@ def _build_letter_task(row: after_decision.WaitingAfterRow) -> Task:
     due = next_working_day(row.recorded_on)
     if row.meeting_day:
         task = build_task(text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.LETTER, due, rule)
-        return replace(task, about=url_for("applications.workspace", application_id=row.application_id))
+        return replace(task, about=(url_for("applications.workspace", application_id=row.application_id),))
     return Task(text, url_for("applications.letter", application_id=row.application_id), due, rule)
 
 
@@ -229,7 +229,7 @@ def _build_agreement_task(row: after_decision.WaitingAfterRow) -> Task:
         task = build_task(
             text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.AGREEMENT, rule=rule
         )
-        return replace(task, about=url_for("applications.workspace", application_id=row.application_id))
+        return replace(task, about=(url_for("applications.workspace", application_id=row.application_id),))
     return Task(text, url_for("applications.agreement", application_id=row.application_id), rule=rule)
 
 

@@ -61,7 +61,7 @@ def list_payment_tasks(session: Session, actor: Actor, _today: date) -> list[Tas
     )
     if actor.may(APPROVE_REQUEST) and has_payments(session):
         tasks = [
-            replace(task, about=url_for("followup.initiative", initiative_id=initiative_id))
+            replace(task, about=(url_for("followup.initiative", initiative_id=initiative_id),))
             for initiative_id, task in _iter_association_tasks(session, actor)
         ]
         links = {task.href for task in tasks}

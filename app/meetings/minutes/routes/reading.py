@@ -1,38 +1,26 @@
-"""Reading the minutes as a page and as Word, extracts, the year's decisions."""
+"""Reading the minutes as a page and as Word, and extracts."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import date
-from functools import partial
-from operator import itemgetter
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import TYPE_CHECKING, Any, cast
 
-from flask import render_template, request, url_for
+from flask import render_template
 
-from app.association.organisation.domain import Charter
-from app.association.organisation.queries import settings as settings_queries
 from app.documents.files import domain
 from app.documents.files import services as files
-from app.kernel.core import clock
 from app.kernel.core.actor import is_office
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires, url_if_allowed
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
-from app.kernel.text.clauses import format_clause
-from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.corrections import services as corrections
-from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import Context, build_signed_context
 from app.meetings.minutes.domain import outcomes, terms
-from app.meetings.minutes.domain.freezing import UnlistedNumber, find_number_gaps
-from app.meetings.minutes.domain.terms import ParagraphNote, format_label
 from app.meetings.minutes.forms import ExtractForm
 from app.meetings.minutes.models import MinutesVersion
-from app.meetings.minutes.queries import frozen, writing
-from app.meetings.minutes.queries.frozen import DecisionRow
+from app.meetings.minutes.queries import frozen
 from app.meetings.minutes.queries.treatments import list_confirmations
 from app.meetings.minutes.services import access, attestation, freezing
 from app.meetings.review.services.word_files import stamp_draft
@@ -41,7 +29,6 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 _IMMEDIATE_KEY = "omedelbart_justerad"
-_MAX_CLAUSE_CHARS = 160  # of an att-sats in the list of decisions
 _EXTRACTS = "/<day:day>/utdrag"
 
 
@@ -101,109 +88,6 @@ def word(day: date) -> ViewResponse:
     draft_file = freezing.render_minutes(session, meeting.day, None)
     content = stamp_draft(session, meeting, draft_file.rendered.content)
     return download(content, filename=draft_file.filename, media_type=domain.DOCX)
-
-
-@routes.pages.get("/beslut")
-@requires(policies.READ_DECISIONS)
-def latest_decisions() -> ViewResponse:
-    """Show the list of the newest year that has decisions."""
-    years = frozen.map_decision_years(db.session(), attested_only=_sees_only_attested())
-    return decisions(max(years, default=clock.today().year))
-
-
-@routes.pages.get("/beslut/<int(fixed_digits=4):year>")
-@requires(policies.READ_DECISIONS)
-def decisions(year: int) -> ViewResponse:
-    """Show the year's §§ that the user may read, with decisions (Beslutsförteckning)."""
-    if not date.min.year < year <= date.max.year:
-        raise NotFound
-    session, attested_only = db.session(), _sees_only_attested()
-    # a committee's decisions are for its own members
-    may_read = partial(require_actor().may, READ_MEETINGS)
-    rows = [*filter(may_read, frozen.list_decisions(session, year=year, attested_only=attested_only))]
-    unlisted = writing.list_unlisted_numbers(session, year=year, attested_only=attested_only)
-    years = frozen.map_decision_years(session, attested_only=attested_only)
-    may_read_register = bool(url_if_allowed("registry.index"))
-    imported_rows = (
-        [*filter(may_read, legacy_minutes.list_decisions(session, year, whole=may_read_register))]
-        if years.get(year)
-        else []
-    )
-    list_rows = _build_decision_list(
-        rows, imported_rows, [*filter(may_read, unlisted)], settings_queries.get_charter(session), year
-    )
-    main_rows = [list_row for list_row in list_rows if not list_row.is_hidden_by_default]
-    shows_all = request.args.get("visa") == "alla"
-    return render_template(
-        "meetings/minutes/decisions.html",
-        year=year,
-        years=list(years),
-        number=len(rows) + len(imported_rows),
-        several=len({row.body_id for row in rows} | {row.body_id for row in imported_rows}) > 1,
-        register=may_read_register,
-        rows=list_rows if shows_all else main_rows,
-        shows_all=shows_all,
-        standing_count=len(list_rows) - len(main_rows),
-    )
-
-
-class _DecisionListRow(NamedTuple):
-    """A row of the list of decisions: a §, or numbers that are missing and why (rule NUM)."""
-
-    label: str
-    row: DecisionRow | legacy_minutes.EarlierDecisionRow | None = None
-    href: str = ""
-    clauses: Sequence[str] = ()
-    notes: Sequence[ParagraphNote] = ()
-    reason: str = ""
-    is_hidden_by_default: bool = False
-
-
-def _build_decision_list(
-    rows: Sequence[DecisionRow],
-    imported_rows: Sequence[legacy_minutes.EarlierDecisionRow],
-    unlisted: Sequence[UnlistedNumber],
-    charter: Charter,
-    year: int,
-) -> list[_DecisionListRow]:
-    """Build the rows of the list of decisions, with gaps in the numbering in their places."""
-    notes = access.map_notes_by_paragraph(db.session(), [row.paragraph_id for row in rows])
-    minutes_urls = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
-    standing_headings = charter.fixed_items.splitlines()
-    keyed_rows = []
-    for row in rows:
-        paragraph_label = format_label(charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year)
-        href = f"{minutes_urls[row.held_on]}#{terms.label_to_anchor(paragraph_label)}"
-        if row.immediate:
-            href = url_for("minutes.immediate", day=row.held_on, number=row.number)
-        clauses = [format_clause(shorten_clause(clause)) for clause in row.clauses]
-        row_notes = notes.get(row.paragraph_id, ())
-        is_hidden = row.is_formality(standing_headings) and not row_notes  # a correction is always shown
-        list_row = _DecisionListRow(paragraph_label, row, href, clauses, row_notes, is_hidden_by_default=is_hidden)
-        keyed_rows.append(((row.body_id, row.number), list_row))
-    for imported_row in imported_rows:  # their clauses have their own att
-        href = url_for("earlier.read", minutes_id=imported_row.minutes_id, _anchor=f"p{imported_row.number}")
-        list_row = _DecisionListRow(
-            f"§ {imported_row.number}", imported_row, href, [*map(shorten_clause, imported_row.clauses)]
-        )
-        keyed_rows.append(((imported_row.body_id, imported_row.number), list_row))
-    for gap in find_number_gaps([key for key, _ in keyed_rows], unlisted):
-        paragraph_label = terms.format_span_label(
-            charter.get_paragraph_pattern(gap.body_id, year), gap.first, gap.last, year
-        )
-        keyed_rows.append(((gap.body_id, gap.first), _DecisionListRow(paragraph_label, reason=gap.reason)))
-    return [list_row for _, list_row in sorted(keyed_rows, key=itemgetter(0))]
-
-
-def _sees_only_attested() -> bool:
-    return not require_actor().may(policies.READ_UNATTESTED_DECISIONS)
-
-
-def shorten_clause(text: str) -> str:
-    """Return the beginning of a long att-sats, cut between words."""
-    if len(text) <= _MAX_CLAUSE_CHARS:
-        return text
-    return text[:_MAX_CLAUSE_CHARS].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
 
 
 @routes.pages.get(_EXTRACTS)

@@ -18,6 +18,7 @@ from app.kernel.database import audit_log, secrecy
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
+from app.meetings.minutes.domain.decision_list import ListedDecision
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.immediate import list_changes_since_frozen, with_attendee_names, with_frozen_seats
 from app.meetings.minutes.domain.roster import former_recusal_sentences
@@ -159,6 +160,12 @@ def clear_current_paragraph(session: Session, paragraph_id: int) -> None:
 
 paragraph_panels: Hook[[Session, MinutesFacts, ParagraphFacts, Actor], ParagraphPanel] = Hook()
 """Answers with what stands at a § on the page where a person writes it."""
+
+decisions_between_meetings: Hook[[Session, Actor, int], list[ListedDecision]] = Hook()
+"""Subscribers return a year's decisions for the list of decisions, and the unfinished ones of any year."""
+
+decision_years: Hook[[Session], set[tuple[str, int]]] = Hook()
+"""Subscribers return each kind and year that has such decisions."""
 
 lock_checks: Hook[[Session, MinutesFacts], list[Problem]] = Hook()
 """Answers with what other packages find wrong in the §§ before they are locked."""
