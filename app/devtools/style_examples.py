@@ -91,14 +91,14 @@ APPLICATION_STEPS = _rows(
 )
 TODO = _rows(
     "text due late rule",
-    ("Sätt upp anslaget om protokollet den 24 januari", "fre 3 feb", True, "senast andra dagen efter justeringen"),
+    ("Sätt upp anslaget om protokollet den 24 januari", "2017-02-03", True, "senast andra dagen efter justeringen"),
     (
         "Skicka kallelsen till styrelsen den 24 februari",
-        "fre 10 feb",
+        "2017-02-10",
         False,
         "två veckor före sammanträdet, arbetsordningen § 4",
     ),
-    ("Lämna LSG:s ställningstagande om Vägen vidare", "tis 14 feb", False, ""),
+    ("Lämna LSG:s ställningstagande om Vägen vidare", "2017-02-14", False, ""),
     href="#innehall",
 )
 MISSING = (

@@ -214,7 +214,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             href=url_for("delegation.decision", decision_id=row.id),
             note=f"Ersatt av {row.replacement.label}"
             if row.replacement
-            else f"{row.heading}, {ui.full_date(row.decided_on)}",
+            else f"{row.heading}, {ui.iso_date(row.decided_on)}",
         )
         for row in queries.list_for_case(session, case.id)
     )

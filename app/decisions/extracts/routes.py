@@ -135,7 +135,7 @@ def _describe_dispatch(row: DispatchRecipient) -> str:
     message = dispatch.message
     if message is None:
         posted_on = dispatch.posted_on
-        return f"Postat {ui.short_date(posted_on)}" if posted_on else "Brev att skriva ut och posta"
+        return f"Postat {ui.long_date(posted_on)}" if posted_on else "Brev att skriva ut och posta"
     status = get_status(message)
     return f"Skickat {ui.date_and_time(message.sent_at)}" if status == SENT else status.sentence
 

@@ -407,7 +407,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         PanelLink(
             text=question.label,
             href=url_for("per_capsulam.decision", decision_id=question.id),
-            note=f"{question.heading}, {ui.full_date(question.decided_on or question.deadline)}",
+            note=f"{question.heading}, {ui.iso_date(question.decided_on or question.deadline)}",
         )
         for question in queries.list_for_case(session, case.id)
     )

@@ -43,7 +43,7 @@ def _format_day(value: date | datetime, pattern: str) -> str:
 
 
 def full_date(value: date | datetime | None) -> str:
-    """Format as "fredag 24 februari 2017"."""
+    """Format as "fredag 24 februari 2017", for the day of a meeting."""
     return _format_day(value, "EEEE d MMMM y") if value else "—"
 
 
@@ -52,18 +52,8 @@ def long_date(value: date | datetime | None) -> str:
     return _format_day(value, "d MMMM y") if value else "—"
 
 
-def short_date(value: date | datetime | None) -> str:
-    """Format as "fre 24 feb 2017"."""
-    return _format_day(value, "EEE d MMM y").replace(".", "") if value else "—"
-
-
-def day_and_month(value: date | None) -> str:
-    """Format as "24 feb", for steppers. None gives "", not a dash."""
-    return format_day(value, "d MMM").replace(".", "") if value else ""
-
-
 def iso_date(value: date | datetime | None) -> str:
-    """Format as "2017-02-24"."""
+    """Format as "2017-02-24", for lists."""
     return _to_date(value).isoformat() if value else "—"
 
 
@@ -76,8 +66,13 @@ def clock_time(value: time | datetime | None) -> str:
 
 
 def date_and_time(value: datetime | None) -> str:
-    """Format as "fre 24 feb 2017 kl. 14.02"."""
-    return f"{short_date(value)} kl. {clock_time(value)}" if value else "—"
+    """Format as "24 februari 2017 kl. 14.02", for running text."""
+    return f"{long_date(value)} kl. {clock_time(value)}" if value else "—"
+
+
+def iso_date_and_time(value: datetime | None) -> str:
+    """Format as "2017-02-24 kl. 14.02", for lists."""
+    return f"{iso_date(value)} kl. {clock_time(value)}" if value else "—"
 
 
 def show_cells(text: str) -> Markup:
@@ -117,7 +112,7 @@ def event_rows(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
     wordings = ((entry, *link_acts.shorten(entry.actor_name, entry.sentence)) for entry in entries)
     return [
         {
-            "when": date_and_time(entry.at),
+            "when": iso_date_and_time(entry.at),
             "iso": entry.at.isoformat(),
             "who": who,
             "text": sentence,
@@ -139,11 +134,10 @@ def short_name(association: str) -> str:
 FILTERS: dict[str, Callable[..., Any]] = {
     "date": full_date,
     "long_date": long_date,
-    "short_date": short_date,
-    "day_and_month": day_and_month,
     "iso": iso_date,
     "clock": clock_time,
     "moment": date_and_time,
+    "iso_moment": iso_date_and_time,
     "kronor": money.format_kronor,
     "capfirst": capfirst,
     "events": event_rows,

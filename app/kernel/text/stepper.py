@@ -3,8 +3,6 @@
 import datetime as dt
 from dataclasses import dataclass
 
-from app.kernel.text.swedish import format_day
-
 
 @dataclass(frozen=True, slots=True)
 class Step:
@@ -17,7 +15,5 @@ class Step:
 
     @property
     def date(self) -> str:
-        """The day as it is shown under the label: "24 feb"."""
-        if self.day is None:
-            return ""
-        return format_day(self.day, "d MMM").replace(".", "")
+        """The day as it is shown under the label."""
+        return self.day.isoformat() if self.day else ""

@@ -109,7 +109,7 @@ def index(day: date) -> ViewResponse:
                 "href": url_for("correction.correction", day=day, number=row.number),
                 "text": (f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}"),
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
-                "when": ui.full_date(row.made_at),
+                "when": ui.iso_date(row.made_at),
             }
             for row in queries.list_meeting_corrections(session, meeting.id)
         ],

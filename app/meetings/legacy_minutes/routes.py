@@ -142,7 +142,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         return CasePanel("Protokoll från tiden före Klubba", (link,))
     links = tuple(
         PanelLink(
-            f"{row.body_name} {ui.short_date(row.held_on)}, § {row.number}", _build_paragraph_url(row), note=row.heading
+            f"{row.body_name} {ui.long_date(row.held_on)}, § {row.number}", _build_paragraph_url(row), note=row.heading
         )
         for row in queries.list_decisions_about_case(session, case.number)
         if actor.may(READ_EARLIER, row)

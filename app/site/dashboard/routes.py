@@ -326,7 +326,7 @@ def _load_recent_activities(limit: int) -> tuple[datetime, list[domain.Activity]
 
 
 def _format_group_heading(group: domain.TaskGroup, next_meeting_on: date | None) -> str:
-    return f"{group} {ui.day_and_month(next_meeting_on)}" if group is domain.TaskGroup.MEETING else group
+    return f"{group} {ui.long_date(next_meeting_on)}" if group is domain.TaskGroup.MEETING else group
 
 
 @pages.get("/oversikt/kontroll")
@@ -379,6 +379,5 @@ def _build_task_row(task: Task, body_name: str) -> dict[str, Any]:
 
 
 def _format_relative_day(day: date, today: date) -> str:
-    """Format a day as "i dag" or "tis 19 jan", with the year if it is not this year."""
-    text = {0: "i dag", 1: "i morgon"}.get((day - today).days, ui.short_date(day))
-    return text.removesuffix(f" {today.year}")
+    """Format a day as "i dag", "i morgon" or "2027-01-19"."""
+    return {0: "i dag", 1: "i morgon"}.get((day - today).days, ui.iso_date(day))

@@ -408,7 +408,7 @@ def _build_posting_row(
 def _format_pause_rows(display: domain.DisplayRecord) -> list[list[str]]:
     """Return the longer times when the notice was not seen, as rows (rule K20)."""
     return [
-        [ui.date_and_time(pause.begins), ui.date_and_time(pause.ends), domain.format_duration(pause.length)]
+        [ui.iso_date_and_time(pause.begins), ui.iso_date_and_time(pause.ends), domain.format_duration(pause.length)]
         for pause in display.notable
     ]
 
@@ -424,7 +424,7 @@ def _describe_state(posting: Posting, period: domain.AppealPeriod) -> str:
         return "Ersatt av ett nytt anslag" if posting.taken_down_at else "Måste sättas upp på nytt"
     if posting.taken_down_at is not None:
         return (
-            f"Var uppe till och med {ui.short_date(posting.down_on - timedelta(days=1))}"
+            f"Var uppe till och med {ui.long_date(posting.down_on - timedelta(days=1))}"
             if posting.down_on
             else "Nedtaget"
         )

@@ -197,7 +197,7 @@ class AgendaForm(forms.Form):
         """Set the meetings to choose among; preselect the board's next without a sent summons."""
         candidates = list(meetings)
         self.meeting_id.choices = {
-            str(candidate.meeting_id): f"{candidate.body_name} {ui.short_date(candidate.held_on)}"
+            str(candidate.meeting_id): f"{candidate.body_name} {ui.long_date(candidate.held_on)}"
             + (" (kallelsen är skickad)" if candidate.summoned else "")
             for candidate in candidates
         }

@@ -28,7 +28,7 @@ class MeetingChoiceForm(Form):
 
     def offer_meetings(self, meetings: Sequence[GroupMeeting]) -> None:
         self._meetings = {str(meeting.id): meeting for meeting in meetings}
-        labels = {key: f"{row.body.name} {ui.short_date(row.held_on)}" for key, row in self._meetings.items()}
+        labels = {key: f"{row.body.name} {ui.long_date(row.held_on)}" for key, row in self._meetings.items()}
         self.chosen_meeting.choices = labels | {"": "Ett annat möte"}
         self.chosen_meeting.flags.optional = False
         self.chosen_meeting.data = self.chosen_meeting.data or ""

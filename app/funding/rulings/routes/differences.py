@@ -58,7 +58,7 @@ def list_tasks(session: Session) -> list[Task]:
             text=f"Välj vilket förslag om {placement.application.name} som gäller",
             href=_build_url(placement),
             due=placement.item.meeting.held_on,
-            rule=f"dagordningen {ui.short_date(placement.item.meeting.held_on)} har ett annat förslag",
+            rule=f"dagordningen {ui.long_date(placement.item.meeting.held_on)} har ett annat förslag",
         )
         for placement in list_placements(session)
         if placement.item.meeting.state in NOT_OVER and placement.differs

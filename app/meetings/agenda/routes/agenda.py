@@ -556,7 +556,7 @@ def list_author_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     """Return a task for each item that the user has been asked to write."""
     return [
         Task(
-            text=f"Skriv underlaget till ”{item.heading}”, sammanträdet {ui.short_date(item.meeting.day)}",
+            text=f"Skriv underlaget till ”{item.heading}”, sammanträdet {ui.long_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
             due=domain.last_summons_day(item.meeting.day, settings_queries.get_charter(session).summons_days + 1),
             mine=True,

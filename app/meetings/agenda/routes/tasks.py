@@ -41,7 +41,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
     until = today + SUMMONS_TASK_LEAD + timedelta(days=summons_days)
     tasks = []
     for row in list_meetings_to_summon(session, until, today):
-        day = ui.short_date(row.held_on)
+        day = ui.long_date(row.held_on)
         if journey.awaits_minutes(row.state, row.hours.last_day, today):
             href = url_for("minutes.record_held", day=row.held_on)
             tasks.append(Task(f"Skriv protokollet från sammanträdet {day}", href))
@@ -72,7 +72,7 @@ def _list_change_notice_tasks(session: Session, meeting: Meeting, today: date) -
     if not untold:
         return []
     change = name_change(next(iter(untold.values())), get_present_occasion(meeting))
-    text = f"Meddela att sammanträdet {ui.short_date(meeting.day)} {change}"
+    text = f"Meddela att sammanträdet {ui.long_date(meeting.day)} {change}"
     rule = f"{pluralize(len(untold), 'En mottagare', 'mottagare')} har de tidigare uppgifterna"
     return [Task(text, url_for("meetings.tell", day=meeting.day), today, rule)]
 
@@ -96,7 +96,7 @@ def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
             text=text,
             href=url_for("meetings.summons", day=meeting.day),
             due=clock.today(),
-            rule=f"Kallelsen till sammanträdet {ui.short_date(meeting.day)} har inte nått fram",
+            rule=f"Kallelsen till sammanträdet {ui.long_date(meeting.day)} har inte nått fram",
         )
         for text in texts
     ]
@@ -114,7 +114,7 @@ def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]
     for row in rows:
         if row.person_id != actor.person_id or not row.is_awaited:
             continue
-        day = ui.short_date(row.held_on)
+        day = ui.long_date(row.held_on)
         text = f"Svara på kallelsen till sammanträdet {day}"
         if row.serves_for_id is not None:
             text = f"Svara om du kan tjänstgöra för {row.serves_for} {day}"
@@ -129,7 +129,7 @@ def _iter_offline_reading_tasks(rows: list[AheadRow], actor: Actor, today: date)
     for row in rows:
         if row.person_id == actor.person_id and row.held_on == today + timedelta(days=1):
             text = (
-                f"Öppna handlingarna till sammanträdet {ui.short_date(row.held_on)} på den enhet "
+                f"Öppna handlingarna till sammanträdet {ui.long_date(row.held_on)} på den enhet "
                 "som du tar med, så kan de läsas utan nät"
             )
             href = url_for("reading.papers", day=row.held_on)
@@ -149,7 +149,7 @@ def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> I
         if not quorum.possible:
             body = format_mid_sentence(meeting_replies[0].body_name)
             yield Task(
-                text=f"Se till att {body} blir beslutsför {ui.short_date(held_on)}",
+                text=f"Se till att {body} blir beslutsför {ui.long_date(held_on)}",
                 href=url_for("meetings.replies", day=held_on),
                 due=held_on,
                 rule=quorum.text,

@@ -150,7 +150,7 @@ def events(day: date) -> ViewResponse:
     whole = sending.load_meeting_whole(db.session(), meeting, as_draft=actor.may(PLAN_MEETINGS, meeting))
     may_read_agenda = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
     event_rows = [
-        {"when": ui.date_and_time(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
+        {"when": ui.iso_date_and_time(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
         for e in _list_visible_events(whole)
         if may_read_agenda or e.action.startswith("meeting.")
     ]
@@ -231,7 +231,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if meeting is None or not actor.may(READ_MEETINGS, meeting):
         return CasePanel()
     link = PanelLink(
-        f"{meeting.body.name} {ui.short_date(meeting.day)}",
+        f"{meeting.body.name} {ui.long_date(meeting.day)}",
         url_for("meetings.workspace", day=meeting.day),
         state=domain.describe_state(meeting.state, meeting.not_held_cause),
         kind=parts.STATE_MARKS[meeting.state],

@@ -19,7 +19,7 @@ from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.ui import long_date, short_date
+from app.kernel.http.ui import long_date
 from app.kernel.http.web import ViewResponse, download, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
@@ -89,7 +89,7 @@ def build_signer_rows(version: MinutesVersion) -> list[dict[str, str]]:
         {
             "name": signer.name,
             "note": signer.title,
-            "state": f"{_name_act(signer.role)} {short_date(attestation.attested_on)}" if attestation else "Väntar",
+            "state": f"{_name_act(signer.role)} {long_date(attestation.attested_on)}" if attestation else "Väntar",
             "kind": "done" if attestation else "coming",
         }
         for signer, attestation in zip(version.signers, version.signatures, strict=True)

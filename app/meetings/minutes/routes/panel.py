@@ -253,7 +253,7 @@ def _build_treatment_link(
     row: TreatmentRow, actor: Actor, charter: Charter, immediate: Mapping[tuple[int, int], bool]
 ) -> PanelLink:
     meeting, number = row.meeting, row.number or 0
-    text = f"{meeting.body.name} {ui.short_date(meeting.day)}"
+    text = f"{meeting.body.name} {ui.long_date(meeting.day)}"
     href = url_for("meetings.workspace", day=meeting.day)
     state_label, kind = _CASE_PANEL_STATES.get(meeting.state, _ON_THE_AGENDA)
     if meeting.not_held_cause:

@@ -187,7 +187,7 @@ def _build_stepper(year_document: YearDocument, current: progress.Stage | None) 
         progress.Stage.SIGN: year_document.signed_on,
         progress.Stage.AUDIT: year_document.audited_on,
     }
-    return ui.stepper({stage.value: ui.day_and_month(days.get(stage)) for stage in stages}, current_index)
+    return ui.stepper({stage.value: str(days.get(stage) or "") for stage in stages}, current_index)
 
 
 def build_flaw_rows(year_document: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:

@@ -7,7 +7,6 @@ from enum import StrEnum
 
 from app.finance.statements.domain import PaperKind
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
-from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import NOT_OURS, NOT_OURS_LABEL, Duty, DutyKind
 from app.reporting.annual_report.domain import DocumentState, document_path, has_reached
 
@@ -121,8 +120,7 @@ class Step:
         """The day, formatted for the stepper."""
         if self.day is None:
             return ""
-        day_text = format_day(self.day, "d MMM y").replace(".", "")
-        return day_text if self.state == "done" else f"senast {day_text}"
+        return self.day.isoformat() if self.state == "done" else f"senast {self.day}"
 
 
 def _step_from_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:

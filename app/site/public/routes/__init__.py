@@ -323,7 +323,7 @@ def describe_paragraph_appeal(
 ) -> domain.Appeal:
     """Return until when a § can be appealed, in words."""
     period = find_appeal_period(appeal_periods, meeting_id, number)
-    last_day_text = ui.day_and_month(period.last_day if period else None)
+    last_day_text = ui.long_date(period.last_day if period else None)
     return domain.describe_appeal(period, today, last_day_text=last_day_text)
 
 
@@ -371,9 +371,7 @@ def build_decision_lines(
         )
         for row in filter_announced_grants(awards, appeal_periods)
     ]
-    sortable_lines += [
-        (grant.decided_on, 0, 0, line) for grant in between if (line := _build_between_line(grant, today))
-    ]
+    sortable_lines += [(grant.decided_on, 0, 0, line) for grant in between if (line := _build_between_line(grant))]
     sortable_lines.sort(key=lambda entry: (-entry[0].toordinal(), -entry[1], entry[2]))
     return [line for *_, line in sortable_lines]
 
@@ -387,7 +385,7 @@ def _build_decision_line(
     if paragraph.get("rattelser"):
         correction_note = "Paragrafen har rättats, läs rättelsen. "
     return DecisionLine(
-        when=_format_date_and_label(minutes.meeting_on, paragraph["nummer"], today),
+        when=f"{ui.iso_date(minutes.meeting_on)} {paragraph['nummer']}",
         text=domain.format_decision_title(paragraph["rubrik"], paragraph_awards),
         href=build_decision_url(minutes.meeting_on, paragraph["nummer"]),
         note=correction_note + domain.format_decision_note(clauses, paragraph_awards),
@@ -407,7 +405,7 @@ def list_paragraph_awards(
 
 def _build_grant_line(row: queries.AwardRow, appeal_periods: AppealPeriods, today: date) -> DecisionLine:
     return DecisionLine(
-        when=_format_date_and_label(row.meeting_on, row.label, today),
+        when=f"{ui.iso_date(row.meeting_on)} {row.label}",
         text=row.award.headline,
         href=build_decision_url(row.meeting_on, row.label),
         note=(_CORRECTED if row.corrected_at else "") + domain.format_decision_note((), [row.award]),
@@ -415,24 +413,18 @@ def _build_grant_line(row: queries.AwardRow, appeal_periods: AppealPeriods, toda
     )
 
 
-def _build_between_line(grant: PublicGrant, today: date) -> DecisionLine | None:
+def _build_between_line(grant: PublicGrant) -> DecisionLine | None:
     """Return the line of a grant that no minutes hold; it leads to the list of grants."""
     award = domain.build_award(grant)
     if grant.declined_on or not award.headline:
         return None
     line = DecisionLine(
-        when=_format_date_and_label(grant.decided_on, "", today).strip(),
+        when=ui.iso_date(grant.decided_on),
         text=award.headline,
         href=url_for("grants.index", ar=grant.decided_on.year),
         note=f"{grant.paragraph_label}. {domain.format_decision_note((), [award])}",
     )
     return domain.add_court_word(line, grant.court_status, grant.court_sentence)
-
-
-def _format_date_and_label(day: date, label: str, today: date) -> str:
-    """Return "18 dec § 62", with the year when it is another."""
-    year = f" {day.year}" if day.year != today.year else ""
-    return f"{ui.day_and_month(day)}{year} {label}"
 
 
 def build_decision_url(day: date, label: str) -> str:
