@@ -61,11 +61,11 @@ _APPLICATIONS: Tabs = {
 
 _ECONOMY: Tabs = {
     "Budgetuppföljning": [Page("Budgetuppföljning", "outlook.index", lists=("outlook.year",), covers=("outlook.",))],
-    "Budget": [
-        Page("Budget", "budget.index", lists=("budget.year",), covers=("budget.", "consultation.")),
-        Page("Medlemsbidrag", "contributions.index", lists=("contributions.year",), covers=("contributions.",)),
-        Page("Ram för insatser", "applications.frame", listed_for=FOLLOW_MONEY),
+    "Budget": [Page("Budget", "budget.index", lists=("budget.year",), covers=("budget.", "consultation."))],
+    "Medlemsbidrag": [
+        Page("Medlemsbidrag", "contributions.index", lists=("contributions.year",), covers=("contributions.",))
     ],
+    "Ram för insatser": [Page("Ram för insatser", "applications.frame", listed_for=FOLLOW_MONEY)],
     "Utbetalningar": [
         Page("Utbetalningar", "payments.index", covers=("payments.", "approvers."), listed_for=FOLLOW_PAYMENTS)
     ],
@@ -82,12 +82,10 @@ _REGISTER: Tabs = {
         Page("Inkommet", "inbox.index", lists=("inbox.dismissed",), covers=("inbox.",), shown_if=is_inbox_in_use)
     ],
     "Utlämnande": [Page("Utlämnande", "record_requests.index", covers=("record_requests.", "web_register.review"))],
-    "Arkiv": [
-        Page("Arkiv och kontroll", "archive.index", covers=("archive.",)),
-        Page("Gallring", "retention.index", covers=("retention.", "erasure.")),
-        Page("Kontroll av beslut", "findings.index", covers=("findings.",)),
-        Page("Sekretess", "exposure.index", covers=("exposure.",)),
-    ],
+    "Arkiv och kontroll": [Page("Arkiv och kontroll", "archive.index", covers=("archive.",))],
+    "Gallring": [Page("Gallring", "retention.index", covers=("retention.", "erasure."))],
+    "Kontroll av beslut": [Page("Kontroll av beslut", "findings.index", covers=("findings.",))],
+    "Sekretess": [Page("Sekretess", "exposure.index", covers=("exposure.",))],
 }
 
 _ASSOCIATION: Tabs = {
