@@ -284,7 +284,7 @@ def test_nobody_attests_twice(open_house, clock):
     second_tab.expect_text("Ingrid Sandahl har redan justerat protokollet.")
     second_tab.expect_text("1 av 3 har justerat protokollet")
     signed = second_tab.page.get_by_role("row", name=re.compile("Ingrid Sandahl"))
-    expect(signed).to_contain_text("Justerat tors 2 mars 2017")
+    expect(signed).to_contain_text("Justerat 2 mars 2017")
 
 
 def test_the_wrong_password_attests_nothing(open_house, clock):

@@ -115,7 +115,7 @@ def the_public_reads_the_call(house):
 
 
 def plan_a_meeting(helena):
-    helena.menu("Möten", "Kalender")
+    helena.menu("Möten", "Möten")
     helena.link("Planera sammanträde", "Planera sammanträde")
     helena.fill("Datum", DAY)
     helena.fill("Börjar", "09:00")

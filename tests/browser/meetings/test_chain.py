@@ -66,7 +66,7 @@ def open_cases(helena):
 
 
 def plan_meeting(helena):
-    helena.menu("Möten", "Kalender")
+    helena.menu("Möten", "Möten")
     helena.link("Planera sammanträde", "Planera sammanträde")
     helena.fill("Datum", DAY)
     helena.fill("Börjar", "09:00")
@@ -115,8 +115,8 @@ def write_item(helena, item):
 
 def send_summons(helena):
     helena.log_in_by_request("helena")
-    helena.menu("Möten", "Kalender")
-    helena.link("fredag 24 februari 2017", MEETING)
+    helena.menu("Möten", "Möten")
+    helena.link("Styrelsen 2017-02-24", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.expect_text(SUS)
     helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
@@ -126,8 +126,8 @@ def send_summons(helena):
 
 def a_member_reads_the_summons(house):
     karin = house.visitor("karin")
-    karin.menu("Möten", "Kalender")
-    karin.link(re.compile("24 februari"), MEETING)
+    karin.menu("Möten", "Möten")
+    karin.link("Styrelsen 2017-02-24", MEETING)
     karin.link("Läs handlingarna", "Handlingar")
     karin.expect_text(SUS)
 
@@ -263,7 +263,7 @@ def the_public_reads_the_notice(house):
     anyone.goto("/", "Samordningsförbundet Skellefteälven")
     anyone.link("Till anslagstavlan", "Anslagstavla")
     anyone.expect_text("Styrelsens protokoll den 24 februari 2017 är justerat")
-    anyone.expect_text("torsdag 23 mars 2017")
+    anyone.expect_text("23 mars 2017")
     anyone.link("Så får du läsa protokollet", "Styrelsens protokoll den 24 februari 2017")
 
 
@@ -279,7 +279,7 @@ def take_extract(helena):
     assert "bevilja Medlefors" not in extract_text
     for clause in SUS_DECISION:
         assert clause in extract_text
-    helena.place("Möten", "Beslut", "Beslutsförteckning 2017")
+    helena.place("Möten", "Beslut", "Beslutsförteckning")
     helena.expect_text(re.compile("ställa sig bakom förslaget"))
 
 

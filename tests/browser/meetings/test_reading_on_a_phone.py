@@ -95,7 +95,7 @@ def test_three_applications_are_read_on_a_phone_and_offline_the_next_morning(
     page.context.set_offline(True)
     page.goto(link)
     assert urlsplit(page.url).path == PAGE
-    expect(page.locator("[data-saved-copy]")).to_contain_text("Kopian sparades ons 15 feb 2017 kl. 12.00")
+    expect(page.locator("[data-saved-copy]")).to_contain_text("Kopian sparades 15 februari 2017 kl. 12.00")
     expect(page.get_by_text("Du läser en sparad kopia")).to_be_visible()
     expect_everything_readable(page)
 

@@ -80,7 +80,7 @@ def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
     eva.press("Spara lösenordet och logga in", "Ansökan utan namn")
     eva.goto("/oversikt", acts.OVERVIEW)
     eva.link("Skriv klart ansökan utan namn", "Ansökan utan namn")
-    eva.expect_text("tisdag 28 februari 2017")
+    eva.expect_text("28 februari 2017")
     eva.link("Kontrollera vad som saknas", "Kontrollera ansökan")
     eva.link("Fyll i ”Organisationens namn”.", "Organisation")
     expect(eva.field("Organisationens namn")).to_be_visible()

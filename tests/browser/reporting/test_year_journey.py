@@ -118,7 +118,7 @@ def lock_document(helena, title):
 
 def adopt_at_meeting(house, helena, clock, title, day):
     """Plan a meeting, put the document on its agenda, hold it and have the minutes attested."""
-    helena.menu("Möten", "Kalender")
+    helena.menu("Möten", "Möten")
     helena.link("Planera sammanträde", "Planera sammanträde")
     for label, text in {"Datum": day, "Börjar": "9", "Slutar": "12", "Plats": "Kansliet"}.items():
         helena.fill(label, text)

@@ -10,13 +10,13 @@ OWN_PROJECT = "Kunskapslyftet"
 
 
 def request_contributions(director: Person, total: int) -> None:
-    director.start("Ekonomi", "Budget$", "Medlemsbidrag", "Fördela bidragen").press("Fördela bidragen", total=total)
+    director.start("Ekonomi", "Medlemsbidrag", "Fördela bidragen").press("Fördela bidragen", total=total)
     director.follow("Begär bidragen").press("Diarieför och skicka begäran", giro=ASSOCIATIONS_GIRO)
 
 
 def register_contributions(director: Person) -> None:
     for member in (FK, REGION, KOMMUN):
-        director.start("Ekonomi", "Budget$", "Medlemsbidrag", member).press("Registrera inbetalningen")
+        director.start("Ekonomi", "Medlemsbidrag", member).press("Registrera inbetalningen")
 
 
 def register_earlier_budget(director: Person, *, to_apply_for: int, own_project: int, staff: int, rent: int) -> None:
@@ -36,7 +36,7 @@ def describe_own_project(director: Person) -> None:
 
 
 def send_out_next_budget(director: Person, *, contributions: int, to_apply_for: int) -> None:
-    director.start("Ekonomi", "Budget$", "Medlemsbidrag", "2028", "Fördela bidragen").press(
+    director.start("Ekonomi", "Medlemsbidrag", "2028", "Fördela bidragen").press(
         "Fördela bidragen", total=contributions
     )
     director.start("Ekonomi", "Budget$", "2028").press("Påbörja budgeten för 2028")

@@ -8,7 +8,7 @@ RULES = File("Regler.pdf", one_page_pdf("Förbundschefen beslutar om inköp"))
 
 
 def add_duty(director: Person, due_on: str) -> None:
-    director.start("Verksamhetsår", "Sammanträdesplan", "Lägg till en uppgift")
+    director.start("Möten", "Sammanträdesplan", "Lägg till en uppgift")
     for_board = {"is_for_board": True, "proposal": "utse ordföranden till firmatecknare"}
     director.press("Spara uppgiften", for_board, heading=DUTY, due_on=due_on, recurrence="Varje år")
 

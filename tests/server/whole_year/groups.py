@@ -6,7 +6,7 @@ from tests.server.whole_year.person import File, Person
 
 def summon(director: Person, day: str, *points: str) -> list[bytes]:
     """Summon the group, with a file for each point, and return the files."""
-    director.start("Möten").follow("Gruppernas möten", "Planera gruppmöte")
+    director.start("Möten").follow("Planera gruppmöte")
     director.press("Skapa mötet", held_on=day, starts_at="13.00", ends_at="15.00", place="Kansliet")
     director.follow("Kallelse och punkter").press("Lägg till punkterna", new_points="\n".join(points))
     files = {
@@ -18,6 +18,6 @@ def summon(director: Person, day: str, *points: str) -> list[bytes]:
 
 
 def send_notes(director: Person, day: str, note: str) -> None:
-    director.start("Möten").follow("Gruppernas möten", f".* {day}")
+    director.start("Möten").follow(f".* {day}")
     director.press("Granska och skicka anteckningarna", {director.find_field("Anteckning till punkt 1"): note})
     director.press("Skicka anteckningarna")

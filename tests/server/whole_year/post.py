@@ -26,6 +26,6 @@ def write_message(director: Person, case: str, *, subject: str, text: str) -> No
 
 
 def erase(director: Person, text: str) -> None:
-    director.start("Diarium", "Arkiv$", "Gallring", "Sök och gallra text").press("Sök överallt", text=text)
+    director.start("Diarium", "Gallring", "Sök och gallra text").press("Sök överallt", text=text)
     director.press("Gallra på markerade ställen")
     director.confirm("Gallra texten", kind="Ett gallringsbeslut", reference="Förbundschefens beslut 2027-05-05")

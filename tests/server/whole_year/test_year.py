@@ -99,7 +99,7 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     # The group meets without any application.
     group_papers = groups.summon(director, "2027-04-06", "Behov", "Utbildning")
     assert reading.read_pdf(group[0].open_mail("/svara/grupp/").download("Utbildning.pdf")).strip() == "Utbildning"
-    groups.send_notes(director, "6 apr", "Fler unga behöver stöd.")
+    groups.send_notes(director, r"\d{4}-04-06", "Fler unga behöver stöd.")
     (notes,) = klubba.list_mail(group[0].email)[-1].iter_attachments()
     assert "1. Behov Fler unga behöver stöd." in reading.read_pdf(notes.get_content())
 

@@ -266,7 +266,7 @@ def _list_links_after_year(year_status: Year, closing: Statements | None) -> Ite
 
 def _list_pages_of_all_years() -> list[PanelLink]:
     links = [
-        PanelLink("Årets dokument", url_for("annual_report.index"), "Planer, delårsrapporter och årsredovisningar"),
+        PanelLink("Årets dokument", url_for("annual_report.index"), "Planer, delårsrapporter och årsredovisningar")
     ]
     if Feature.SURVEYS not in get_hidden_features(db.session()):
         links.append(PanelLink("Enkäter", url_for("surveys.index")))

@@ -115,7 +115,7 @@ def test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing(db_se
     letter, agreement = f"letter-{granted.id}", f"agreement-{granted.id}"
     minutes = ["minutes-body", "minutes-auditors", "minutes-members"]
     page = office.get(PAGE)
-    notice, *others = map_rows(page, READY)
+    *others, notice = map_rows(page, READY)
     assert (notice.partition("-")[0], others) == ("notice", [letter, agreement, *minutes])
     assert "Beviljat belopp är högst 600\xa0000\xa0kr." in page.tree.find(".//article").text_content()
     form = fill_press(page, tick="notice", **{f"{letter}-own_lines": "Välkomna till uppstarten."})
@@ -181,7 +181,7 @@ def test_a_notice_is_registered_only_when_somebody_says_that_it_is_up(db_session
 
 def test_a_refused_answer_keeps_what_was_typed_and_nothing_is_done(db_session, world, granted, as_user):
     office = as_user(world.director)
-    notice = next(iter(map_rows(office.get(PAGE), READY)))
+    *_, notice = map_rows(office.get(PAGE), READY)
     lines = f"letter-{granted.id}-own_lines"
 
     for values in ({f"{notice}-posted_on": "2017-02-23"}, {f"{notice}-posted_on": ""}, {lines: f"Om {SECRET}"}):

@@ -5,7 +5,9 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
+from app.association.organisation.models import Setting
 from app.decisions.delegated import queries
+from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.meetings.agenda.models import WaitingMatter
 from tests.factories import meetings as make
@@ -28,7 +30,7 @@ def form(world):
 
 
 def test_a_decision_is_registered_read_and_downloaded(office, db_session, form):
-    assert "Inga beslut 2017" in office.get(PATH).words
+    assert "Inga beslut 2017" in office.get(PATH, follow_redirects=True).words
     answer = office.post(f"{PATH}/nytt", data=form)
 
     assert answer.status_code == 303
@@ -38,11 +40,11 @@ def test_a_decision_is_registered_read_and_downloaded(office, db_session, form):
     assert "att hyra lokalen" in page.words
     file = office.get(f"{answer.location}/beslut.docx")
     assert file.data[:2] == b"PK"
-    listed = office.get(PATH).words
-    assert "Det här beslutet är inte anmält: Delegationsbeslut 1/2017" in listed
-    assert "Inga beslut 2017" in office.get(f"{PATH}?ar=2017&slag=urgent").words
+    listed = office.get(PATH, follow_redirects=True).words
+    assert "Inte klara 1 Hyra av lokal Delegationsbeslut 1/2017" in listed
+    assert "Inga beslut 2017" in office.get(f"{PATH}?ar=2017&slag=urgent", follow_redirects=True).words
     office.post(f"{PATH}/nytt", data=form | {"heading": "Köp av dator"})
-    assert "Dessa beslut är inte anmälda" in office.get(f"{PATH}?ar=1999").words
+    assert "Inte klara 2" in office.get(f"{PATH}?ar=1999", follow_redirects=True).words
 
 
 def test_invalid_form_shows_field_errors_and_keeps_the_input(office, db_session, form):
@@ -91,7 +93,7 @@ def test_auditor_may_read_but_not_register_decisions(client, sign_in, decide, wo
     sign_in(client, Role.AUDITOR)
 
     assert client.get(f"{PATH}/{decision.id}").status_code == 200
-    assert "Registrera ett beslut" not in client.get(PATH).words
+    assert "Registrera ett beslut" not in client.get(PATH, follow_redirects=True).words
     assert client.get(f"{PATH}/nytt").status_code == 403
     assert client.get(f"{PATH}/999").status_code == 404
 
@@ -104,8 +106,10 @@ def test_applicant_may_not_read_decisions(client, sign_in, decide):
     assert client.get(f"{PATH}/{decision.id}").status_code == 403
 
 
-def test_the_link_for_an_urgent_decision_chooses_that_kind(office):
-    (link,) = office.get("/per-capsulam").tree.xpath('//main//a[contains(., "brådskande")]/@href')
+def test_the_link_for_an_urgent_decision_chooses_that_kind(office, db_session):
+    db_session.add(Setting(name="per_capsulam", value=True, changed_at=clock.now()))
+    db_session.flush()
+    (link,) = office.get("/per-capsulam/ny").tree.xpath('//main//a[contains(., "brådskande")]/@href')
 
     assert office.get(link).form()["kind"] == "urgent"
     assert office.get(f"{PATH}/nytt").form()["kind"] == "delegated"

@@ -106,7 +106,7 @@ def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(db_se
     future_response = office.post(posted_url, data={"posted_on": "2031-01-01"})
     assert (future_response.status_code, "Datumet ligger i framtiden." in future_response.words) == (422, True)
     office.post(posted_url, data=office.get(posted_url).form())
-    assert "Postat mån 21 nov 2016" in office.get(PAGE).words
+    assert "Postat 21 november 2016" in office.get(PAGE).words
     assert office.get(posted_url).status_code == 404
 
     resend_url = f"{EXTRACTS}/{mail.id}/igen"

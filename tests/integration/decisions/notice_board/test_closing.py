@@ -50,7 +50,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown(db_session
     add_watch_span(db_session, clock.stop("2016-11-22T12:00"), clock.stop("2016-11-22T13:00"))
     page = as_user(world.auditor).get(f"{DAY}/efter")
     assert "Visningstid Visad 2 dagar av 2, längsta uppehåll 2 timmar." in page.words
-    assert "tis 22 nov 2016 kl. 10.00" in page.words
+    assert "2016-11-22 kl. 10.00" in page.words
     assert as_user(world.auditor).get(f"{DAY}/anslag/{posting.id}/anslagstid").status_code == 404
 
     add_watch_span(db_session, clock.stop("2016-11-22T13:01"), clock.stop("2016-12-12T23:50"))

@@ -53,9 +53,9 @@ def test_rule_k19_notice_shows_all_required_facts(db_session, world, client):
             "Organ Styrelsen",
             "Sammanträdesdatum fredag 18 november 2016",
             "Paragrafer §§ 1–8",
-            "Anslaget sätts upp måndag 21 november 2016",
-            "Sista dag för överklagande måndag 12 december 2016",
-            "Anslaget tas ned tisdag 13 december 2016",
+            "Anslaget sätts upp 21 november 2016",
+            "Sista dag för överklagande 12 december 2016",
+            "Anslaget tas ned 13 december 2016",
             "Protokollet förvaras hos Förbundets kansli",
         ):
             assert expected in words, f"{address}: {expected}"
@@ -256,7 +256,7 @@ def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user,
     page = office.get(f"{DAY}/efter")
 
     assert "Ersatt av ett nytt anslag" in page.words
-    assert "Anslaget till och med ons 14 dec 2016" in page.words
+    assert "Anslaget till och med 14 december 2016" in page.words
 
 
 def test_a_page_of_an_earlier_release_registers_that_a_notice_is_down(db_session, world, as_user, clock):
@@ -274,7 +274,7 @@ def test_a_page_of_an_earlier_release_registers_that_a_notice_is_down(db_session
 
     office.post(action, data={f"ned-{posting.id}-taken_down_on": "2016-12-13"})
 
-    assert "Var uppe till och med mån 12 dec 2016" in office.get(f"{DAY}/efter").words
+    assert "Var uppe till och med 12 december 2016" in office.get(f"{DAY}/efter").words
 
 
 def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user, clock):
@@ -284,7 +284,7 @@ def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user,
 
     page = as_user(world.director).get(f"{DAY}/efter")
 
-    assert "Inte uppsatt, skulle ha varit uppe ons 23 nov 2016" in page.words
+    assert "Inte uppsatt, skulle ha varit uppe 23 november 2016" in page.words
 
 
 def test_association_without_a_notice_board_is_asked_to_add_one(db_session, world, as_user):

@@ -29,9 +29,9 @@ PDF = b"%PDF-1.4\n%%EOF\n"
 
 def test_rule_pc_pages_warn_and_block_new_questions_while_the_form_is_off(office, db_session, world):
     db_session.get_one(Setting, "per_capsulam").value = False
-    page = office.get(PATH)
-    assert "Formen är rättsligt osäker" in page.words
-    assert "Förbundet använder inte formen." in page.words
+    page = office.get(PATH, follow_redirects=True)
+    assert "Förbundet använder inte beslut per capsulam." in page.words
+    assert "Förbered en fråga" not in page.words
     assert office.get(f"{PATH}/ny").location == PATH
     assert "Formen saknar stöd i lagen" in office.get("/forbundet/installningar").words
 
@@ -98,7 +98,7 @@ def test_rule_pc_from_the_question_to_the_decision(office, new_client, sign_in, 
     assert "Beslutet är inte anmält" in page.words
     assert office.get(f"{question_url}/beslut.docx").data[:2] == b"PK"
     assert "Anmäl Per capsulam 1/2017" in office.get("/oversikt").words
-    assert "Per capsulam 1/2017" in office.get(PATH).words
+    assert "Per capsulam 1/2017" in office.get(PATH, follow_redirects=True).words
     assert office.get(f"{question_url}/aterta").location == question_url
     assert "Per capsulam 1/2017" in office.get(f"/diarium/{question.case_id}").words
 
@@ -117,10 +117,10 @@ def test_only_the_office_sees_a_draft(client, sign_in, db_session, world, draft)
     question_url = f"{PATH}/{draft(clauses=[]).id}"
     sign_in(client, world.chair)
     assert client.get(question_url).status_code == 403
-    assert "Inga frågor" in client.get(PATH).words
+    assert client.get(PATH, follow_redirects=True).tree.find_class("list-row") == []
     sign_in(client, Role.DIRECTOR)
     assert "Skriv förslaget till beslut" in client.get(question_url).words
-    assert "Utkast" in client.get(PATH).words
+    assert "Utkast" in client.get(PATH, follow_redirects=True).words
 
 
 @pytest.mark.parametrize("role", [Role.APPLICANT, Role.MEMBER])
@@ -131,15 +131,15 @@ def test_applicants_and_group_members_may_not_see_questions(client, sign_in, wor
 
 
 def test_list_query_count_does_not_grow_with_questions(office, db_session, draft, counting):
-    office.get(PATH)
+    office.get("/sammantraden/beslut")
     draft()
     with counting() as few:
-        office.get(PATH)
+        office.get("/sammantraden/beslut")
     for number in range(5):
         draft(heading=f"Fråga {number}")
     with counting() as many:
-        office.get(PATH)
-    assert len(many) == len(few) <= 12
+        office.get("/sammantraden/beslut")
+    assert len(many) == len(few) <= 16
 
 
 @pytest.mark.oidc

@@ -52,14 +52,16 @@ def initiative(desk, clock, sign_in):
     return granted
 
 
-def test_a_member_reads_the_same_sentence_on_both_pages(desk, initiative, new_client, sign_in):
+def test_a_member_reads_the_figures_on_the_page_and_the_sentence_on_the_start_page(
+    desk, initiative, new_client, sign_in
+):
     member, applicant = new_client(), new_client()
     sign_in(member, desk.world.chair)
     sign_in(applicant, Role.APPLICANT)
 
     page = member.get("/ekonomi")
 
-    assert read_text(page.tree.find(".//p[@class='standing']")) == SENTENCE
+    assert SENTENCE not in read_text(page.tree)
     amounts = [read_text(amount) for amount in page.tree.iterfind(".//dd[@class='headline-amount']")]
     assert amounts == ["288 000 kr", "336 000 kr", "200 000 kr"]
     room = desk.client.get("/ansokningar/ram").tree.find(".//td[@data-label='Kvar att fördela']")
@@ -84,7 +86,10 @@ def test_an_earlier_year_has_the_figures_that_were_entered(desk, initiative):
 
     page = desk.client.get("/ekonomi/2014")
 
-    assert "År 2014 gav ett underskott på 5 000 kr; det egna kapitalet blev 70 000 kr." in read_text(page.tree)
+    assert [read_text(amount) for amount in page.tree.find_class("headline-amount")[:2]] == [
+        "\N{MINUS SIGN}5 000 kr",
+        "70 000 kr",
+    ]
     assert "Inga belopp" not in page.words
 
 

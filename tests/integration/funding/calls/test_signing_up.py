@@ -68,7 +68,7 @@ class TestPublicPages:
         page = client.get(f"/sok-medel/{call.id}")
         assert page.heading == "Insatser 2017"
         assert "Samverkan väger tungt." in page.words
-        assert "fredag 31 mars 2017" in page.words
+        assert "Sista dag att söka 2017-03-31" in page.words
 
     def test_without_a_call_the_page_says_so(self, client, world):
         assert "Ingen utlysning är öppen just nu" in client.get("/sok-medel").words
@@ -84,7 +84,7 @@ class TestPublicPages:
     @pytest.mark.parametrize(
         ("change", "words"),
         [
-            ({"opens_on": date(2017, 3, 1)}, "Utlysningen öppnar onsdag 1 mars 2017"),
+            ({"opens_on": date(2017, 3, 1)}, "Utlysningen öppnar 1 mars 2017"),
             ({"closes_on": date(2017, 2, 14)}, "Sista ansökningsdagen har passerat"),
         ],
     )

@@ -38,7 +38,7 @@ class TestOwnPage:
         application = create_application(db_session, applicant=fatima, call_id=call.id)
         page = self.page(client, application)
         assert "Granska och skicka in" in page.words
-        assert "fredag 31 mars 2017" in page.words
+        assert "31 mars 2017" in page.words
 
     def test_one_that_waits_says_what_is_planned(self, client, db_session, fatima, world):
         create_meeting(db_session, world, held_on=date(2017, 3, 24))

@@ -252,7 +252,7 @@ def meeting_url(meeting, suffix=""):
 
 def test_the_office_notes_a_meeting_and_makes_the_report(client, sign_in, db_session, world):
     sign_in(client, world.director)
-    assert "Inga möten ännu" in client.get("/ansokningar/grupper").words
+    assert "Inga kommande möten" in client.get("/ansokningar/grupper").words
     page = client.get("/ansokningar/grupper/ny")
     response = client.post("/ansokningar/grupper/ny", data=page.form() | {"held_on": "2017-02-10"})
     meeting = db_session.query(GroupMeeting).one()

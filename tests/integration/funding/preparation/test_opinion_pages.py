@@ -43,7 +43,7 @@ def test_a_member_finds_the_application_in_the_list_and_under_att_gora(client, s
     assert "Att yttra sig om" in index.words
     page = client.get("/ansokningar/yttranden")
     assert "Vägen vidare" in page.words
-    assert "senast mån 20 feb 2017" in page.words
+    assert "senast 2017-02-20" in page.words
 
 
 def test_a_member_sees_only_what_the_own_group_has_had(client, sign_in, db_session, world):

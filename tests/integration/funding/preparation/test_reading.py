@@ -122,7 +122,7 @@ def test_one_email_leads_through_the_meeting_with_one_receipt(clock, client, as_
         {"stance": "Jäv", "ground": "party"},
     ):
         headings.append(page.heading)
-        assert "LSG har möte fre 24 feb 2017" in page.words
+        assert "LSG har möte 24 februari 2017" in page.words
         assert SECRET not in page.text
         page = send(client, page, **values)
 

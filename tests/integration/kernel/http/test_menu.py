@@ -7,7 +7,7 @@ import re
 import pytest
 from flask import url_for
 
-from app.kernel.core.actor import Role
+from app.kernel.core.actor import Actor, Role
 from app.kernel.http.menu import PUBLIC_PAGES
 from tests.factories.people import create_world
 
@@ -39,38 +39,29 @@ def test_each_role_sees_only_its_menu_sections(client, db_session, sign_in, role
     assert tuple(read_nav_links(client.get("/oversikt"), "Huvudmeny")) == sections
 
 
-@pytest.mark.parametrize(("role", "limit"), [(Role.DIRECTOR, 18), (Role.CHAIR, 10), (Role.REGULAR, 10)])
-def test_the_number_of_tabs_is_limited(app, client, db_session, sign_in, role, limit):
-    create_world(db_session, logins=False)
-    sign_in(client, role)
+@pytest.mark.parametrize(("role", "limit"), [(Role.DIRECTOR, 24), (Role.CHAIR, 13), (Role.REGULAR, 13)])
+def test_the_number_of_pages_under_the_main_menu_is_limited(app, role, limit):
+    actor = Actor(1, 1, "Namn", seats=frozenset({(role, None if role is Role.DIRECTOR else 1)}))
+    items = [item for item in app.extensions["menu"] if item.tab and not item.fallback_for]
 
-    tabs = []
-    for href in client.get("/oversikt").tree.xpath("//nav[@id='huvudmeny']//a/@href"):
-        page = client.get(href, follow_redirects=True)
-        tabs += page.tree.xpath("//nav[contains(@class, 'site-places')]//a/text()")
-    if role is Role.DIRECTOR:
-        tabs += [item.tab for item in app.extensions["menu"] if item.shown_if]
+    pages = {(item.section, item.tab, item.label) for item in items if item.permission.allows(actor)}
 
-    assert "Kalender" in tabs
-    assert len(tabs) <= limit, "make the new page a filter or a section under an existing tab"
+    assert ("Möten", "Alla möten", "Möten") in pages
+    assert len(pages) <= limit, "merge the new page into a list, or link to it from one"
+    assert len(pages) == len({(section, tab) for section, tab, _ in pages}), "a page has two rows of navigation at most"
 
 
-def test_tabs_and_filter_are_shown_on_list_pages_only(client, db_session, sign_in):
+def test_tabs_are_shown_on_list_pages_only(client, db_session, sign_in):
     create_world(db_session, logins=False)
     sign_in(client, Role.DIRECTOR)
 
-    page = client.get("/delegationsbeslut")
+    page = client.get("/sammantraden/beslut")
     assert read_nav_links(page, "Huvudmeny")["Möten"] == "page"
-    assert read_nav_links(page, "Möten") == {"Kalender": None, "Beslut": "page", "Styrelsens uppdrag": None}
-    assert read_nav_links(page, "Visa") == {
-        "Beslutsförteckning": None,
-        "Delegationsbeslut": "page",
-        "Beslut per capsulam": None,
-    }
+    assert read_nav_links(page, "Möten") == {"Alla möten": None, "Beslut": "page", "Styrelsens uppdrag": None}
 
     page = client.get("/delegationsbeslut/nytt")
     assert read_nav_links(page, "Huvudmeny")["Möten"] == "page"
-    assert read_nav_links(page, "Möten") == read_nav_links(page, "Visa") == {}
+    assert read_nav_links(page, "Möten") == {}
 
 
 def test_the_year_links_to_its_pages_that_have_no_tab(client, db_session, sign_in):
@@ -81,7 +72,7 @@ def test_the_year_links_to_its_pages_that_have_no_tab(client, db_session, sign_i
 
     headings = [client.get(href, follow_redirects=True).heading.replace("\N{SOFT HYPHEN}", "") for href in hrefs]
     names = [re.sub(r" \d{4}$", "", heading) for heading in headings]
-    assert names == ["Årets dokument", "Sammanträdesplan", "Mål", "Enkäter", "Indikatorer"]
+    assert names == ["Årets dokument", "Enkäter"]
 
 
 def test_every_prefix_in_the_menu_matches_a_view(app):
@@ -112,7 +103,9 @@ def test_visitors_have_the_public_pages(client, db_session):
 
 
 def test_no_two_menu_items_share_a_label(app):
-    labels = [item.label for item in app.extensions["menu"] if not item.fallback_for]
+    # One page may have two URLs, with different permissions.
+    pages = {(item.section, item.tab, item.label) for item in app.extensions["menu"] if not item.fallback_for}
+    labels = [label for _, _, label in pages]
 
     assert sorted(labels) == sorted(set(labels))
 

@@ -154,7 +154,7 @@ def test_a_conflict_shows_both_texts_and_sends_mine_on_theirs(browser):
     assert answer.status_code == 409
     assert "Bo Ek" in answer.words
     assert "deras text" in answer.words
-    assert "fre 24 feb 2017 kl. 09.02" in answer.words
+    assert "24 februari 2017 kl. 09.02" in answer.words
     form = answer.form("/fel/conflict")
     form.pop("csrf_token")
     assert form == {"text": "min\ntext", "title": "lika", "version": "8", "other": "övrigt", "overrules": "1"}

@@ -79,7 +79,7 @@ def test_a_move_is_told_in_the_same_press_without_the_agenda(
     assert (emails[0].calendar_method, emails[0].attachments) == ("REQUEST", [])
     assert ":20170407T" in emails[0].calendar
     assert "Halvskrivet" not in emails[0].body
-    assert list(due()) == ["Skicka en reviderad kallelse till sammanträdet fre 7 apr 2017"]
+    assert list(due()) == ["Skicka en reviderad kallelse till sammanträdet 7 april 2017"]
     assert list_answers(db_session, summoned) == []
     give_answer(db_session, actor=None, meeting=summoned, person_id=world.chair.person_id, answer=ReplyAnswer.ATTENDS)
 
@@ -96,11 +96,11 @@ def test_before_the_summons_a_move_tells_nobody_and_moves_the_last_day(
     office.post(f"{DAY}/andra", data=fields | {"held_on": "2017-02-17"})
 
     assert ("tell" in fields, len(outbox())) == (False, 0)
-    assert due() == {"Skicka kallelsen till sammanträdet fre 17 feb 2017": last_day - timedelta(days=7)}
+    assert due() == {"Skicka kallelsen till sammanträdet 17 februari 2017": last_day - timedelta(days=7)}
 
 
 def test_an_untold_move_is_a_task_for_today_until_it_is_told(office, summoned, outbox, due):
-    task = "Meddela att sammanträdet fre 7 apr 2017 är flyttat"
+    task = "Meddela att sammanträdet 7 april 2017 är flyttat"
     count = len(outbox())
 
     change(office, held_on="2017-04-07", tell=False)
@@ -152,7 +152,7 @@ def test_a_move_taken_back_untold_leaves_the_answers_and_tells_nobody(office, db
 def test_a_move_taken_back_after_it_was_told_must_be_told_too(office, db_session, world, summoned, due):
     change(office, held_on="2017-04-07")
     change(office, APRIL, held_on="2017-02-24", tell=False)
-    assert due()["Meddela att sammanträdet fre 24 feb 2017 är flyttat"] == real_clock.today()
+    assert due()["Meddela att sammanträdet 24 februari 2017 är flyttat"] == real_clock.today()
 
     summons = make.send_summons(db_session, world, summoned)
 
@@ -192,7 +192,7 @@ def test_after_a_summons_outside_the_office_tells_them_itself(office, db_session
 
     office.post(f"{DAY}/stall-in", data={"reason": "Snöoväder"})
 
-    assert due() == {"Meddela att sammanträdet fre 24 feb 2017 är inställt": real_clock.today()}
+    assert due() == {"Meddela att sammanträdet 24 februari 2017 är inställt": real_clock.today()}
     office.post(f"{DAY}/meddela", data=office.get(f"{DAY}/meddela").form() | {"do": "by_hand"})
     assert (due(), len(outbox())) == ({}, 0)
 
@@ -206,7 +206,7 @@ def test_a_reinstated_meeting_is_told_or_a_task_for_today(office, summoned, outb
     office.post(f"{DAY}/hall-anda", data=office.get(DAY).form(f"{DAY}/hall-anda") if tell else {})
 
     assert [email.calendar_method for email in outbox()[count:]] == ["REQUEST"] * 12 * tell
-    assert due().get("Meddela att sammanträdet fre 24 feb 2017 hålls ändå") == (None if tell else real_clock.today())
+    assert due().get("Meddela att sammanträdet 24 februari 2017 hålls ändå") == (None if tell else real_clock.today())
 
 
 def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session, world, meeting, outbox, due):
@@ -226,7 +226,7 @@ def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session
     change(office, held_on="2017-04-07", tell=False)
     db_session.expire_all()
     make.send_summons(db_session, world, meeting)
-    assert list(due()) == ["Meddela att sammanträdet fre 7 apr 2017 är flyttat"]  # a summons does not reach her
+    assert list(due()) == ["Meddela att sammanträdet 7 april 2017 är flyttat"]  # a summons does not reach her
 
     office.post(f"{APRIL}/meddela", data=office.get(f"{APRIL}/meddela").form())
     office.post(f"{APRIL}/stall-in", data=office.get(f"{APRIL}/stall-in").form() | {"reason": "Snöoväder"})

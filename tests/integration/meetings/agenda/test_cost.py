@@ -15,7 +15,7 @@ from tests.integration.meetings.agenda.samples import DAY, item_id
 WORKSPACE = 13
 OPENED = 14  # reads also the time and place of the minutes
 ATTESTED = 16  # asks also what is left to send and to publish, and whether the notice is shown
-LIST = 7  # one of them for the groups' meetings
+LIST = 38  # most of them for the reader's tasks
 
 
 def record_statements(browser, counting, path):
@@ -101,7 +101,7 @@ def test_rule_sum_the_office_is_reminded_of_summonses_to_send(app, db_session, w
         ]
 
     (task,) = summons_tasks
-    assert task.text == "Skicka kallelsen till sammanträdet fre 24 feb 2017"
+    assert task.text == "Skicka kallelsen till sammanträdet 24 februari 2017"
     assert (task.href, task.due) == (f"{DAY}/kallelse", date(2017, 2, 17))
     assert task.is_overdue(date(2017, 2, 18))
 

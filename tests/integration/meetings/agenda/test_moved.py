@@ -94,4 +94,4 @@ def test_nobody_is_asked_to_answer_before_the_new_summons(as_user, db_session, w
     make.send_summons(db_session, world, moved)
     db_session.commit()
 
-    assert "Svara på kallelsen till sammanträdet fre 7 apr 2017" in member.get("/oversikt").words
+    assert "Svara på kallelsen till sammanträdet 7 april 2017" in member.get("/oversikt").words

@@ -88,7 +88,7 @@ class TestOpening:
         send_revised_summons(db_session, director, world, seed, "Andra tillägget")
 
         words = member.get(f"{DAY}/kallelse").words
-        assert "Nytt sedan du läste ons 15 feb 2017 kl. 13.30" in words
+        assert "Nytt sedan du läste 15 februari 2017 kl. 13.30" in words
         assert "Första tillägget, är nytt." in words
         assert "Andra tillägget, är nytt." in words
         assert words.count("Nytt sedan du läste") == 3
@@ -118,7 +118,7 @@ class TestDelivery:
         words = office.get(f"{DAY}/kallelse").words
         assert "1 av 12 har öppnat kallelsen i Klubba." in words
         for expected in (
-            f"Skickat {people[4].person.email}, ons 15 feb 2017",
+            f"Skickat {people[4].person.email}, 15 februari 2017",
             f"Kom inte fram {people[5].person.email}. 550 okänd mottagare",
             f"Försöker igen {people[6].person.email}. Upptaget. Inte öppnad Har läst en tidigare",
             f"Skickas strax {people[7].person.email} Inte öppnad",
@@ -156,7 +156,7 @@ class TestMissing:
         on_paper = notes[f"{person.name} saknar e-postadress och får kallelsen på papper"]
         assert on_paper.links == {"Ange e-postadress": f"/forbundet/personer/{person.id}"}
         assert on_paper.marked == (person.name,)
-        assert "Kallelsen är sen Kallelsen skulle ha skickats senast fre 17 feb 2017" in page.words
+        assert "Kallelsen är sen Kallelsen skulle ha skickats senast 17 februari 2017" in page.words
 
 
 class TestReminder:
@@ -168,7 +168,7 @@ class TestReminder:
 
         assert office.post(f"{DAY}/kallelse/paminnelse", data=form).status_code == 303
         words = office.get(f"{DAY}/kallelse").words
-        assert "får en påminnelse med e-post tis 21 feb 2017." in words
+        assert "får en påminnelse med e-post 21 februari 2017." in words
         office.post(f"{DAY}/kallelse/paminnelse", data=form)
         acts = select(func.count()).where(AuditEntry.action == "meeting.reminder")
         assert db_session.scalar(acts) == 1

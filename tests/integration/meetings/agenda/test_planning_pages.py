@@ -72,12 +72,19 @@ class TestPlanning:
 
         words = office.get("/sammantraden").words
 
-        assert words.index("Nästa sammanträde") < words.index("Fredag 24 februari 2017")
-        assert words.index("Kommande") < words.index("Styrelsen fre 21 apr 2017")
-        assert words.index("Inte klara") < words.index("Styrelsen fre 20 jan 2017")
-        assert words.index("Inte klara") < words.index("fre 16 dec 2016")
-        assert "18 nov 2016" not in words
-        assert "fre 18 nov 2016" in office.get("/sammantraden?ar=2016").words
+        order = [
+            "Inte klara",
+            "2016-12-16",
+            "2017-01-20",
+            "Kommande",
+            "2017-02-24",
+            "2017-04-21",
+            "Tidigare möten 2016",
+        ]
+        assert sorted(order, key=words.index) == order
+        assert words.index("Tidigare möten 2016") < words.index("Styrelsen 2016-11-18")
+        assert not office.get("/sammantraden").tree.xpath("//details[@id='tidigare'][@open]")
+        assert office.get("/sammantraden?ar=2016").tree.xpath("//details[@id='tidigare'][@open]")
 
     def test_todays_meeting_is_labelled_and_finished_ones_are_listed_newest_first(
         self, office, db_session, world, clock
@@ -89,15 +96,15 @@ class TestPlanning:
 
         words = office.get("/sammantraden").words
 
-        assert "Sammanträde i dag Onsdag 15 februari 2017" in words
-        assert words.index("fre 3 feb 2017") < words.index("fre 20 jan 2017")
+        assert "I dag 1 Styrelsen 2017-02-15" in words
+        assert words.index("2017-02-03") < words.index("2017-01-20")
 
     @pytest.mark.parametrize("year", ["0", "99999999", "x", "1999"])
     def test_year_without_meetings_shows_the_empty_state(self, office, year):
         page = office.get(f"/sammantraden?ar={year}")
 
         assert page.status_code == 200
-        assert "Inga sammanträden" in page.words
+        assert "Inga kommande möten" in page.words
 
     def test_cancel_confirmation_shows_the_number_of_recipients(self, office, db_session, world, seed):
         make.send_summons(db_session, world, seed)

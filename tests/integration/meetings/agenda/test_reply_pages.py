@@ -262,7 +262,7 @@ class TestTasks:
     def test_a_member_has_to_answer(self, app, db_session, world, summoned):
         member = world.actor(world.board_users[2], Role.REGULAR)
         texts = [task.text for task in self.list_tasks(app, db_session, member)]
-        assert "Svara på kallelsen till sammanträdet fre 24 feb 2017" in texts
+        assert "Svara på kallelsen till sammanträdet 24 februari 2017" in texts
 
         replying.give_answer(
             db_session, actor=member, meeting=summoned, person_id=member.person_id, answer=ReplyAnswer.ABSENT
@@ -270,7 +270,7 @@ class TestTasks:
         assert not [t for t in self.list_tasks(app, db_session, member) if "Svara" in t.text]
         substitute = world.actor(world.board_users[7], Role.SUBSTITUTE)
         (task,) = [t for t in self.list_tasks(app, db_session, substitute) if "Svara" in t.text]
-        assert task.text == "Svara om du kan tjänstgöra för Kent Arvidsson fre 24 feb 2017"
+        assert task.text == "Svara om du kan tjänstgöra för Kent Arvidsson 24 februari 2017"
         assert task.mine
         assert task.href == f"{DAY}#svar"
 
@@ -290,7 +290,7 @@ class TestTasks:
 
         assert not [task for task in early if "beslutsför" in task.text]
         (task,) = [task for task in late if "beslutsför" in task.text]
-        assert task.text == "Se till att styrelsen blir beslutsför fre 24 feb 2017"
+        assert task.text == "Se till att styrelsen blir beslutsför 24 februari 2017"
         assert task.href == f"{DAY}/svar"
 
     def test_the_quorum_is_no_task_when_the_meeting_has_ended(self, app, db_session, director, summoned, clock):

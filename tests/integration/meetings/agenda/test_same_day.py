@@ -32,7 +32,7 @@ def test_the_office_plans_another_meeting_of_the_day(office, db_session, meeting
     assert "kl. 16.00–17.00" in office.get(SECOND).words
     assert "kl. 09.00–15.00" in office.get(DAY).words
     listed = office.get("/sammantraden").words
-    assert "fre 24 feb 2017 (2)" in listed
+    assert "2017-02-24 (2)" in listed
 
 
 def test_each_page_leads_to_its_own_papers(office, db_session, meeting, second):
@@ -129,5 +129,5 @@ def test_an_item_is_copied_from_either_of_them(office, db_session, world, direct
 
     offered = {option.text: option.get("value") for option in office.get(path).tree.iter("option")}
 
-    assert "Förmiddagens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017']}").words
-    assert "Kvällens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017 (2)']}").words
+    assert "Förmiddagens ärende" in office.get(f"{path}?fran={offered['24 februari 2017']}").words
+    assert "Kvällens ärende" in office.get(f"{path}?fran={offered['24 februari 2017 (2)']}").words

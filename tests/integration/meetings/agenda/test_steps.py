@@ -71,7 +71,7 @@ def test_member_gets_no_link_to_a_draft_and_no_count_of_its_items(as_user, offic
     assert map_links(page) == {}
     assert [step.find("span").text for step in find_steps(page).iter("li")] == LABELS
     assert count not in page.words
-    assert f"Dagordning (nu) {count} Kallelse (kommer) senast 17 feb" in office.get(DAY).words
+    assert f"Dagordning (nu) {count} Kallelse (kommer) senast 2017-02-17" in office.get(DAY).words
 
 
 def test_a_cancelled_meeting_leads_only_to_what_was_sent(as_user, db_session, world, seed):
@@ -104,7 +104,7 @@ def test_follow_up_page_redirects_until_the_meeting_is_held(office, db_session, 
 
     page = office.get(f"{DAY}/efter")
 
-    assert page.heading == "Efter mötet fre 24 feb 2017"
+    assert page.heading == "Efter mötet 24 februari 2017"
     assert "Skriv protokollet" in page.words
 
 

@@ -22,7 +22,7 @@ def test_the_office_opens_the_meeting_with_a_time(client: HtmlClient, sign_in: A
     seed_minutes_summoned(db_session)
     sign_in(client, Role.DIRECTOR)
     page = client.get(PAGE)
-    assert page.heading == "Öppna sammanträdet fre 18 nov 2016"
+    assert page.heading == "Öppna sammanträdet 18 november 2016"
     assert client.post(f"{PAGE}/oppna", data={"opened_at": "nio"}).status_code == 422
     assert client.post(f"{PAGE}/oppna", data={"opened_at": "09.10"}).status_code == 303
     assert client.post(f"{PAGE}/oppna", data={"opened_at": "09.10"}).status_code == 303

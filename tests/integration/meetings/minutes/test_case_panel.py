@@ -43,7 +43,7 @@ def test_a_case_on_an_agenda_leads_to_the_meeting(db_session, world, case_page):
 
     assert "Tas upp vid" in page.words
     assert "På dagordningen" in page.words
-    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen 18 november 2016"] == "/sammantraden/2016-11-18"
 
 
 def test_draft_minutes_are_labelled_and_have_no_paragraph_number(db_session, world, case_page):
@@ -53,7 +53,7 @@ def test_draft_minutes_are_labelled_and_have_no_paragraph_number(db_session, wor
 
     assert "Behandlat vid" in page.words
     assert "Protokollet skrivs" in page.words
-    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen 18 november 2016"] == "/sammantraden/2016-11-18"
 
 
 def test_a_decision_leads_to_its_paragraph_in_the_minutes(db_session, world, case_page, as_user):
@@ -61,7 +61,7 @@ def test_a_decision_leads_to_its_paragraph_in_the_minutes(db_session, world, cas
 
     page = case_page()
 
-    href = map_links_by_text(page)["Styrelsen fre 18 nov 2016, § 5"]
+    href = map_links_by_text(page)["Styrelsen 18 november 2016, § 5"]
     assert href == "/sammantraden/2016-11-18/protokoll#p5"
     assert "Justerat" in page.words
     minutes = as_user(world.director).get("/sammantraden/2016-11-18/protokoll")
@@ -74,11 +74,11 @@ def test_rule_o5_the_auditor_sees_no_draft_agenda_and_no_number_before_the_attes
     page = case_page(world.auditor)
     office = case_page()
 
-    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen 18 november 2016"] == "/sammantraden/2016-11-18"
     assert "§ 5" not in page.words
     assert "2017" not in page.words
-    assert "Styrelsen fre 18 nov 2016, § 5" in map_links_by_text(office)
-    assert "Styrelsen fre 24 feb 2017" in map_links_by_text(office)
+    assert "Styrelsen 18 november 2016, § 5" in map_links_by_text(office)
+    assert "Styrelsen 24 februari 2017" in map_links_by_text(office)
     assert later.state is MeetingState.DRAFTING
 
 
@@ -118,7 +118,7 @@ def test_the_latest_meeting_is_first_and_many_cost_as_few_statements_as_one(db_s
     with counting() as many:
         page = browser.get(address)
 
-    assert page.words.index("fre 24 feb 2017") < page.words.index("fre 18 nov 2016, § 5")
+    assert page.words.index("24 februari 2017") < page.words.index("18 november 2016, § 5")
     assert len(many) == len(few) <= 29
 
 
@@ -129,7 +129,7 @@ def test_the_case_of_a_meeting_leads_to_it(db_session, world, as_user):
 
     assert "Behandlat vid" not in page.words
     assert "Tas upp vid" not in page.words
-    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen 18 november 2016"] == "/sammantraden/2016-11-18"
 
 
 def test_case_without_meetings_shows_no_meeting_panel(db_session, world, as_user):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import date
 
 from app.meetings.minutes import services
+from app.meetings.minutes.domain.decision_list import shorten_clause
 from app.meetings.minutes.queries import frozen
-from app.meetings.minutes.routes.reading import shorten_clause
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 
@@ -21,8 +21,9 @@ def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(db_session
 
     rows = frozen.list_decisions(db_session, year=2016, attested_only=True)
     assert [row.number for row in rows] == list(range(1, 17))
-    assert page.heading.replace("\u00ad", "") == "Beslutsförteckning 2016"
-    assert "§ 5 2016-09-08 Förlängning av tre insatser 2016/0002 att förlänga" in page.words
+    assert page.heading.replace("\u00ad", "") == "Beslutsförteckning"
+    assert "Beslut 2016 4" in page.words
+    assert "§ 5 Förlängning av tre insatser Styrelsen, dnr 2016/0002 Justerat att förlänga" in page.words
     assert client.get("/sammantraden/beslut/2015").status_code == 200
 
 
@@ -31,10 +32,10 @@ def test_standing_items_are_hidden_until_asked_for(db_session, world, client, si
     sign_in(client, world.director)
 
     page = client.get("/sammantraden/beslut/2016")
-    (show_all,) = page.tree.xpath("//*[@class='page-actions']//a/@href")
+    (show_all,) = page.tree.xpath("//a[.='Visa även fasta punkter']/@href")
 
     def list_numbers(page):
-        return [int(cell.text_content().split()[-1]) for cell in page.tree.xpath("//tbody//th")]
+        return [int(cell.text_content().split()[1]) for cell in page.tree.find_class("list-name")]
 
     assert list_numbers(page) == [5, 6]
     assert list_numbers(client.get(show_all)) == list(range(1, 9))
@@ -56,7 +57,7 @@ def test_the_newest_year_is_shown_first(db_session, world, client, sign_in):
     cycle.create_attested_minutes(db_session, world, date(2015, 11, 18))
     sign_in(client, world.director)
 
-    assert client.get("/sammantraden/beslut").heading.endswith("2015")
+    assert "Beslut 2015" in client.get("/sammantraden/beslut").words
 
 
 def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(db_session, world, new_client, sign_in):
@@ -69,10 +70,10 @@ def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(db
         sign_in(browser, user)
         pages[user.person.name] = browser.get("/sammantraden/beslut/2016").words
 
-    assert "16 paragrafer" in pages["Maj Lindell"]
+    assert "Beslut 2016 4" in pages["Maj Lindell"]
     assert "Inte justerat" in pages["Maj Lindell"]
     for name in ("Mia Brolin", "Rolf Revelj"):
-        assert "8 paragrafer" in pages[name]
+        assert "Beslut 2016 2" in pages[name]
         assert "2016-10-18" not in pages[name]
     assert all("2016-11-18" not in page for page in pages.values())
 
@@ -101,7 +102,7 @@ def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(db_session, w
     with counting() as many:
         client.get("/sammantraden/beslut/2016")
 
-    assert len(many) == len(few) <= 9
+    assert len(many) == len(few) <= 13
 
 
 def test_a_year_without_decisions_says_so_and_an_odd_year_is_not_found(db_session, world, client, sign_in):

@@ -31,9 +31,9 @@ def test_a_signer_reads_the_text_with_both_dates_and_is_noted_as_a_reader(db_ses
 
     assert "Granskning av protokollet från den 18 november 2016" in text
     assert "Förlängning av tre insatser" in text
-    assert "mån 21 nov 2016" in text
-    assert "fre 2 dec 2016" in text
-    assert "Påminnelser skickas från mån 28 nov 2016" in text
+    assert "21 november 2016" in text
+    assert "2 december 2016" in text
+    assert "Påminnelser skickas från 28 november 2016" in text
     assert "syns för alla som justerar och för kansliet" in text
     assert queries.has_read(db_session, version_id=version.id, person_id=world.chair.person_id)
 

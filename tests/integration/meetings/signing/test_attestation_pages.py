@@ -238,7 +238,7 @@ def test_rule_k7_the_page_says_when_the_time_is_out(db_session, world, as_user, 
         return as_user(world.board_users[3]).get(f"{DAY}/justering").words
 
     early, soon, late = map(words_on, ("2016-11-21", "2016-11-28", "2016-12-03"))
-    assert "senast fre 2 dec 2016" in early
+    assert "senast 2 december 2016" in early
     assert "Snart sista dagen" not in early
     assert "Snart sista dagen" in soon
     assert "Tiden har gått ut" in late

@@ -36,9 +36,10 @@ def list_links(client, path, css_class):
 
 
 def test_the_office_sees_all_meetings_in_order(office):
-    coming = [NEXT, SUMMONED, LATER_BOARD, CONSULTATION, LATER]
-    assert list_links(office, "/sammantraden", "link-list") == [*coming, HELD, CANCELLED]
-    assert list_links(office, "/sammantraden?ar=2018", "link-list") == [NEXT_YEAR]
+    coming = [BOARD, SUMMONED, LATER_BOARD, CONSULTATION, LATER, NEXT_YEAR]
+    for path in ("/sammantraden", "/ansokningar/grupper"):
+        assert list_links(office, path, "list-name") == [NEXT, HELD, *coming, CANCELLED]
+    assert list_links(office, "/sammantraden", "list-next") == [f"{BOARD}/kallelse", f"{SUMMONED}/kallelse"]
     assert list_links(office, "/oversikt", "coming") == [NEXT, BOARD, SUMMONED, LATER_BOARD, CONSULTATION]
 
 
@@ -47,10 +48,13 @@ def test_members_see_only_their_own_meetings(as_user, world):
     assert list_links(group_member, "/oversikt", "meeting-card-head") == [NEXT, SUMMONED]
     assert list_links(group_member, "/oversikt", "buttons") == [SUMMONED]
     assert group_member.get("/sammantraden").status_code == 403
+    own = [NEXT, HELD, SUMMONED, LATER, NEXT_YEAR, CANCELLED]
+    assert list_links(group_member, "/ansokningar/grupper", "list-name") == own
 
     chair = as_user(world.chair)
     assert list_links(chair, "/oversikt", "meeting-card-head") == [BOARD, LATER_BOARD]
-    assert list_links(chair, "/sammantraden", "link-list") == [LATER_BOARD]
+    assert list_links(chair, "/sammantraden", "list-name") == [BOARD, LATER_BOARD]
+    assert chair.get("/ansokningar/grupper").status_code == 403
 
 
 def test_the_groups_are_hidden_with_their_feature(office, db_session):

@@ -171,7 +171,7 @@ def test_a_new_association_meets_no_false_alarm(new_client, db_session, clock, o
             "Ange medlemmarnas adresser och registratorer",
             "Be medlemmarna utse ledamöter och ersättare för nästa period",  # the term ends on 31 March
             "Bekräfta antalet ordinarie platser i styrelsen",
-            "Skicka kallelsen till sammanträdet ons 24 feb 2027",
+            "Skicka kallelsen till sammanträdet 24 februari 2027",
             "Skriv klart protokollet från den 24 februari 2027",
             SIGNING_TASK,
         ],

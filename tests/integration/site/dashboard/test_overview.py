@@ -23,9 +23,7 @@ from app.kernel.health import heartbeat
 from app.kernel.health.heartbeat import HeartbeatSource
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.meetings import list_year_with_next_meeting
 from app.meetings.agenda.services import agenda
-from app.site.dashboard import routes
 from tests.conftest import Clock, SignIn
 from tests.factories import meetings as make
 from tests.factories import people as factory
@@ -78,8 +76,8 @@ def test_the_next_meetings_are_shown_with_how_far_they_have_come(
     create_meeting(db_session, world, date(2017, 2, 14), state=MeetingState.IN_SESSION)
     sign_in(client, world.director)
     words = client.get("/oversikt").words
-    assert "Styrelsen fre 24 feb 2017 Kl. 09.00–15.00, Kansliet, Älvby. Dagordning skrivs." in words
-    assert words.index("Styrelsen fre 24 feb 2017") < words.index("Styrelsen fre 21 apr 2017")
+    assert "Styrelsen 24 februari 2017 Kl. 09.00–15.00, Kansliet, Älvby. Dagordning skrivs." in words
+    assert words.index("Styrelsen 24 februari 2017") < words.index("Styrelsen 21 april 2017")
     assert "20 feb" not in words
     assert "i dag" not in words
 
@@ -122,7 +120,7 @@ def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
     sign_in(client, world.director)
     words = client.get("/oversikt").words
     assert "Be medlemmarna utse ledamöter och ersättare för nästa period" in words
-    assert "senast sön 31 mars" in words
+    assert "senast 2019-03-31" in words
     seats = db_session.scalars(select(Seat).where(Seat.valid_to.is_not(None))).all()
     for seat in seats[1:]:
         seat.valid_to = date(2019, 1, 14)
@@ -166,7 +164,7 @@ def test_news_shows_others_actions_once_and_omits_own(
     sign_in(client, world.chair)
     page = client.get("/oversikt")
     assert list_new_marks(page) == [True, False]
-    assert page.words.count("skickade kallelsen ( fre 24 feb 2017 )") == 1
+    assert page.words.count("skickade kallelsen ( 2017-02-24 )") == 1
     for hidden_text in ("utkastet", "låste"):
         assert hidden_text not in page.words
 
@@ -246,7 +244,8 @@ def test_thousands_of_late_tasks_are_collapsed_and_paginated(
     late = [Task(f"Redovisa uppdraget: sak {n:04}", f"/uppdrag?nummer={n}", date(2017, 1, 1)) for n in range(4000)]
     hook: Hook[[Session, Actor, date], list[Task]] = Hook()
     hook.subscribe(lambda *_: late)
-    monkeypatch.setattr(routes, "tasks", hook)
+    monkeypatch.setattr(next(iter(hook)), "__module__", "app.late")
+    monkeypatch.setattr("app.kernel.core.todo.tasks", hook)
     sign_in(client, world.director)
 
     page = client.get("/oversikt")
@@ -270,7 +269,7 @@ def test_a_meeting_that_is_over_makes_room_for_the_next_one_of_the_day(
 
     assert "Fredag 24 februari 2017" in client.get("/oversikt").words
     page = client.get("/sammantraden").words
-    assert page.index("Inte klara") < page.index("ons 15 feb 2017")
+    assert page.index("Inte klara") < page.index("2017-02-15")
 
 
 def test_member_sees_a_card_with_own_status_per_upcoming_meeting(
@@ -289,7 +288,7 @@ def test_member_sees_a_card_with_own_status_per_upcoming_meeting(
     assert "Kallelsen är inte skickad än." in words
 
     client.get("/sammantraden/2017-02-24/las-handlingar")
-    assert "Du läste handlingarna ons 15 feb 2017" in client.get("/oversikt").words
+    assert "Du läste handlingarna 15 februari 2017" in client.get("/oversikt").words
 
     agenda.add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
     make.send_summons(db_session, world, meeting)
@@ -321,17 +320,6 @@ def test_whoever_gives_herself_a_seat_is_named_once(db_session: Session, world: 
 
     entry = db_session.scalars(select(audit_log.AuditEntry).order_by(audit_log.AuditEntry.id.desc())).first()
     assert entry.sentence == "registrerade sig som sökande från 2017-01-02"
-
-
-def test_the_list_of_meetings_reaches_into_the_new_year(db_session: Session, world: World) -> None:
-    days = [date(2017, 12, 30), date(2018, 1, 8), date(2018, 6, 1)]
-    for day in days:
-        create_meeting(db_session, world, day)
-    db_session.flush()
-
-    rows, upcoming = list_year_with_next_meeting(db_session, 2017, days[0])
-
-    assert (upcoming.held_on, [row.held_on for row in rows]) == (days[0], days[:2])
 
 
 def test_new_association_sees_first_steps_until_dismissed(

@@ -17,7 +17,7 @@ def test_meeting_date_is_a_date_with_a_slug():
 
     assert second == date(2017, 2, 24)
     assert (second.slug, second.text) == ("2017-02-24-2", "2017-02-24 (2)")
-    assert ui.short_date(second) == "fre 24 feb 2017 (2)"
+    assert ui.long_date(second) == "24 februari 2017 (2)"
     assert date_slug(date(2017, 2, 24)) == date_slug(MeetingDate(2017, 2, 24)) == "2017-02-24"
     assert second + timedelta(days=1) == date(2017, 2, 25)
     assert copy.copy(second) == second

@@ -17,12 +17,12 @@ DAY = date(2017, 2, 24)
     [
         (ui.full_date, DAY, "fredag 24 februari 2017"),
         (ui.long_date, DAY, "24 februari 2017"),
-        (ui.short_date, DAY, "fre 24 feb 2017"),
+        (ui.iso_date_and_time, datetime(2017, 7, 1, 12, 2, tzinfo=UTC), "2017-07-01 kl. 14.02"),
         (ui.iso_date, DAY, "2017-02-24"),
         (ui.clock_time, time(9, 0), "09.00"),
         (ui.clock_time, datetime(2017, 2, 24, 8, 0, tzinfo=UTC), "09.00"),
         (ui.iso_date, datetime(2017, 2, 23, 23, 30, tzinfo=UTC), "2017-02-24"),
-        (ui.date_and_time, datetime(2017, 7, 1, 12, 2, tzinfo=UTC), "lör 1 juli 2017 kl. 14.02"),
+        (ui.date_and_time, datetime(2017, 7, 1, 12, 2, tzinfo=UTC), "1 juli 2017 kl. 14.02"),
     ],
 )
 def test_swedish_dates_and_times(write, value, text):
@@ -30,7 +30,7 @@ def test_swedish_dates_and_times(write, value, text):
 
 
 @pytest.mark.parametrize(
-    "write", [ui.full_date, ui.long_date, ui.short_date, ui.iso_date, ui.clock_time, ui.date_and_time]
+    "write", [ui.full_date, ui.long_date, ui.iso_date_and_time, ui.iso_date, ui.clock_time, ui.date_and_time]
 )
 def test_what_is_not_known_is_a_dash(write):
     assert write(None) == "—"

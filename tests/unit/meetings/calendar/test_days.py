@@ -16,7 +16,6 @@ from app.meetings.calendar.domain import (
     build_duties,
     build_wheel,
     check_meeting_plan,
-    choose_day_mark,
     compute_deadlines,
     compute_duty_status,
     propose_meeting_days,
@@ -201,13 +200,3 @@ def test_what_was_due_before_the_association_began_is_not_late():
     year_duties = build_duties(2017, {}, date(2017, 5, 2))
 
     assert [compute_duty_status(duty, date(2017, 11, 1)) for duty in year_duties] == ["earlier", "late", "due"]
-
-
-@pytest.mark.parametrize(
-    ("day", "cancelled", "has_meeting", "mark"),
-    [(9, True, True, "late"), (9, False, False, "done"), (10, False, True, "current"), (10, False, False, "draft")],
-)
-def test_a_day_in_the_plan_is_done_from_the_day_after(day, cancelled, has_meeting, mark):
-    today = date(2017, 3, 10)
-
-    assert choose_day_mark(date(2017, 3, day), today, cancelled=cancelled, has_meeting=has_meeting) == mark

@@ -87,8 +87,8 @@ def test_the_steps_follow_what_there_is(year_facts, stepper, first):
 
 def test_a_step_says_its_last_day_until_it_is_done():
     dates = {step.label: step.date for step in domain.build_steps(build_year_facts("2026-02-01", **BUDGET))}
-    assert (dates["Budget"], dates["Delår"]) == ("20 nov 2025", "")
-    assert dates["Årsredovisning"] == "senast 31 mars 2027"
+    assert (dates["Budget"], dates["Delår"]) == ("2025-11-20", "")
+    assert dates["Årsredovisning"] == "senast 2027-03-31"
 
 
 @pytest.mark.parametrize(
