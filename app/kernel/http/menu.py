@@ -1,7 +1,7 @@
 """Builds a user's menu from the entries in ``app/site/navigation``.
 
-A section of the main menu has tabs, and a tab has one or more pages, which a filter under the heading switches
-between. A section or tab leads to the first of its pages that the user may open, and is left out if there is none.
+A section of the main menu has tabs, and a tab is one page, at one or more URLs. A section or tab leads to the first
+that the user may open, and is left out if there is none.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -59,12 +59,11 @@ class MenuLink(NamedTuple):
 
 
 class Menu(NamedTuple):
-    """One user's menu on one page. Only the pages that the menu links to have tabs and a filter."""
+    """One user's menu on one page. Only the pages that the menu links to have tabs."""
 
     sections: Sequence[MenuLink]
     user_links: Sequence[MenuLink] = ()
     tabs: Sequence[MenuLink] = ()
-    filter_links: Sequence[MenuLink] = ()
 
 
 def add_tabs(app: Flask, section: str, tabs: Tabs) -> None:
@@ -121,10 +120,8 @@ def _build_menu(items: Sequence[MenuItem], endpoint: str) -> Menu:
         return Menu(sections, user_links)
     section_items = [item for item in main_items if item.section == current.section]
     tabs = _build_links(section_items, current, lambda item: item.tab)
-    tab_items = [item for item in section_items if item.tab == current.tab]
-    filter_links = _build_links(tab_items, current, lambda item: item.label)
     # A row with a single link offers no choice.
-    return Menu(sections, user_links, tabs if len(tabs) > 1 else (), filter_links if len(filter_links) > 1 else ())
+    return Menu(sections, user_links, tabs if len(tabs) > 1 else ())
 
 
 def init_app(app: Flask) -> None:
