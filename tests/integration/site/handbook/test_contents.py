@@ -63,7 +63,9 @@ def test_every_button_menu_item_and_field_in_bold_exists(shared_app):
     )
 
 
-@pytest.mark.parametrize("label", ["Skicka kallelserna", "Planera sammantr", "lås protokollet", "Ekonomi › Styrelsens uppdrag"])
+@pytest.mark.parametrize(
+    "label", ["Skicka kallelserna", "Planera sammantr", "lås protokollet", "Ekonomi › Styrelsens uppdrag"]
+)
 def test_an_unknown_partial_or_misplaced_label_is_reported(shared_app, label):
     sections = plant(f"Välj **Möten › Beslut**, **Lås protokollet** och **{label}**.")
 
