@@ -8,7 +8,7 @@ import pytest
 from app.devtools.demo.reporting import invented
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
-from app.funding.figures.domain.exhibits import iter_tables
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, iter_tables
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.queries.sheets import build_sheet
@@ -166,20 +166,26 @@ def test_a_year_without_goals_gets_a_remark(db_session, world):
     assert [check.stops for check in draft.checks if check.href == "/mal/2016"] == [False]
 
 
+def with_another_cost(part):
+    if isinstance(part, Chapter):
+        return replace(part, parts=tuple(map(with_another_cost, part.parts)))
+    if isinstance(part, Chart) and part.table.key == "costs":
+        row = Row("bron", "Bron", (Cell("1", 100), Cell("–")))
+        return replace(part, table=replace(part.table, rows=(row, *part.table.rows)))
+    return part
+
+
 @pytest.mark.parametrize(("edition", "has_changed"), [(3, False), (4, True)])
 def test_other_rows_for_a_grant_are_no_change_in_a_document_of_edition_3(
     db_session, world, director, edition, has_changed
 ):
     make.import_books(db_session, world)
-    create_initiative(db_session, director, "Bron", year=2016)
     document = make.create_written_document(db_session, world)
     adopting.freeze_document(db_session, actor=director, document_id=document.id)
     paper = queries.load_frozen_paper(document)
-    (section,) = (chapter for chapter in paper.annexes if chapter.heading == "Bron")
-    *parts, amounts = section.parts
-    shortened = replace(section, parts=(*parts, replace(amounts, rows=amounts.rows[1:])))
-    annexes = tuple(shortened if chapter is section else chapter for chapter in paper.annexes)
-    document.chapters = snapshots.serialize_document(replace(paper, annexes=annexes, edition=edition))
+    chapters = tuple(map(with_another_cost, paper.chapters))
+    assert chapters != paper.chapters
+    document.chapters = snapshots.serialize_document(replace(paper, chapters=chapters, edition=edition))
     document.figures_sha256 = "of other rows"
 
     assert (services.find_changes_since_freeze(db_session, document) is not None) is has_changed
