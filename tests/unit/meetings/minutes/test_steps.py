@@ -46,13 +46,13 @@ def test_the_steps_follow_the_state(state, summoned_on, signs):
 def test_rule_sum_the_summons_shows_its_last_day_until_it_is_sent():
     draft = list_facts(S.DRAFTING, item_count=15, summon_by=date(2017, 2, 17))
 
-    assert draft == ["15 ärenden", "senast 17 feb", "möte 24 feb", "", "anslag och brev"]
-    assert list_facts(S.SUMMONED, item_count=1, summoned_on=SENT)[:2] == ["1 ärende", "skickad 16 feb"]
+    assert draft == ["15 ärenden", "senast 2017-02-17", "möte 2017-02-24", "", "anslag och brev"]
+    assert list_facts(S.SUMMONED, item_count=1, summoned_on=SENT)[:2] == ["1 ärende", "skickad 2017-02-16"]
 
 
 def test_later_steps_say_how_far_they_have_come():
     assert list_facts(S.IN_SESSION)[1:3] == ["inte registrerad", "mötet pågår"]
-    assert list_facts(S.IN_SESSION, resumes_on=date(2017, 3, 3))[2] == "fortsätter 3 mars"
+    assert list_facts(S.IN_SESSION, resumes_on=date(2017, 3, 3))[2] == "fortsätter 2017-03-03"
     assert list_facts(S.MINUTES_DRAFTING)[2:4] == ["skrivs", ""]
     assert list_facts(S.FROZEN)[2:4] == ["låst", "pågår"]
     assert list_facts(S.POSTED)[2:] == ["låst", "klar", "anslaget"]
