@@ -70,13 +70,16 @@ def index() -> ViewResponse:
     )
 
 
-@pages.get("/<any(pagar, oregistrerat, avslutade, sammantraden):view>")
+@pages.get("/pagar")
+@pages.get("/oregistrerat")
+@pages.get("/avslutade", defaults={"state": CaseState.CLOSED})
+@pages.get("/sammantraden", defaults={"state": FilterForm.OF_MEETINGS})
 @requires(domain.READ_REGISTER)
-def former_list(view: str) -> ViewResponse:
+def former_list(state: str | None = None) -> ViewResponse:
     """Open the list at the cases that earlier releases had a page for."""
     page = request.args.get("sida", type=int)
-    states = {"avslutade": CaseState.CLOSED, "sammantraden": FilterForm.OF_MEETINGS}
-    state = states.get(view, CaseState.OPEN if page else None)
+    if page and not state:
+        state = CaseState.OPEN
     return redirect_to("registry.index", state=state, sida=page, _anchor="avslutade" if state else "pagaende")
 
 
