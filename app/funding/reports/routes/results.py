@@ -61,7 +61,7 @@ def index() -> ViewResponse:
     overview = _load_situation(year, exact=handles)
     return render_template(
         "funding/reports/index.html",
-        years=year_tabs(years, year, "results.index", "ar"),
+        years=year_tabs(years, year, "results.index", "ar", _anchor="uppfoljning"),
         to_review=to_review,
         awaited=sorted(awaited, key=lambda row: row[1].deadline),
         finished=finished,
