@@ -1,6 +1,17 @@
-"""The decision of a §, computed from its draft and from the questions that were put. Pure.
+"""Compute the decision of a §: its att-satser, and its ruling if the § decides an application or a document. Pure.
 
-This is the only place where att-satser and the ruling are put together (ADR 52).
+The secretary's draft consists of *parts*: the ruling, if there is one, and each proposed att-sats. Every part has a
+key. A motion or a postponement names the keys that it is about; no keys means the whole matter.
+
+``compute_decision`` starts from the draft, and changes it in this order:
+
+1. A withdrawn or untreated matter loses all its parts.
+2. Postponed parts are replaced with the att-sats that tables them or refers them back.
+3. A rejection and the winning amendments replace the parts that remain.
+4. Winning additions become conditions of the ruling, or att-satser of their own.
+5. The closing att-satser follow: taking note, other typed ones, assignments and omedelbar justering.
+
+No other code puts att-satser and the ruling together (ADR 52).
 """
 
 import hashlib
@@ -19,6 +30,7 @@ from app.meetings.minutes.domain.questions import Standing
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 
 _TAKES_NOTE = {Outcome.NOTED: ClauseSource.NOTED, Outcome.FILED: ClauseSource.FILED}
+_FREE_TEXT = {ClauseSource.FREE, ClauseSource.MOTION}
 _NEEDS_NO_QUORUM = {ClauseSource.TABLING, ClauseSource.NOTED}  # rule F13
 
 
@@ -38,18 +50,18 @@ class Clause:
 
 @dataclass(frozen=True, slots=True)
 class Decision:
+    """The result of a §, as the minutes print it and the signers sign it."""
+
     clauses: tuple[Clause, ...]
-    ending: Ending
+    ending: Ending  # decided, tabled, withdrawn and so on
     ruling: MatterRuling | None
-    entered_ruling: MatterRuling | None  # before the conditions that additions bring
+    entered_ruling: MatterRuling | None  # the ruling without the conditions that additions brought
     postponements: tuple[Postponement, ...]
-    standing: Standing
-    replaces_all: bool  # a rejection, a postponement or the withdrawal stands for every part
+    standing: Standing  # the winners of the questions that the chair has put
+    replaces_all: bool  # the whole matter was rejected, postponed or withdrawn
     has_ruling_part: bool  # the draft has a ruling that an amendment could replace
-    # Winning motions with words of their own that are no att-sats and so have no effect.
-    worded_motions: tuple[MotionFacts, ...]
-    # A hash of the texts and winners, which ties a confirmation to this decision.
-    digest: str
+    worded_motions: tuple[MotionFacts, ...]  # winning motions whose own text is no att-sats, and so has no effect
+    digest: str  # a hash of the texts and winners; a confirmation holds only while it is unchanged
 
     @property
     def texts(self) -> tuple[str, ...]:
@@ -68,17 +80,17 @@ class Decision:
     @property
     def has_free_text(self) -> bool:
         """Whether any att-sats is free text or comes from a motion's text."""
-        return not self.sources.isdisjoint({ClauseSource.FREE, ClauseSource.MOTION})
+        return not self.sources.isdisjoint(_FREE_TEXT)
 
     @property
     def has_own_words(self) -> bool:
-        """Whether any text that won may say more than the ruling does."""
+        """Whether there is free text, or a winning motion's text, that may say more than the ruling does."""
         return self.has_free_text or bool(self.worded_motions)
 
     @property
     def own_words(self) -> list[str]:
         """The texts that :attr:`has_own_words` is about."""
-        texts = [clause.text for clause in self.clauses if clause.source in {ClauseSource.FREE, ClauseSource.MOTION}]
+        texts = [clause.text for clause in self.clauses if clause.source in _FREE_TEXT]
         return [*texts, *(motion.text for motion in self.worded_motions)]
 
     @property
@@ -95,7 +107,7 @@ class Decision:
 
     @property
     def takes_note(self) -> bool:
-        """Whether what was presented is received as it is."""
+        """Whether the body only takes note of the matter or files it; an empty decision counts as that."""
         if self.postponements or self.ending.outcome in endings.UNDECIDED:
             return False
         return not self.clauses or not self.sources.isdisjoint(_TAKES_NOTE.values())
@@ -103,78 +115,38 @@ class Decision:
     @property
     def ruling_motion(self) -> MotionFacts | None:
         """The adopted motion that replaces or postpones the ruling."""
-        amendments = [m for m in self.standing.amendments if self.has_ruling_part or m.ruling]
-        candidates = [*self.standing.postponing, *amendments]
-        return next((m for m in candidates if motions.overlap(m.keys, [RULING_KEY])), None)
-
-
-class _Parts:
-    """The parts of a draft in order, as they are replaced one group at a time."""
-
-    def __init__(self, draft: Draft) -> None:
-        self.draft, self.ruling = draft, draft.ruling
-        typed = {clause.key: [_to_printed_clause(clause)] for clause in draft.clauses}
-        typed[RULING_KEY] = _ruling_clauses(draft.ruling)
-        self.clauses = {key: typed[key] for key in draft.parts}
-        self.open = list(draft.parts)
-        self.leading: list[Clause] = []  # of a § without any part
-
-    def replace(self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None) -> None:
-        """Replace those of the given parts that are open with clauses, at the first one."""
-        replaced_keys = [key for key in self.open if not keys or key in keys]
-        if not keys and not self.clauses and not self.leading:
-            self.leading = clauses
-        for key in replaced_keys:
-            self.clauses[key] = clauses if key == replaced_keys[0] else []
-            self.open.remove(key)
-        if RULING_KEY in replaced_keys or (not keys and self.draft.ruling is None and not self.ruling):
-            self.ruling = ruling
-
-    def add_conditions(self, added: MatterRuling | None) -> bool:
-        """Add conditions to a grant and its att-satser, or drop them if nothing is granted; else return False."""
-        if added and self.ruling and self.ruling.verdict is not Verdict.ADOPT:
-            return True
-        if added is None or self.ruling is None or CONDITIONS not in self.ruling.terms:
-            return False
-        before, self.ruling = _ruling_clauses(self.ruling), self.ruling.with_conditions(added)
-        for part in (self.leading, *self.clauses.values()):
-            if part == before:
-                part[:] = _ruling_clauses(self.ruling)
-        return True
-
-    def list_clauses(self) -> list[Clause]:
-        return [*self.leading, *(clause for part in self.clauses.values() for clause in part)]
+        amendments = [motion for motion in self.standing.amendments if self.has_ruling_part or motion.ruling]
+        for motion in (*self.standing.postponing, *amendments):
+            if motions.overlap(motion.keys, [RULING_KEY]):
+                return motion
+        return None
 
 
 @cached_by_paragraph
 def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
-    """Compute what a § decides. It follows the winner of each question (rules K3, DEC)."""
-    draft, standing = paragraph.draft, questions.find_standing(facts, paragraph)
+    """Compute what a § decides, in the steps at the top of this file (rules K3, DEC)."""
+    draft = paragraph.draft
+    standing = questions.find_standing(facts, paragraph)
     postponements = _list_postponements(draft, standing)
     parts = _Parts(draft)
-    withdrawn = draft.outcome in endings.UNDECIDED
-    if withdrawn:
-        parts.replace((), [], None)
+
+    is_withdrawn = draft.outcome in endings.UNDECIDED
+    if is_withdrawn:
+        parts.replace_whole([], None)
     for postponement in postponements:
         _postpone(parts, paragraph, postponement)
-    set_aside = withdrawn or any(not p.keys and not p.text_only for p in postponements)
-    added: list[Clause] = []
-    if not set_aside:
+    is_wholly_postponed = any(not each.keys and not each.text_only for each in postponements)
+    is_set_aside = is_withdrawn or is_wholly_postponed  # then no motion on the substance counts
+
+    if not is_set_aside:
         _apply_motions(parts, paragraph, standing)
     entered_ruling = parts.ruling
-    for motion in () if set_aside else standing.additions:
-        if not parts.add_conditions(motion.ruling):
-            added += _motion_clauses(motion)
-    if source := _TAKES_NOTE.get(draft.outcome):
-        parts.replace([RULING_KEY], [], None)
-        added.append(Clause(endings.outcome_clause(Ending(draft.outcome)), source))
-    trailing_clauses = [_to_printed_clause(clause) for clause in draft.clauses if clause.key not in draft.parts]
-    if draft.outcome is Outcome.UNTREATED:
-        trailing_clauses = []
-    trailing_clauses.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
-    immediate = [Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE)] * paragraph.at_once
-    clauses = (*parts.list_clauses(), *added, *trailing_clauses, *immediate)
-    worded = _list_worded_motions(paragraph, standing, set_aside=set_aside)
+    additions = [] if is_set_aside else _apply_additions(parts, standing)
+    if draft.outcome in _TAKES_NOTE:
+        parts.replace([RULING_KEY], [], None)  # a matter that is only noted gets no ruling
+
+    clauses = (*parts.list_clauses(), *additions, *_list_closing_clauses(paragraph))
+    worded_motions = _list_worded_motions(paragraph, standing, is_set_aside=is_set_aside)
     return Decision(
         clauses=clauses,
         ending=_find_ending(facts, paragraph, standing, postponements),
@@ -182,11 +154,66 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
         entered_ruling=entered_ruling if parts.ruling else None,
         postponements=postponements,
         standing=standing,
-        replaces_all=set_aside or standing.rejected,
+        replaces_all=is_set_aside or standing.rejected,
         has_ruling_part=draft.ruling is not None,
-        worded_motions=worded,
-        digest=_compute_digest(facts, paragraph, clauses, standing, worded),
+        worded_motions=worded_motions,
+        digest=_compute_digest(facts, paragraph, clauses, standing, worded_motions),
     )
+
+
+class _Parts:
+    """A working copy of the draft's parts. Each part can be replaced once, so the earliest step wins."""
+
+    def __init__(self, draft: Draft) -> None:
+        self.draft = draft
+        self.ruling = draft.ruling
+        drafted = {clause.key: [_to_printed_clause(clause)] for clause in draft.clauses}
+        drafted[RULING_KEY] = _ruling_clauses(draft.ruling)
+        self.clauses_by_key = {key: drafted[key] for key in draft.parts}
+        self.remaining_keys = list(draft.parts)  # of the parts that nothing has replaced yet
+        self.only_clauses: list[Clause] = []  # the replacement, when the draft has no parts at all
+
+    def replace(self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None) -> None:
+        """Replace the remaining parts among ``keys``; without keys, the whole matter.
+
+        The clauses take the place of the first of them. ``ruling`` counts only if the ruling's part is among them.
+        """
+        if not keys:
+            self.replace_whole(clauses, ruling)
+            return
+        replaced_keys = [key for key in self.remaining_keys if key in keys]
+        for key in replaced_keys:
+            self.clauses_by_key[key] = clauses if key == replaced_keys[0] else []
+            self.remaining_keys.remove(key)
+        if RULING_KEY in replaced_keys:
+            self.ruling = ruling
+
+    def replace_whole(self, clauses: list[Clause], ruling: MatterRuling | None) -> None:
+        """Replace every remaining part. A draft without a ruling takes the first one that it is given."""
+        if self.remaining_keys:
+            self.replace(list(self.remaining_keys), clauses, ruling)
+        elif not self.clauses_by_key and not self.only_clauses:
+            self.only_clauses = clauses
+        if self.draft.ruling is None and self.ruling is None:
+            self.ruling = ruling
+
+    def add_conditions(self, addition: MatterRuling | None) -> bool:
+        """Add an addition's conditions to the ruling. Return False if it must be printed as text instead."""
+        if addition is None or self.ruling is None:
+            return False
+        if self.ruling.verdict is not Verdict.ADOPT:
+            return True  # nothing is granted, so the conditions lapse
+        if CONDITIONS not in self.ruling.terms:
+            return False  # this kind of matter has no conditions
+        earlier_clauses = _ruling_clauses(self.ruling)
+        self.ruling = self.ruling.with_conditions(addition)
+        for part in (self.only_clauses, *self.clauses_by_key.values()):
+            if part == earlier_clauses:
+                part[:] = _ruling_clauses(self.ruling)
+        return True
+
+    def list_clauses(self) -> list[Clause]:
+        return [*self.only_clauses, *(clause for part in self.clauses_by_key.values() for clause in part)]
 
 
 def _to_printed_clause(clause: DraftClause) -> Clause:
@@ -202,74 +229,114 @@ def _motion_clauses(motion: MotionFacts) -> list[Clause]:
 
 
 def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement, ...]:
-    """List the postponements, adopted motions first; one of the whole matter excludes others."""
-    moved = [Postponement(motions.ending_of(m), m.keys) for m in standing.postponing]
-    all_postponements = (*moved, *draft.postponements)
-    whole = [postponement for postponement in all_postponements if not postponement.keys]
-    return tuple(whole[:1]) or all_postponements
+    """List the postponements, adopted motions first. One of the whole matter makes the others needless."""
+    moved = [Postponement(motions.ending_of(motion), motion.keys) for motion in standing.postponing]
+    postponements = (*moved, *draft.postponements)
+    for postponement in postponements:
+        if not postponement.keys:
+            return (postponement,)
+    return postponements
 
 
 def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponement) -> None:
     """Replace the postponed parts with the att-sats that tables or refers them back."""
     if postponement.text_only:
-        return
-    ending, proposed = postponement.ending, parts.draft.ruling
-    keys = [key for key in postponement.keys if key in parts.open]
+        return  # the §'s own text says what is postponed
+    keys = [key for key in postponement.keys if key in parts.remaining_keys]
     if postponement.keys and not keys:
-        return
+        return  # an earlier step has replaced all its parts
+    ending = postponement.ending
     source = ClauseSource.TABLING if ending.outcome is Outcome.TABLED else ClauseSource.REFERRAL
     text = endings.outcome_clause(ending, motions.list_part_texts(paragraph, keys))
-    parts.replace(keys, [Clause(text, source)], ending.to_ruling(proposed.version if proposed else ""))
+    version = parts.draft.ruling.version if parts.draft.ruling else ""
+    parts.replace(keys, [Clause(text, source)], ending.to_ruling(version))
 
 
 def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
-    """Replace parts according to a rejection of the proposal and the winning amendments."""
-    is_ruling_postponed = parts.draft.ruling is not None and RULING_KEY not in parts.open
-    instead = None if is_ruling_postponed else parts.draft.ruling_if_rejected
+    """Replace parts according to a rejection of the proposal and the winning amendments.
+
+    A motion that has a ruling is printed in that ruling's words. No motion brings back a postponed ruling.
+    """
+    is_ruling_postponed = parts.draft.ruling is not None and RULING_KEY not in parts.remaining_keys
     if standing.rejected:
-        rejection = [Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)]
-        parts.replace((), _ruling_clauses(instead) or rejection, instead)
+        ruling = None if is_ruling_postponed else parts.draft.ruling_if_rejected
+        rejection = Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)
+        parts.replace_whole(_ruling_clauses(ruling) or [rejection], ruling)
     for motion in standing.amendments:
         if motion.kind is MotionKind.AMENDMENT:
             ruling = None if is_ruling_postponed else motion.ruling
             parts.replace(motion.keys, _ruling_clauses(ruling) or _motion_clauses(motion), ruling)
-        else:
-            rejected = endings.format_parts(motions.list_part_texts(paragraph, motion.keys))
-            clause = Clause(endings.REJECTED_CLAUSE + rejected, ClauseSource.REJECTION)
-            parts.replace(motion.keys, [clause], None)
+        else:  # a motion to reject some of the parts
+            rejected_parts = endings.format_parts(motions.list_part_texts(paragraph, motion.keys))
+            rejection = Clause(endings.REJECTED_CLAUSE + rejected_parts, ClauseSource.REJECTION)
+            parts.replace(motion.keys, [rejection], None)
 
 
-def _list_worded_motions(paragraph: ParagraphFacts, standing: Standing, *, set_aside: bool) -> tuple[MotionFacts, ...]:
-    """List the motions on the winning side whose text is not printed as an att-sats."""
-    is_replaced = any(motions.overlap(motion.keys, [RULING_KEY]) for motion in standing.amendments)
-    adopted_ids = {motion.id for motion in standing.adopted}
+def _apply_additions(parts: _Parts, standing: Standing) -> list[Clause]:
+    """Add the winning additions to the ruling as conditions, and return the others as att-satser."""
+    clauses = []
+    for motion in standing.additions:
+        if not parts.add_conditions(motion.ruling):
+            clauses += _motion_clauses(motion)
+    return clauses
 
-    def counts(motion: MotionFacts) -> bool:
-        if motion.kind in motions.POSTPONING:
-            return motion.id in adopted_ids
-        if set_aside or motion.kind is MotionKind.ADDITION:
-            return False
-        if motion.kind is MotionKind.AMENDMENT:
-            return motion.id in adopted_ids and motion.ruling is not None
-        approves = motion.kind is MotionKind.APPROVAL
-        if motion.target_id is not None:
-            return (motion.target_id in adopted_ids) == approves
-        if approves:
-            return not (standing.rejected or is_replaced)
-        return standing.rejected or motion.id in adopted_ids
 
-    return tuple(motion for motion in paragraph.deliberation.standing_motions if motion.text and counts(motion))
+def _list_closing_clauses(paragraph: ParagraphFacts) -> list[Clause]:
+    """List the att-satser that no motion can replace, in their printed order."""
+    draft = paragraph.draft
+    clauses = []
+    if draft.outcome in _TAKES_NOTE:
+        clauses.append(Clause(endings.outcome_clause(Ending(draft.outcome)), _TAKES_NOTE[draft.outcome]))
+    if draft.outcome is not Outcome.UNTREATED:
+        others = [_to_printed_clause(clause) for clause in draft.clauses if clause.key not in draft.parts]
+        clauses += [clause for clause in others if clause.source is not ClauseSource.ASSIGNMENT]
+        clauses += [clause for clause in others if clause.source is ClauseSource.ASSIGNMENT]
+    if paragraph.at_once:
+        clauses.append(Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE))
+    return clauses
+
+
+def _list_worded_motions(
+    paragraph: ParagraphFacts, standing: Standing, *, is_set_aside: bool
+) -> tuple[MotionFacts, ...]:
+    """List the motions on the winning side whose text is not printed as an att-sats.
+
+    "Bifall, om lokalen är klar" wins as a plain approval, so the secretary is asked about its words.
+    """
+    worded = [motion for motion in paragraph.deliberation.standing_motions if motion.text]
+    if is_set_aside:
+        worded = [motion for motion in worded if motion.kind in motions.POSTPONING]
+    return tuple(motion for motion in worded if _has_won_unprinted(motion, standing))
+
+
+def _has_won_unprinted(motion: MotionFacts, standing: Standing) -> bool:
+    """Check whether a motion is on the winning side, while the decision is worded without its text."""
+    adopted_ids = {adopted.id for adopted in standing.adopted}
+    if motion.kind in motions.POSTPONING:
+        return motion.id in adopted_ids
+    if motion.kind is MotionKind.ADDITION:
+        return False  # its text is printed, as a condition or an att-sats
+    if motion.kind is MotionKind.AMENDMENT:
+        return motion.id in adopted_ids and motion.ruling is not None  # its ruling is printed instead
+    is_approval = motion.kind is MotionKind.APPROVAL
+    if motion.target_id is not None:  # it approves or rejects another motion
+        return motion.target_id in adopted_ids if is_approval else motion.target_id not in adopted_ids
+    if is_approval:
+        is_ruling_amended = any(motions.overlap(each.keys, [RULING_KEY]) for each in standing.amendments)
+        return not standing.rejected and not is_ruling_amended
+    return standing.rejected or motion.id in adopted_ids  # it rejects the proposal, or parts of it
 
 
 def _find_ending(
     facts: MinutesFacts, paragraph: ParagraphFacts, standing: Standing, postponements: Sequence[Postponement]
 ) -> Ending:
-    """Return the §'s outcome: withdrawn, else postponed, else as chosen or as voted."""
+    """Return the §'s outcome: withdrawn, else postponed, else as the secretary chose, else as voted."""
     chosen = paragraph.draft.outcome
     if postponements and chosen not in endings.UNDECIDED:
         return postponements[0].ending
-    is_answered = bool(standing.answers) and not questions.list_pending(facts, paragraph)
-    return Ending(Outcome.DECIDED if chosen is Outcome.NONE and is_answered else chosen)
+    if chosen is Outcome.NONE and standing.answers and not questions.list_pending(facts, paragraph):
+        return Ending(Outcome.DECIDED)
+    return Ending(chosen)
 
 
 def _compute_digest(
@@ -313,17 +380,21 @@ def list_returning(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Retur
     returning = []
     for postponement in compute_decision(facts, paragraph).postponements:
         ending = postponement.ending
-        whole = paragraph.proposal if ending.outcome is Outcome.TABLED else ()
-        parts = tuple(motions.list_part_texts(paragraph, postponement.keys))
-        returning.append(ReturningMatter(ending, parts or whole, partly=bool(parts)))
+        part_texts = tuple(motions.list_part_texts(paragraph, postponement.keys))
+        if part_texts:
+            returning.append(ReturningMatter(ending, part_texts, partly=True))
+        elif ending.outcome is Outcome.TABLED:
+            returning.append(ReturningMatter(ending, paragraph.proposal))
+        else:
+            returning.append(ReturningMatter(ending))
     return returning
 
 
 def with_ruling(draft: Draft, decision: Decision, ruling: MatterRuling | None) -> Draft:
-    """Return the draft after the ruling's fields were saved. No other att-sats is touched.
+    """Return the draft after the secretary has saved the ruling's fields. No other att-sats is touched.
 
     Raises:
-        DomainError: ``decision.set_by_motion``.
+        DomainError: ``decision.set_by_motion``, if a winning motion has replaced or postponed the ruling.
     """
     if decision.ruling_motion is not None:
         raise DomainError("decision.set_by_motion")
