@@ -257,7 +257,7 @@ class Statement(Authority):
 
 @dataclass(frozen=True)
 class SignedCorrection(Authority):
-    """A rättelse mends a slip in the terms. It is measured against the §, not an earlier rättelse."""
+    """A rättelse corrects a slip in the terms. It is measured against the §, not an earlier rättelse."""
 
     signers: Collection[tuple[int, CorrectorRole]] = ()
     origin = Origin.CORRECTION
@@ -338,7 +338,7 @@ class UrgentDecision(_ByOnePerson):
 
 @dataclass(frozen=True)
 class DelegateCorrection(Authority):
-    """A delegate mends a slip in the terms of her own ruling, by a new decision. Only the board changes the verdict."""
+    """A delegate corrects the terms of her own ruling, by a new decision. Only the board changes the verdict."""
 
     mandate: Delegation | UrgentDecision
     decided_by_id: int

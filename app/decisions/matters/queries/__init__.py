@@ -43,12 +43,12 @@ def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
     return signed
 
 
-def list_applied(session: Session, case_id: int) -> Sequence[SignedRuling]:
-    """List the rulings that have been applied to a case, the one in effect last."""
-    applied = SignedRuling.applied_at.is_not(None)
-    return session.scalars(
-        select(SignedRuling).where(SignedRuling.case_id == case_id, applied).order_by(SignedRuling.id)
-    ).all()
+def list_applied(session: Session, case_id: int, record_id: int | None = None) -> Sequence[SignedRuling]:
+    """List the rulings that have been applied to a case, or by one of its §§, the one in effect last."""
+    statement = select(SignedRuling).where(SignedRuling.case_id == case_id, SignedRuling.applied_at.is_not(None))
+    if record_id is not None:
+        statement = statement.where(SignedRuling.record_id == record_id)
+    return session.scalars(statement.order_by(SignedRuling.id)).all()
 
 
 def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence[SignedRuling]:

@@ -105,7 +105,7 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         signed_url=_build_signed_url(session, signed),
         corrections=corrections.list_paragraph_notes(session, [signed.paragraph_id or 0]),
         in_effect=in_effect,
-        history=[row for row in queries.list_applied(session, case_id) if row.record_id == record_id],
+        history=queries.list_applied(session, case_id, record_id),
         waiting=unconfirmed,
         stated=stated,
         obstacle=stating.describe_obstacle(matter, signed),

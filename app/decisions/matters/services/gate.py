@@ -1,36 +1,26 @@
-"""The one way in which a ruling takes effect (rule DEC). The rules are in ``authority``."""
+"""Put a ruling into effect. Every decision on a matter passes through here (rule DEC; see ADR 65).
+
+A *ruling* is a verdict with its terms, such as a grant and its amounts. An *authority* is the ground on which it is
+made: a signed §, a rättelse, a delegation and so on. Each has its own rules, in ``register.domain.authority``.
+
+``put_into_effect`` locks the matter, checks the ruling and its signatures, tells the matter, and stores the ruling.
+Pages call ``check_open`` and ``check_ruling`` first, so that nobody signs a ruling that would then be refused.
+"""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
-from datetime import date
 
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.authority import (
-    BETWEEN_MEETINGS,
-    Authority,
-    DelegateCorrection,
-    DelegateRuling,
-    Origin,
-)
+from app.association.register.domain.authority import BETWEEN_MEETINGS, Authority, DelegateCorrection, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
-from app.association.register.services.hooks import find_funding_case
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.queries import between, unruled
-from app.decisions.matters.services import lifecycle, mending
-from app.decisions.matters.services.between import find_delegate_ruling
+from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.matter import Matter
+from app.decisions.matters.services.situation import StoredSituation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import db
-from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
-from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.domain.terms import OptionKind
-
-_PROCEDURAL = frozenset({OptionKind.TODAY, OptionKind.ORDER_FOR, OptionKind.ORDER_AGAINST})
 
 
 def put_into_effect(
@@ -43,57 +33,65 @@ def put_into_effect(
     cause: str = "",
     row: SignedRuling | None = None,
 ) -> None:
-    """Check a ruling against its authority and its matter, put it into effect, and store it.
+    """Check a ruling against its authority and its matter, apply it, and store it.
 
-    No ruling says that the decision does not decide the matter. ``cause`` explains a revision.
-    ``row`` is stored instead of a plain one, when it names people or has other att-satser.
+    Args:
+        ruling: None if the decision turns out not to decide the matter.
+        decision: the § or other record that the ruling comes from.
+        cause: why an earlier ruling is replaced, for the log. By default, the decision's citation.
+        row: the row to store, if it names who entered the ruling or has other att-satser than the decision.
     """
-    session = matter.session
     matter.lock()
     check_ruling(matter, ruling, authority, decision)
-    authority.check_signers(_Situation(matter, decision), ruling)
+    authority.check_signers(StoredSituation(matter, decision), ruling)
 
+    # Only a decision from minutes that are kept outside Klubba has no origin.
+    is_new_between_meetings = authority.origin in BETWEEN_MEETINGS and not isinstance(authority, DelegateCorrection)
     if ruling is None and authority.origin is None:
+        # The office takes back an outside decision that it registered by mistake.
         matter.on_registration_undone(actor)
     elif ruling is None:
+        # Two people have found that the § decides nothing, so the matter stops waiting for it.
         matter.await_ruling(None)
-    elif authority.origin in BETWEEN_MEETINGS and not isinstance(authority, DelegateCorrection):
-        agenda_services.take_case_off_agenda(session, actor, matter.case_id)
+    elif is_new_between_meetings:
+        # A delegate has decided, or the board per capsulam. No meeting needs the matter any more.
+        agenda_services.take_case_off_agenda(matter.session, actor, matter.case_id)
         matter.on_decided_between_meetings(actor, ruling, decision)
     elif matter.stage is MatterStage.DECIDED:
+        # A rättelse or a new decision replaces the ruling in effect.
         clauses = row.clauses if row else decision.clauses
         matter.on_revised(actor, ruling, decision, clauses=clauses, cause=cause or lifecycle.format_citation(decision))
     elif ruling.verdict.postpones:
+        # The matter is tabled or referred back.
         matter.on_returned(actor, ruling, decision)
     else:
+        # The usual case: a meeting adopts or rejects the matter.
         matter.on_adopted(actor, ruling, decision)
 
     if authority.origin is not None:
-        row = row or build_row(decision, authority.origin, ruling, decision.clauses)
-        row.applied_at = clock.now()
-        session.add(row)
-        session.flush()
-        for overtaken in queries.list_unconfirmed(session, decision.record_id):
-            session.delete(overtaken)
+        _store(matter, row or build_row(decision, authority.origin, ruling, decision.clauses))
 
 
 def check_open(matter: Matter, authority: Authority, decision: DecisionRecorded) -> None:
-    """Refuse a matter that the authority cannot rule on now. Read-only."""
-    authority.check_open(_Situation(matter, decision))
+    """Refuse a matter that the authority cannot rule on now, whatever the ruling. Read-only."""
+    authority.check_open(StoredSituation(matter, decision))
 
 
 def check_ruling(matter: Matter, ruling: MatterRuling | None, authority: Authority, decision: DecisionRecorded) -> None:
     """Run every check of ``put_into_effect`` but that of the signatures. Read-only."""
     check_open(matter, authority, decision)
-    authority.check_ruling(_Situation(matter, decision), ruling)
-    # A signed postponement stands as it is: 0.1.0 and 0.2.0 asked for no reason or day.
-    if ruling is not None and not (ruling.verdict.postpones and authority.origin is Origin.MINUTES):
-        minutes_services.check_ruling(matter, ruling, decision.meeting_on)
+    authority.check_ruling(StoredSituation(matter, decision), ruling)
+    if ruling is None:
+        return
+    if ruling.verdict.postpones and authority.origin is Origin.MINUTES:
+        return  # a signed postponement stands as it is: 0.1.0 and 0.2.0 asked for no reason or day
+    minutes_services.check_ruling(matter, ruling, decision.meeting_on)  # the matter's own rules, such as its amounts
 
 
 def build_row(
     decision: DecisionRecorded, origin: Origin, ruling: MatterRuling | None, clauses: Sequence[str]
 ) -> SignedRuling:
+    """Build the row that stores a ruling. It counts only once it has been put into effect."""
     return SignedRuling(
         case_id=decision.case_id,
         record_id=decision.record_id,
@@ -105,124 +103,10 @@ def build_row(
     )
 
 
-@dataclass(frozen=True)
-class _Situation:
-    """Answers an authority's questions from what is stored. ``Situation`` describes each."""
-
-    matter: Matter
-    decision: DecisionRecorded
-
-    @property
-    def day(self) -> date:
-        return self.decision.meeting_on
-
-    @property
-    def is_open_to_body(self) -> bool:
-        matter = self.matter
-        is_being_prepared = matter.is_undecided and matter.stage is MatterStage.PREPARING
-        if is_being_prepared and any(effect.record_id >= self.decision.record_id for effect in matter.list_effects()):
-            return False  # it was referred back, so only a later § decides it
-        return matter.accepts_ruling and matter.is_decided_by(self.decision.body_id)
-
-    @property
-    def has_later_ruling(self) -> bool:
-        return lifecycle.has_later_ruling(self.matter, self.decision)
-
-    @property
-    def lacks_signatures(self) -> bool:
-        return queries.lacks_signatures(self.matter.session, self.decision.record_id)
-
-    @property
-    def takes_statement(self) -> bool:
-        decision = self.decision
-        if decision.text_only and self.matter.may_rest_on_text(decision):
-            return True
-        if decision.ruling is not None:
-            return not self._list_applied()
-        if decision.paragraph_id is None or find_funding_case(self.matter.session, decision.case_id) is None:
-            return False
-        return bool(unruled.list_unconfirmed_clauses(self.matter.session, decision.paragraph_id))
-
-    @property
-    def signed_with(self) -> MatterRuling | None:
-        return self.decision.ruling
-
-    @property
-    def is_doubted(self) -> bool:
-        return self.decision.ruling is not None and bool(mending.list_open_kinds(self.matter, self.decision))
-
-    def is_within_paragraph(self, ruling: MatterRuling) -> bool:
-        return mending.is_within_paragraph(self.matter, self.decision, ruling)
-
-    @property
-    def in_effect(self) -> MatterRuling | None:
-        return self.matter.find_ruling_in_effect(self.decision.record_id)
-
-    @property
-    def delegate_ruling(self) -> DelegateRuling | None:
-        return find_delegate_ruling(self.matter)
-
-    @property
-    def as_signed(self) -> MatterRuling | None:
-        rows = [row for row in self._list_applied() if row.origin is not Origin.CORRECTION]
-        return MatterRuling.from_json(rows[-1].content) if rows else self.decision.ruling or self.in_effect
-
-    @property
-    def was_put(self) -> bool:
-        session, paragraph_id = self.matter.session, db.require(self.decision.paragraph_id)
-        facts = minutes.load_minutes(session, minutes.get_paragraph(session, paragraph_id).meeting_id)
-        deliberation = facts.by_id(paragraph_id).deliberation
-        questions = [(proposition.winner, proposition.loser) for proposition in deliberation.propositions]
-        questions += [(ballot.yes, ballot.no) for ballot in deliberation.ballots]
-        # 0.1.0 and 0.2.0 stored no sides, so their questions may have been about anything.
-        return any(_PROCEDURAL.isdisjoint(side.kind for side in sides if side) for sides in questions)
-
-    @property
-    def has_locked_ruling(self) -> bool:
-        return minutes.has_locked_ruling(self.matter.session, [self.matter.case_id])
-
-    @property
-    def has_minutes_of_day(self) -> bool:
-        meetings = agenda_queries.list_meetings_on_day(self.matter.session, body_id=self.decision.body_id, day=self.day)
-        return any(meeting.state not in {*AGENDA_OPEN, MeetingState.CANCELLED} for meeting in meetings)
-
-    @property
-    def last_treated_on(self) -> date | None:
-        treatments = minutes.list_signed_treatments(self.matter.session, self.matter.case_id)
-        meetings = [treatment.meeting for treatment in treatments if treatment.ruling]
-        return max((m.held_on for m in meetings if self.matter.is_decided_by(m.body_id)), default=None)
-
-    @property
-    def unsigned_since(self) -> date | None:
-        treatments = minutes.list_open_treatments(self.matter.session, self.matter.case_id)
-        meetings = [treatment.meeting for treatment in treatments if treatment.paragraph and treatment.ruling]
-        return min((m.held_on for m in meetings if self.matter.is_decided_by(m.body_id)), default=None)
-
-    @property
-    def needs_meeting(self) -> bool:
-        return self.matter.needs_meeting
-
-    @property
-    def is_undecided(self) -> bool:
-        return self.matter.is_undecided
-
-    @property
-    def is_prepared(self) -> bool:
-        return self.matter.is_prepared
-
-    @property
-    def is_before_meeting(self) -> bool:
-        has_begun = any(each.meeting.state not in AGENDA_OPEN for each in lifecycle.list_deciding(self.matter))
-        return has_begun or self.matter.find_awaiting() is not None
-
-    @property
-    def is_being_asked(self) -> bool:
-        return between.is_being_asked(self.matter.session, self.matter.case_id)
-
-    @property
-    def submitted_on(self) -> date | None:
-        return self.matter.submitted_on
-
-    def _list_applied(self) -> list[SignedRuling]:
-        rows = queries.list_applied(self.matter.session, self.matter.case_id)
-        return [row for row in rows if row.record_id == self.decision.record_id]
+def _store(matter: Matter, row: SignedRuling) -> None:
+    """Store a ruling as applied, and delete any other for the same § that still waits for a second person."""
+    row.applied_at = clock.now()
+    matter.session.add(row)
+    matter.session.flush()
+    for unconfirmed in queries.list_unconfirmed(matter.session, row.record_id):
+        matter.session.delete(unconfirmed)

@@ -20,6 +20,7 @@ from app import command as klubba
 from app.association.register.domain import authority
 from app.config import ROOT
 from app.decisions.matters.services import gate
+from app.decisions.matters.services.situation import StoredSituation
 from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.jobs import worker
 from tests.integration.decisions.matters.actions import ACTIONS
@@ -207,11 +208,11 @@ def test_the_machine_reaches_each_authority(machine, monkeypatch, kinds):
 
 PLANTED = {
     "verdict": ("I11", (authority.SignedCorrection, "check_ruling"), [*SIGNED, ("correct", {"percent": 0})]),
-    "winner": ("I11", (gate._Situation, "was_put", False), [*HELD, "move", "vote", "lock", "sign", "correct"]),
+    "winner": ("I11", (StoredSituation, "was_put", False), [*HELD, "move", "vote", "lock", "sign", "correct"]),
     "signers": ("I11", (authority, "_CORRECTORS", ()), [*SIGNED, ("correct", {"percent": 40})]),
     "agenda": ("I12", (gate.agenda_services, "take_case_off_agenda"), [*PLACED, "decide_by_delegate"]),
-    "meeting": ("I12", (gate._Situation, "is_before_meeting", False), [*HELD, "decide_by_delegate"]),
-    "minutes": ("I13", (gate._Situation, "has_minutes_of_day", False), [*BUDGET_FELL, "register_outside"]),
+    "meeting": ("I12", (StoredSituation, "is_before_meeting", False), [*HELD, "decide_by_delegate"]),
+    "minutes": ("I13", (StoredSituation, "has_minutes_of_day", False), [*BUDGET_FELL, "register_outside"]),
 }
 
 
