@@ -50,7 +50,7 @@ def test_three_registered_applications_reach_the_agenda(open_house, enter, recor
     director.fill("Gruppens möte", "2017-02-15")
     director.press("Be gruppen bereda ansökan")
     director.menu("Översikt")
-    director.link("Skriv ställningstagandena från LSG 15 februari", "LSG onsdag 15 februari")
+    director.link("Skriv ställningstagandena från LSG 15 februari 2017", "LSG onsdag 15 februari")
 
     page.get_by_role("button", name="Hela beloppet till Steg för steg").click()
     expect_left(page, "450 000 kr kvar")

@@ -309,7 +309,7 @@ def _build_opinion_task(row: preparation_queries.RequestedOpinionRow) -> Task:
 
 def _build_meeting_task(meeting: GroupMeeting, rounds: Sequence[Preparation], today: date) -> Task:
     """Build the one task for all the applications that are open at a group's meeting."""
-    name = f"{meeting.body.name} {format_day(meeting.held_on, 'd MMMM')}"
+    name = f"{meeting.body.name} {format_day(meeting.held_on)}"
     if meeting.held_on > today:
         text = f"Läs yttrandena inför mötet i {name}"
     elif all(round_.position for round_ in rounds):
