@@ -124,7 +124,7 @@ def _build_register_task(row: WaitingRow) -> Task:
     """Build the task to register an application by the next working day (rule O1)."""
     return Task(
         text=f"Gå igenom ansökan {row.name}",
-        href=url_for("applications.workspace", application_id=row.application_id),
+        href=url_for("applications.workspace", application_id=row.application_id, _anchor="uppgift"),
         due=compute_registration_deadline(clock.local_date(row.submitted_at)),
         rule=_AT_ONCE,
     )
