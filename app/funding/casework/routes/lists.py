@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -79,7 +79,7 @@ def _render_list(filters: ApplicationFilter, *, with_applications: bool, **conte
     session, actor = db.session(), require_actor()
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
     steps = map_next_steps(session, actor, "app.funding")
-    running, ended = ([], []) if filters.narrows else _split_initiatives(actor, steps)
+    running, ended = ([], []) if filters.narrows else _split_initiatives(actor, steps, page)
     ended = ended[(page - 1) * _ENDED_INITIATIVES_PER_PAGE :]
     in_progress, folded = [], []
     if filters.narrows:
@@ -116,15 +116,18 @@ def _render_list(filters: ApplicationFilter, *, with_applications: bool, **conte
     )
 
 
-def _split_initiatives(actor: Actor, steps: Container[str]) -> tuple[list[Initiative], list[Initiative]]:
-    """Return the running and the ended initiatives that the user may see. One with a next step is not folded away."""
+def _split_initiatives(actor: Actor, steps: Iterable[str], page: int) -> tuple[list[Initiative], list[Initiative]]:
+    """Return the user's running initiatives, and the ended ones up to a page. One with a next step is not folded."""
     running: list[Initiative] = []
     ended: list[Initiative] = []
     if not actor.may(SEE_INITIATIVES):
         return running, ended
-    today = clock.today()
-    for initiative in list_initiatives(db.session(), actor, everything=not sees_only_own(actor)):
-        if initiative.is_over(today) and url_for("followup.initiative", initiative_id=initiative.id) not in steps:
+    below_list = (url.removeprefix(url_for("followup.index") + "/") for url in steps)
+    with_step = {int(rest) for rest in below_list if rest.isdecimal()}
+    most = page * _ENDED_INITIATIVES_PER_PAGE + len(with_step) + 1  # one more shows that there is a next page
+    everything, today = not sees_only_own(actor), clock.today()
+    for initiative in list_initiatives(db.session(), actor, everything=everything, most_finished=most, keep=with_step):
+        if initiative.is_over(today) and initiative.id not in with_step:
             ended.append(initiative)
         else:
             running.append(initiative)

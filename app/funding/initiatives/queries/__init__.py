@@ -7,7 +7,7 @@ An *extension* is any later signed application that prolongs or changes the init
 what they may do with an application; FORMER marks the previous owner's people. ``moved_in`` means imported.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from typing import Any
 
@@ -49,8 +49,12 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
     return db.or_404(initiative)
 
 
-def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
+def list_initiatives(
+    session: Session, actor: Actor, *, everything: bool, most_finished: int | None = None, keep: Collection[int] = ()
+) -> Sequence[Initiative]:
     """List initiatives, the latest last day first; only the actor's own unless ``everything``.
+
+    ``most_finished`` leaves out the older ones of those that are ended or cancelled, except the ids in ``keep``.
 
     An own project is created as soon as a budget names it, perhaps only in a draft. Until the office has described it,
     it is therefore listed only if it has money budgeted or booked last year or later.
@@ -59,6 +63,10 @@ def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Seq
     statement = select(Initiative).order_by(Initiative.ends_on.desc(), Initiative.name, Initiative.id)
     if not everything:
         statement = statement.where(build_owned_filter(actor.person_id))
+    if most_finished is not None:
+        is_finished = Initiative.state.in_(FINISHED_STATES)
+        latest = statement.with_only_columns(Initiative.id).where(is_finished).limit(most_finished).correlate(None)
+        statement = statement.where(~is_finished | Initiative.id.in_(latest) | Initiative.id.in_(keep))
     rows = session.scalars(statement.options(joinedload(Initiative.extensions))).unique().all()
     if all(row.is_described for row in rows):
         return rows

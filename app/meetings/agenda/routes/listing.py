@@ -1,5 +1,6 @@
 """The list of meetings, which has those of all bodies and groups together."""
 
+from collections.abc import Container
 from datetime import date
 
 from flask import render_template, request, url_for
@@ -16,7 +17,7 @@ from app.kernel.http.web import ViewResponse, year_tabs
 from app.meetings.agenda import domain, routes, services
 from app.meetings.agenda.domain.calendar import CalendarEntry, group_entries
 from app.meetings.agenda.policies import READ_MEETINGS
-from app.meetings.agenda.queries.meetings import list_meeting_rows
+from app.meetings.agenda.queries.meetings import MeetingRow, list_meeting_rows
 from app.meetings.agenda.routes.parts import STATE_MARKS
 from app.meetings.calendar.services import describe_deadlines
 from app.meetings.minutes.queries.held import map_time_and_place
@@ -35,15 +36,18 @@ def render_list() -> ViewResponse:
     """List the meetings that the user may read. The finished ones are folded, one year at a time."""
     session, actor, today = db.session(), require_actor(), clock.today()
     hidden = get_hidden_features(session)
-    entries = _list_entries(session, actor, today)
+    steps = map_next_steps(session, actor, *_TASK_PACKAGES)
+    entries = []
     for list_other_entries in filter_shown(services.calendar_entries, hidden):
         entries += list_other_entries(session, actor, date.min)
-    steps = map_next_steps(session, actor, *_TASK_PACKAGES)
     # A meeting that has a task for the reader is never folded.
     entries = [entry._replace(is_finished=False) if entry.href in steps else entry for entry in entries]
-    finished = sorted((entry for entry in entries if entry.is_finished), reverse=True)
-    years = {entry.day.year for entry in finished}
+    rows = [row for row in list_meeting_rows(session) if actor.may(READ_MEETINGS, row)]
+    folded = {row.id: row.held_on.year for row in rows if row.state in domain.FINISHED and _build_url(row) not in steps}
+    years = {*folded.values(), *(entry.day.year for entry in entries if entry.is_finished)}
     year = request.args.get("ar", min(max(years, default=today.year), today.year), type=int)
+    entries += _list_entries(session, actor, [row for row in rows if folded.get(row.id, year) == year], folded)
+    finished = sorted((entry for entry in entries if entry.is_finished), reverse=True)
     return render_template(
         "meetings/agenda/index.html",
         groups=group_entries(entries, today),
@@ -56,9 +60,15 @@ def render_list() -> ViewResponse:
     )
 
 
-def _list_entries(session: Session, actor: Actor, today: date) -> list[CalendarEntry]:
-    """List the meetings of the board and the committees. Members see those of their own bodies."""
-    rows = [row for row in list_meeting_rows(session) if actor.may(READ_MEETINGS, row)]
+def _build_url(row: MeetingRow) -> str:
+    return url_for("meetings.workspace", day=row.held_on)
+
+
+def _list_entries(
+    session: Session, actor: Actor, rows: list[MeetingRow], folded: Container[int]
+) -> list[CalendarEntry]:
+    """Build the entries for meetings of the board and the committees."""
+    today = clock.today()
     shown = map_time_and_place(session, rows)
     entries = []
     for row in rows:
@@ -69,11 +79,11 @@ def _list_entries(session: Session, actor: Actor, today: date) -> list[CalendarE
             day=(row.hours.get_resumption_day(today) if is_coming else None) or row.held_on,
             starts_at=hours.starts_at,
             name=row.body_name,
-            href=url_for("meetings.workspace", day=row.held_on),
+            href=_build_url(row),
             note=f"{hours.describe_next(today) if is_coming else hours.text}, {place}",
             tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
             is_coming=is_coming,
-            is_finished=row.state in domain.FINISHED,
+            is_finished=row.id in folded,
             is_summoned=is_summoned,
             deadlines="" if is_summoned else describe_deadlines(session, actor, row.body_id, row.held_on),
         )
