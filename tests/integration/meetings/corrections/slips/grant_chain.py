@@ -120,7 +120,7 @@ class GrantChain(Visitor):
         self.submit(self.open(f"{MEETING}/publicering"), "Publicera")
         page = self.open(f"{self.application}/overenskommelse/underskrift")
         self.submit(page, "Registrera", signed_on="2017-03-19", file=upload(scan("Underskrifter"), "Avtal.pdf"))
-        self.initiative = self.open("/insatser").tree.xpath("//main//tbody//a/@href")[0]
+        self.initiative = self.open("/ansokningar").tree.xpath("//*[@id='insatser']//a/@href")[0]
 
     def register_request(self, amount: str, **values):
         page = self.open(f"{self.initiative}/rekvirera", COLLEAGUE)
