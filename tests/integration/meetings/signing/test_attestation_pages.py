@@ -305,7 +305,7 @@ def test_rule_unl_attested_minutes_show_no_way_to_unlock_or_sign(db_session, wor
     refused = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": "Ändra"})
 
     assert "Lås upp" not in page.words
-    assert "Registrera en underskrift" not in page.words
+    assert f"{DAY}/justering/papper" not in [form.get("action") for form in page.tree.iter("form")]
     assert "Alla har justerat protokollet" in page.words
     assert refused.status_code == 422
 
