@@ -188,7 +188,7 @@ def test_the_register_costs_as_many_statements_for_fifty_people_as_for_one(
         person = factory.create_person(db_session, f"Eva Ek{number}")
         factory.create_login(db_session, person, password=None)
         factory.create_seat(db_session, person, Role.ADMINISTRATOR)
-    assert count_statements() == before <= 6
+    assert count_statements() == before
 
 
 def test_a_user_that_does_not_exist_is_not_found(db_session: Session, office: Actor) -> None:

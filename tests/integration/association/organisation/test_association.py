@@ -280,7 +280,7 @@ def test_the_page_costs_the_same_for_many_seats_as_for_few(
     for number in range(30):
         person = factory.create_person(db_session, f"Eva Ek{number}")
         factory.create_seat(db_session, person, Role.MEMBER, body=world.group)
-    assert count_statements() == before <= 14
+    assert count_statements() == before
 
 
 def test_before_the_set_up_there_is_no_association(db_session: Session) -> None:

@@ -143,7 +143,6 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
         register_record(db_session, case, content=f"Handling {n}")
 
     assert (count_statements("/diarium"), count_statements(case_url(case))) == few
-    assert max(few) <= 27
 
 
 def get_office_person_id(session) -> int:

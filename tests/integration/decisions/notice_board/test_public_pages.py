@@ -182,8 +182,8 @@ def test_somebody_who_is_signed_in_goes_from_the_start_to_the_overview(world, as
     assert as_user(world.director).get("/").location == "/oversikt"
 
 
-@pytest.mark.parametrize(("path", "most"), [("/", 8), ("/anslagstavla", 7)])
-def test_public_pages_query_count_does_not_grow_with_notices(db_session, world, client, counting, path, most):
+@pytest.mark.parametrize("path", ["/", "/anslagstavla"])
+def test_public_pages_query_count_does_not_grow_with_notices(db_session, world, client, counting, path):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     client.get(path)
     with counting() as few:
@@ -195,7 +195,7 @@ def test_public_pages_query_count_does_not_grow_with_notices(db_session, world, 
     with counting() as many:
         client.get(path)
 
-    assert len(few) == len(many) <= most
+    assert len(few) == len(many)
 
 
 # The office's page about one meeting

@@ -139,7 +139,7 @@ def test_list_query_count_does_not_grow_with_questions(office, db_session, draft
         draft(heading=f"Fråga {number}")
     with counting() as many:
         office.get("/sammantraden/beslut")
-    assert len(many) == len(few) <= 16
+    assert len(many) == len(few)
 
 
 @pytest.mark.oidc

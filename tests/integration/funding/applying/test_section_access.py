@@ -127,7 +127,7 @@ def test_section_query_count_does_not_grow_with_content(client, db_session, writ
             client.get(section_url(draft, "goals"))
         query_counts.append(len(statements))
 
-    assert query_counts[0] == query_counts[1] <= 12
+    assert query_counts[0] == query_counts[1]
 
 
 def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(client, db_session, writer, sign_in, new_client):

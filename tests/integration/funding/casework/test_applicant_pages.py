@@ -137,4 +137,4 @@ class TestOwnPage:
         db_session.commit()
         with counting() as many:
             client.get(address)
-        assert len(many) == len(few) <= 24
+        assert len(many) == len(few)

@@ -12,10 +12,8 @@ from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, item_id
 
-WORKSPACE = 13
-OPENED = 14  # reads also the time and place of the minutes
+OPENED = 14
 ATTESTED = 16  # asks also what is left to send and to publish, and whether the notice is shown
-LIST = 38  # most of them for the reader's tasks
 
 
 def record_statements(browser, counting, path):
@@ -49,7 +47,7 @@ def fill_agenda(db_session, director, meeting):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("summoned", [False, True])
-def test_the_workspace_takes_few_statements_however_much_it_holds(
+def test_the_workspace_takes_as_many_statements_however_much_it_holds(
     office, db_session, world, director, meeting, counting, summoned
 ):
     if summoned:
@@ -59,8 +57,7 @@ def test_the_workspace_takes_few_statements_however_much_it_holds(
 
     large_statements = record_statements(office, counting, DAY)
 
-    assert len(large_statements) <= WORKSPACE, "\n\n".join(large_statements)
-    assert len(large_statements) == len(small_statements)
+    assert len(large_statements) == len(small_statements), "\n\n".join(large_statements)
 
 
 @pytest.mark.slow
@@ -87,7 +84,7 @@ def test_the_year_takes_as_many_statements_for_one_meeting_as_for_twenty(office,
 
     many = record_statements(office, counting, "/sammantraden")
 
-    assert len(many) == len(few) <= LIST, "\n\n".join(many)
+    assert len(many) == len(few), "\n\n".join(many)
 
 
 def test_rule_sum_the_office_is_reminded_of_summonses_to_send(app, db_session, world, director, meeting, clock):

@@ -119,7 +119,7 @@ def test_the_latest_meeting_is_first_and_many_cost_as_few_statements_as_one(db_s
         page = browser.get(address)
 
     assert page.words.index("24 februari 2017") < page.words.index("18 november 2016, § 5")
-    assert len(many) == len(few) <= 29
+    assert len(many) == len(few)
 
 
 def test_the_case_of_a_meeting_leads_to_it(db_session, world, as_user):

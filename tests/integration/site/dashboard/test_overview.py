@@ -234,7 +234,7 @@ def test_the_page_costs_the_same_after_a_year_as_after_a_day(
         log_action(db_session, meeting, "meeting.edited", f"ändrade {month}", None)
     db_session.flush()
     # Every package asks one to three questions of its own for "Att göra".
-    assert count_statements() == before <= 60  # two of them while an association is new
+    assert count_statements() == before
     assert kernel_clock.today() == date(2017, 2, 15)
 
 

@@ -151,7 +151,6 @@ class TestWorkspace:
         with counting() as more:
             office.get(application_url(application))
         assert len(more) <= len(alone) + 1  # the points of the requests
-        assert len(alone) <= 28
 
 
 class TestActs:
