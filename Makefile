@@ -9,8 +9,9 @@ JS_BIN := .cache/js-tools/node_modules/.bin
 EDITOR_LIBRARY = $(wildcard .venv/lib/python*/site-packages/django_prose_editor/static/django_prose_editor/editor.js)
 PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --durations 20 $(PYTEST_OPTIONS)
 
-help:  ## List the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 26
+# A target whose description follows three # is left out of the help.
+help:  ## List the main targets; docs/reference/cli.md has all
+	@grep -hE '^[a-z-]+:.* ## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 26
 
 install: base  ## Create .venv with the runtime dependencies
 
@@ -23,25 +24,25 @@ serve: dev  ## Start a web server that reloads on every edit, and a worker that 
 backup: base  ## Back up the database and files (to=DIRECTORY, default var/backup)
 	@$(BIN)/klubba backup $(to)
 
-check: dev  ## Run the linters and tests for what has changed (since=COMMIT, default main)
+check: dev  ## Lint and test what has changed, and list its untested lines (since=COMMIT, default main)
 	@PYTEST_WORKERS=$(PYTEST_WORKERS) $(BIN)/python -m scripts.check $(since)
 
 test: dev  ## Run the quick tests, which need only Python
 	$(PYTEST) --tier quick
 
-test-early: dev  ## Run the tests of architecture, schema, rights and erasure; installs as test-slow does
+test-early: dev  ### Run the tests of architecture, schema, rights and erasure; installs as test-slow does
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier early --dist loadfile --no-loadscope-reorder
 
-test-slow: dev  ## Run the slow tests; as root, install PostgreSQL, a browser, LibreOffice and more first
+test-slow: dev  ### Run the slow tests; as root, install PostgreSQL, a browser, LibreOffice and more first
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier slow
 
-test-thorough: dev  ## Run the thorough tests, which CI leaves out; installs as test-slow does
+test-thorough: dev  ### Run the thorough tests, which CI leaves out; installs as test-slow does
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier thorough
 
-test-machines: dev  ## Run the state-machine tests of decisions and payments with fresh seeds
+test-machines: dev  ### Run the state-machine tests of decisions and payments with fresh seeds
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/funding/payments/machine -k every_page
 
@@ -49,25 +50,25 @@ test-all: dev  ## Run the state machines and every test on both databases, as a 
 	@sh scripts/system_packages.sh
 	PYTEST_WORKERS=$(PYTEST_WORKERS) $(BIN)/python -m scripts.full_run $(parts)
 
-test-system: dev  ## Run the slow and thorough tests that need another program; installs as test-slow does
+test-system: dev  ### Run the slow and thorough tests that need another program; installs as test-slow does
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier system
 
-test-debian: dev  ## Install and upgrade clean Debian servers under systemd-nspawn; as root (cases="install")
+test-debian: dev  ### Install and upgrade clean Debian servers under systemd-nspawn; as root (cases="install")
 	$(BIN)/python -m tests.debian_server $(cases)
 
-slow-list: dev  ## Time the tests on a quiet machine, and write tests/slow.txt again
+slow-list: dev  ### Time the tests on a quiet machine, and write tests/slow.txt again
 	$(PYTEST) --tier quick --slow-list /dev/null --junitxml .cache/durations.xml -o junit_family=xunit1
 	$(BIN)/python -m scripts.slow_list .cache/durations.xml
 
-sure: sure-static  ## Run the static checks, then what remains of test-all, and check its coverage
+sure: sure-static  ### Run the static checks, then what remains of test-all, and check its coverage
 	@sh scripts/system_packages.sh
 	@$(MAKE) --no-print-directory lint-js
 	@$(MAKE) --no-print-directory test-all parts=
 	$(BIN)/coverage json --quiet -o .coverage.json
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
 
-sure-static: lint types  ## Run the static checks only
+sure-static: lint types  ### Run the static checks only
 
 types: dev  ## Check the types with mypy
 	$(BIN)/mypy
@@ -95,21 +96,16 @@ format-js:  ## Format the scripts and styles (needs Node)
 	@sh scripts/js_tools.sh
 	$(JS_BIN)/biome check --write --linter-enabled=false .
 
-bench: dev  ## Measure pages and documents against their budgets (docs/development/benchmarks.md)
-	$(BIN)/klubba bench
-	$(BIN)/python -m tests.secrecy_load
-	$(BIN)/python -m tests.reader_load
-	$(BIN)/python -m tests.crowd
-	$(BIN)/python -m tests.mailbox_load
-	$(BIN)/python -m tests.fleet_load
+bench: dev  ## Measure pages and documents against their budgets, and the loads whose subject has changed (parts=all)
+	$(BIN)/python -m scripts.bench $(parts)
 
-kills: dev  ## Kill processes at random under load, and look for lost data
+kills: dev  ### Kill processes at random under load, and look for lost data
 	$(BIN)/python -m tests.kills
 
-newest: dev  ## Create and check the documents on the newest Python and LibreOffice; before each release
+newest: dev  ### Create and check the documents on the newest Python and LibreOffice; before each release
 	@sh scripts/newest.sh
 
-mutants: dev  ## Run mutation tests on the domain code, m="register agenda", or on services, s="PATH ..."
+mutants: dev  ### Run mutation tests on the domain code, m="register agenda", or on services, s="PATH ..."
 ifdef s
 	$(BIN)/python -m scripts.service_mutants $(s)
 else

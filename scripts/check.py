@@ -1,11 +1,13 @@
 """Runs the linters and the tests for what has changed: check.py [COMMIT], by default since main.
 
 Tests are chosen by folder, which anyone can predict. A file that all packages share, or that no rule knows, adds
-the quick tier.
+the quick tier. Afterwards, the changed lines of domain, policies and services that the tests did not reach are listed.
+They do not fail the check, since a test that was not chosen may reach them.
 """
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
@@ -17,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from scripts import assignments
+from scripts import assignments, changed_lines, coverage_gate
 
 ROOT = Path(__file__).resolve().parents[1]
 BIN = Path(sys.executable).parent
@@ -28,6 +30,9 @@ _TESTS_OF_CHECKS = {"test_gates.py", "test_tiers.py"}
 _AREAS = "association|decisions|documents|finance|funding|imports|meetings|records|reporting|site"
 _PACKAGE = re.compile(rf"(?:app|templates)/((?:{_AREAS})/\w+)/")
 _KERNEL_FOLDER = re.compile(r"app/(kernel/\w+)/")
+# These packages decide what a signed § means, which the tests of the decisions check from end to end.
+_DECIDING_PACKAGES = {"meetings/minutes", "meetings/corrections", "funding/rulings"}
+_TESTS_OF_DECISIONS = "tests/integration/decisions/matters"
 _TESTS_BY_PREFIX = {
     # Lists that a new package, rule or citation adds a row to. The architecture tests read them.
     "app/factory.py": ("tests/integration/site/handbook", "tests/releases/test_offered.py"),
@@ -85,7 +90,11 @@ def select_tests(changed: Iterable[str]) -> Selection:
 def _list_tests_of_package(package: str) -> list[str]:
     """Return its folders. One without integration tests of its own is tested by those that import it."""
     folders = [f"tests/unit/{package}", f"tests/integration/{package}"]
-    return folders if (ROOT / folders[1]).is_dir() else [*folders, *_list_importers(f"app/{package}", "integration")]
+    if not (ROOT / folders[1]).is_dir():
+        folders += _list_importers(f"app/{package}", "integration")
+    if package in _DECIDING_PACKAGES:
+        folders.append(_TESTS_OF_DECISIONS)
+    return folders
 
 
 def _list_tests_of_file(path: str) -> Sequence[str]:
@@ -141,10 +150,15 @@ def list_linters(changed: Sequence[str]) -> list[list[str]]:
     return commands
 
 
+def _read_earlier_sources(paths: Sequence[str], since: str) -> list[str]:
+    """Return each file's text where this branch left ``since``. A new file's is empty."""
+    base = _run_git("merge-base", since, "HEAD").stdout.strip()
+    return [_run_git("show", f"{base}:{path}").stdout for path in paths]
+
+
 def list_new_tuple_assignments(changed: Sequence[str], since: str) -> list[str]:
     paths = [path for path in changed if path.endswith(".py") and not path.startswith("migrations/versions/")]
-    base = _run_git("merge-base", since, "HEAD").stdout.strip()
-    earlier_sources = [_run_git("show", f"{base}:{path}").stdout for path in paths]  # empty for a new file
+    earlier_sources = _read_earlier_sources(paths, since)
     sources = {path: Path(path).read_text("utf-8") for path in paths if Path(path).exists()}
     return assignments.list_added(sources, earlier_sources)
 
@@ -158,6 +172,39 @@ def build_pytest_command(selection: Selection) -> list[str]:
     if selection.has_quick_tier:
         return [*command, "--tier", "quick", *(f"--also={path}" for path in paths)]
     return [*command, "--tier", "python", *paths]
+
+
+def _run_tests(selection: Selection, changed: Sequence[str], since: str) -> tuple[bool, list[str]]:
+    """Return whether the tests passed, and what to print about the changed lines that they did not reach."""
+    command = build_pytest_command(selection)
+    measured = [path for path in changed if coverage_gate.needs_full_coverage(path) and Path(path).exists()]
+    with tempfile.TemporaryDirectory() as folder:
+        report = Path(folder, "coverage.json")
+        if measured:  # only their folders, since measuring slows the tests
+            sources = sorted({f"--cov={Path(path).parent}" for path in measured})
+            command += [*sources, "--cov-branch", f"--cov-report=json:{report}"]
+        if subprocess.run(command, check=False).returncode != 0:
+            return False, []
+        if not measured:
+            return True, []
+        return True, _describe_unreached_lines(report, measured, since)
+
+
+def _describe_unreached_lines(report: Path, paths: Sequence[str], since: str) -> list[str]:
+    files = json.loads(report.read_text("utf-8"))["files"] if report.exists() else {}
+    findings = []
+    for path, earlier_source in zip(paths, _read_earlier_sources(paths, since), strict=True):
+        if path not in files:
+            findings.append(f"{path}: no test imports it")
+            continue
+        source = Path(path).read_text("utf-8")
+        changed = changed_lines.find(earlier_source, source)
+        lines = source.split("\n")
+        unreached = changed.intersection(coverage_gate.list_unreached_lines(files[path]))
+        findings += [f"{path}:{number}: {lines[number - 1].strip()}" for number in sorted(unreached)]
+    if not findings:
+        return ["The tests reached every changed line of domain, policies and services."]
+    return ["These tests did not reach the following lines, or one of their branches. A release needs all:", *findings]
 
 
 def _run_quietly(command: list[str]) -> str:
@@ -182,10 +229,10 @@ def main(since: str) -> int:
     print(f"Changed files: {len(changed)}. Testing", ", ".join(["the architecture", *tests, *rights]), flush=True)
     with ThreadPoolExecutor(1) as linters:
         outputs = linters.map(_run_quietly, list_linters(changed))
-        have_tests_failed = subprocess.run(build_pytest_command(selection), check=False).returncode != 0
+        have_tests_passed, unreached = _run_tests(selection, changed, since)
         failures = [*filter(None, outputs), *list_new_tuple_assignments(changed, since)]
-    verdict = "FAILED" if failures or have_tests_failed else "Passed"
-    print(*failures, f"{verdict} in {time.monotonic() - began:.0f} s.", sep="\n")
+    verdict = "Passed" if have_tests_passed and not failures else "FAILED"
+    print(*unreached, *failures, f"{verdict} in {time.monotonic() - began:.0f} s.", sep="\n")
     return int(verdict != "Passed")
 
 

@@ -8,22 +8,30 @@ import sys
 from pathlib import Path
 from typing import Any
 
-WHOLE = re.compile(r"app/\w+/\w+/(domain|policies|services)(\.py|/)")
-ALL = 100.0
+_WHOLE = re.compile(r"app/\w+/\w+/(domain|policies|services)(/.*)?\.py")
 REST = 90.0
+
+
+def needs_full_coverage(path: str) -> bool:
+    return _WHOLE.fullmatch(path) is not None
+
+
+def list_unreached_lines(file: dict[str, Any]) -> list[int]:
+    """List the lines of a file in coverage's JSON report that never ran, or that have a branch that was never taken."""
+    branch_lines = [line for line, _target in file["missing_branches"]]
+    return sorted({*file["missing_lines"], *branch_lines})
 
 
 def shortfalls(report: dict[str, Any]) -> list[str]:
     """List the files under 100 % (domain, policies, services) and the rest under 90 % together."""
-    if not any(map(WHOLE.match, report["files"])):
+    if not any(map(needs_full_coverage, report["files"])):
         return ["The report has no domain, policies or services."]
     failures, covered, total = [], 0.0, 0.0
     for name, file in sorted(report["files"].items()):
         summary = file["summary"]
-        if WHOLE.match(name):
-            if summary["percent_covered"] < ALL:
-                missing = file.get("missing_lines", []), file.get("missing_branches", [])
-                failures.append(f"{name}: {summary['percent_covered']:.1f} %, missing {missing}")
+        if needs_full_coverage(name):
+            if lines := list_unreached_lines(file):
+                failures.append(f"{name}: {summary['percent_covered']:.1f} %, not reached: {lines}")
         else:
             covered += summary["covered_lines"] + summary.get("covered_branches", 0)
             total += summary["num_statements"] + summary.get("num_branches", 0)

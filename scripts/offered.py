@@ -44,7 +44,7 @@ def describe_public_interface(app: Flask) -> dict[str, Any]:
     return {
         "addresses": dict(_list_urls(app)),
         "commands": dict(_list_commands(app.cli, "")),
-        "make": dict(_TARGET.findall((ROOT / "Makefile").read_text("utf-8"))),
+        "make": map_make_targets(),
         "variables": list_environment_variables(),
         "templates": {
             name: {
@@ -100,6 +100,11 @@ def _list_commands(group: click.Group, prefix: str) -> Iterator[tuple[str, dict[
                 "options": {opt: o.is_flag for o in options for opt in o.opts + o.secondary_opts},
             },
         )
+
+
+def map_make_targets() -> dict[str, str]:
+    """Return each target's description, also of those that `make help` leaves out."""
+    return dict(_TARGET.findall((ROOT / "Makefile").read_text("utf-8")))
 
 
 def list_environment_variables() -> list[str]:

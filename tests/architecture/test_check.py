@@ -2,15 +2,43 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
+import sys
 
 import pytest
 
-from scripts import check
+from scripts import check, offered
 from tests.architecture import shape
+from tests.architecture.repositories import commit, write
 
 ALWAYS = check.select_tests([]).tests
 PAYMENTS = {"tests/unit/funding/payments", "tests/integration/funding/payments"}
+LIMITS = "app/funding/payments/domain/limits.py"
+EARLIER_LIMITS = """def old_and_untested():
+    return 1
+
+
+def describe(amount):
+    if amount < 0:
+        raise ValueError(
+            "negative",
+        )
+    return "fine"
+"""
+LATER_LIMITS = """def old_and_untested():
+    return 1
+
+
+def describe(amount):
+    if amount < 0:
+        raise ValueError(
+            "below zero",
+        )
+    if amount < 100:
+        amount += 1
+    return "good"
+"""
 
 
 @pytest.mark.parametrize(
@@ -48,6 +76,13 @@ def test_shared_and_unknown_files_add_the_quick_tier_to_the_changed_packages(pat
     command = check.build_pytest_command(selection)
     assert command[command.index("--tier") + 1] == "quick"
     assert {f"--also={path}" for path in (*PAYMENTS, check.RIGHTS)} <= set(command)
+
+
+@pytest.mark.parametrize("package", ["meetings/minutes", "meetings/corrections", "funding/rulings"])
+def test_minutes_corrections_and_rulings_add_the_tests_of_the_decisions(package):
+    tests = check.select_tests([f"app/{package}/wiring.py"]).tests
+
+    assert {f"tests/integration/{package}", "tests/integration/decisions/matters"} <= tests
 
 
 def test_the_kernel_adds_its_own_folders_to_the_quick_tier():
@@ -89,6 +124,41 @@ def test_a_failing_linter_fails_the_check(monkeypatch, capsys):
 
     assert check.main("main") == 1
     assert "sh failed:\nline 7" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("calls", "unreached"),
+    [
+        ("describe(1)", ["7: raise ValueError(", "10: if amount < 100:"]),
+        ("describe(1); describe(100); pytest.raises(ValueError, describe, -1)", []),
+    ],
+)
+def test_changed_lines_and_branches_that_no_test_reached_are_listed(tmp_path, monkeypatch, capsys, calls, unreached):
+    test = f"import pytest\nfrom app.funding.payments.domain.limits import describe\ndef test_it():\n    {calls}\n"
+    commit(tmp_path, {LIMITS: EARLIER_LIMITS, "test_limits.py": test})
+    new_files = ["app/funding/payments/policies.py", "app/funding/payments/routes.py"]
+    write(tmp_path, {LIMITS: LATER_LIMITS} | dict.fromkeys(new_files, "NEW = 1\n"))
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    command = [sys.executable, "-m", "pytest", "-p", "pytest_cov.plugin"]
+    monkeypatch.setattr(check, "build_pytest_command", lambda _selection: command)
+    monkeypatch.setattr(check, "list_linters", lambda _changed: [])
+
+    assert check.main("HEAD") == 0
+
+    listed = [line for line in capsys.readouterr().out.splitlines() if line.startswith("app/")]
+    assert listed == [*(f"{LIMITS}:{line}" for line in unreached), "app/funding/payments/policies.py:1: NEW = 1"]
+
+
+def test_help_shows_four_test_targets_and_a_release_still_records_the_others():
+    listing = subprocess.run(["make", "help"], cwd=check.ROOT, capture_output=True, text=True, check=True).stdout
+    shown = set(re.findall(r"^  make (\S+)", listing, re.MULTILINE))
+    hidden = offered.map_make_targets().keys() - shown
+
+    assert {"check", "test", "test-all", "bench"} <= shown
+    assert [target for target in shown if target.startswith("test-")] == ["test-all"]
+    assert {"test-slow", "sure", "kills", "newest", "mutants"} <= hidden
 
 
 def test_only_a_new_tuple_assignment_is_refused(tmp_path, monkeypatch):

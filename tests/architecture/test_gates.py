@@ -231,7 +231,7 @@ def test_make_mutants_hands_services_to_their_own_runner():
 
 
 def test_coverage_gate_covers_all_domain_policy_and_service_files():
-    chosen = set(filter(script("coverage_gate").WHOLE.match, source_files("app")))
+    chosen = set(filter(script("coverage_gate").needs_full_coverage, source_files("app")))
 
     assert chosen == source_files("domain", "policies", "services") != set()
 
@@ -247,22 +247,26 @@ def test_djlint_rejects_an_image_without_alt_text(tmp_path):
 
 def test_coverage_gate_requires_full_coverage_of_business_logic():
     gate = script("coverage_gate")
+    whole = {"summary": {"percent_covered": 100.0}, "missing_lines": [], "missing_branches": []}
+    without_line = whole | {"summary": {"percent_covered": 99.9}, "missing_lines": [7]}
+    without_branch = whole | {"summary": {"percent_covered": 99.9}, "missing_branches": [[4, 6]]}
 
-    def report(domain: float, rest: int) -> dict:
+    def report(domain: dict, rest: int) -> dict:
         return {
             "files": {
-                "app/meetings/agenda/domain.py": {"summary": {"percent_covered": domain}},
-                "app/meetings/agenda/services/agenda.py": {"summary": {"percent_covered": 100.0}},
+                "app/meetings/agenda/domain.py": domain,
+                "app/meetings/agenda/services/agenda.py": whole,
                 "app/meetings/agenda/routes.py": {
                     "summary": {"percent_covered": rest, "covered_lines": rest, "num_statements": 100}
                 },
             }
         }
 
-    assert gate.shortfalls(report(100.0, 90)) == []
+    assert gate.shortfalls(report(whole, 90)) == []
     assert gate.shortfalls({"files": {}}) == ["The report has no domain, policies or services."]
-    assert "app/meetings/agenda/domain.py" in gate.shortfalls(report(99.9, 90))[0]
-    assert "the rest: 89.0 %" in gate.shortfalls(report(100.0, 89))[0]
+    assert gate.shortfalls(report(without_line, 90)) == ["app/meetings/agenda/domain.py: 99.9 %, not reached: [7]"]
+    assert gate.shortfalls(report(without_branch, 90)) == ["app/meetings/agenda/domain.py: 99.9 %, not reached: [4]"]
+    assert "the rest: 89.0 %" in gate.shortfalls(report(whole, 89))[0]
 
 
 def script(name: str):
