@@ -1,22 +1,22 @@
 """Runs the state machines and every test on both databases, or only the parts that are named.
 
-A whole run takes hours. Each part that passes therefore leaves a file with its coverage data in a folder named after
-the commit, and a later run on that commit skips the part. `make release` requires every part, and `make sure` reads
-the combined coverage. A run with uncommitted changes keeps nothing for the next one.
+A whole run takes hours. Each part that passes therefore leaves a file with its coverage data, named after the content
+that the part depends on (part_inputs.py). A later run skips the part while that content is the same, whatever the
+commit. `make release` requires every part, and `make sure` reads the combined coverage.
 """
 
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
-MACHINES = "machines"
+from scripts import content
+from scripts.part_inputs import MACHINES, list_inputs
+
 _RESULTS = ".cache/full-run"
-_UNCOMMITTED = "uncommitted"
 _REPORT = ".cache/full-run.xml"
 _NARROWING_VARIABLES = {"PYTEST_ADDOPTS", "MACHINE_SEED", "MACHINE_STEPS"}
 
@@ -33,10 +33,7 @@ def list_parts(root: Path) -> list[str]:
 
 def list_remaining_parts(root: Path) -> list[str]:
     """Return the parts that have not passed on exactly what is checked out."""
-    commit = _find_clean_commit(root)
-    if commit is None:
-        return list_parts(root)
-    return [part for part in list_parts(root) if not _get_result_path(root, commit, part).exists()]
+    return [part for part, path in _map_result_paths(root, list_parts(root)).items() if not path.exists()]
 
 
 def main(root: Path, chosen: list[str]) -> int:
@@ -45,47 +42,49 @@ def main(root: Path, chosen: list[str]) -> int:
     if unknown := set(chosen) - set(parts):
         print(f"There is no part called {min(unknown)}. The parts are: {' '.join(parts)}")
         return 2
-    commit = _find_clean_commit(root)
-    run_name = commit or _UNCOMMITTED
-    shutil.rmtree(root / _RESULTS / _UNCOMMITTED, ignore_errors=True)
-    (root / _RESULTS / run_name).mkdir(parents=True, exist_ok=True)
+    (root / _RESULTS).mkdir(parents=True, exist_ok=True)
 
     has_failure = False
     for part in chosen or parts:
-        result_path = _get_result_path(root, run_name, part)
-        if result_path.exists():
-            print(f"== {part} has already passed", flush=True)
-            continue
-        print(f"== {part}", flush=True)
-        has_passed = _run_machines(root) if part == MACHINES else _run_tests(root, part)
-        if _find_clean_commit(root) != commit:
-            print("The checkout changed during the run, so this part does not count.")
-            return 1
-        if not has_passed:
+        if not _run_part(root, part):
             has_failure = True
-        elif part == MACHINES:
-            result_path.touch()
-        else:
-            (root / ".coverage").replace(result_path)
 
-    _finish(root, run_name)
-    return int(has_failure)
+    is_complete = _finish(root)
+    return int(has_failure or not (chosen or is_complete))
 
 
-def _finish(root: Path, run_name: str) -> None:
-    """Name the parts that remain. If none does, combine the coverage of all into .coverage."""
-    result_paths = {part: _get_result_path(root, run_name, part) for part in list_parts(root)}
+def _run_part(root: Path, part: str) -> bool:
+    """Run the part unless it has passed, and keep its result. Return whether it counts as passed."""
+    result_path = _map_result_paths(root, [part])[part]
+    if result_path.exists():
+        print(f"== {part} has already passed", flush=True)
+        return True
+    print(f"== {part}", flush=True)
+    has_passed = _run_machines(root) if part == MACHINES else _run_tests(root, part)
+    if not has_passed:
+        return False
+    if _map_result_paths(root, [part])[part] != result_path:
+        print("A file that this part depends on changed during the run, so it does not count.")
+        return False
+    if part == MACHINES:
+        result_path.touch()
+    else:
+        (root / ".coverage").replace(result_path)
+    return True
+
+
+def _finish(root: Path) -> bool:
+    """Name the parts that remain. If none does, combine the coverage of all into .coverage, and return True."""
+    result_paths = _map_result_paths(root, list_parts(root))
     remaining = [part for part, path in result_paths.items() if not path.exists()]
     if remaining:
         print(f"These parts have not passed: {' '.join(remaining)}")
-        return
+        return False
     coverage_paths = [path for part, path in result_paths.items() if part != MACHINES]
     combine = [sys.executable, "-m", "coverage", "combine", "--keep", "--quiet", "--data-file=.coverage"]
     subprocess.run([*combine, *coverage_paths], cwd=root, check=True)
-    if run_name == _UNCOMMITTED:
-        print("Every part has passed. With uncommitted changes, that does not count for a release.")
-    else:
-        print(f"Every part has passed on {run_name[:9]}, so it can be released.")
+    print("Every part has passed on what is checked out.")
+    return True
 
 
 def _run_machines(root: Path) -> bool:
@@ -110,20 +109,14 @@ def _run(root: Path, *command: str) -> bool:
     return subprocess.run(command, cwd=root, env=environment, check=False).returncode == 0
 
 
-def _get_result_path(root: Path, run_name: str, part: str) -> Path:
-    return root / _RESULTS / run_name / part.replace("/", "-")
-
-
-def _find_clean_commit(root: Path) -> str | None:
-    """Return the commit that is checked out; None if anything differs from it, or outside a repository."""
-    if _ask_git(root, "status", "--porcelain"):
-        return None
-    return _ask_git(root, "rev-parse", "HEAD") or None
-
-
-def _ask_git(root: Path, *arguments: str) -> str:
-    command = ["git", *arguments]
-    return subprocess.run(command, cwd=root, check=False, capture_output=True, text=True).stdout.strip()
+def _map_result_paths(root: Path, parts: list[str]) -> dict[str, Path]:
+    """Return the file that each part has left if it has passed on the files as they are now."""
+    hashes = content.hash_files(root)
+    result_paths = {}
+    for part in parts:
+        key = content.compute_key(hashes, list_inputs(root, part, hashes))
+        result_paths[part] = root / _RESULTS / f"{part.replace('/', '-')}-{key}"
+    return result_paths
 
 
 if __name__ == "__main__":

@@ -1,14 +1,17 @@
-"""A release needs every part of the full run on its own commit, and the run can be resumed."""
+"""A release needs every part of the full run on the content that the part depends on, and the run can be resumed."""
 
 from __future__ import annotations
 
+import re
+import shutil
 import subprocess
 
 import pytest
 from coverage import CoverageData
 
 from app.config import ROOT
-from scripts import full_run
+from scripts import content, full_run, part_inputs
+from tests.architecture.repositories import commit, write
 
 pytestmark = pytest.mark.slow
 
@@ -39,19 +42,11 @@ def checkout(tmp_path, monkeypatch):
     return tmp_path
 
 
-def commit(root, files):
-    for name, text in files.items():
-        (root / name).parent.mkdir(parents=True, exist_ok=True)
-        (root / name).write_text(text)
-    git = "git init -q && git add . && git -c user.name=Test -c user.email=test@example.org commit -qm next"
-    subprocess.run(["sh", "-ec", git], cwd=root, check=True)
-
-
 def read_log(root):
     return (root / ".cache/log").read_text().splitlines()
 
 
-def test_each_part_runs_once_on_a_commit_and_all_count_for_coverage(checkout, monkeypatch):
+def test_each_part_runs_once_and_all_count_for_coverage(checkout, monkeypatch):
     monkeypatch.setenv("MACHINE_SEED", "1")
     monkeypatch.setenv("PYTEST_ADDOPTS", "--collect-only")
     assert full_run.main(checkout, ["unit"]) == 0
@@ -89,14 +84,111 @@ def test_a_part_does_not_count_if_it_fails_skips_or_changes_the_checkout(checkou
     assert full_run.list_remaining_parts(checkout) == PARTS
 
 
-def test_a_run_with_uncommitted_changes_keeps_nothing(checkout):
-    (checkout / "unit_rule.py").write_text("LIMIT = 3\n")
+def test_a_changed_test_reruns_its_part_alone_and_the_others_still_count_for_coverage(checkout):
+    assert full_run.main(checkout, []) == 0
+    commit(checkout, {"docs/guide.md": "New.\n", "tests/unit/test_other.py": "def test_other():\n    pass\n"})
 
-    assert [full_run.main(checkout, ["machines"]) for _ in range(2)] == [0, 0]
+    assert full_run.main(checkout, []) == 0
 
-    assert read_log(checkout) == ["machines", "machines"]
-    commit(checkout, {})
+    assert read_log(checkout) == ["machines", "funding both", "unit both", "unit both"]
+    coverage = CoverageData(str(checkout / ".coverage"))
+    coverage.read()
+    assert coverage.lines(str(checkout / "funding_rule.py")) == [1]
+
+
+def test_a_result_belongs_to_the_content_whether_or_not_it_is_committed(checkout):
+    write(checkout, {"unit_rule.py": "LIMIT = 3\n"})
+    assert full_run.main(checkout, ["machines"]) == 0
+
+    write(checkout, {"unit_rule.py": FILES["unit_rule.py"]})
+    assert "machines" in full_run.list_remaining_parts(checkout)
+    commit(checkout, {"unit_rule.py": "LIMIT = 3\n"})
+    assert "machines" not in full_run.list_remaining_parts(checkout)
+    (checkout / "unit_rule.py").rename(checkout / "unit_rules.py")
+    assert "machines" in full_run.list_remaining_parts(checkout)
+
+
+def test_an_unpacked_archive_has_the_same_keys_as_the_repository(checkout):
+    assert full_run.main(checkout, ["machines"]) == 0
+    shutil.rmtree(checkout / ".git")
+
+    assert full_run.list_remaining_parts(checkout) == ["integration/funding", "unit"]
+    write(checkout, {"unit_rule.py": "LIMIT = 3\n"})
     assert full_run.list_remaining_parts(checkout) == PARTS
+
+
+def test_a_whole_run_fails_if_a_part_that_has_passed_changes_before_the_end(checkout):
+    test = "from pathlib import Path\ndef test_other():\n    Path('tests/integration/funding/new.txt').touch()\n"
+    commit(checkout, {"tests/unit/test_other.py": test})
+
+    assert full_run.main(checkout, []) == 1
+    assert full_run.list_remaining_parts(checkout) == ["integration/funding"]
+
+
+DEPENDENT_FILES = {
+    "Makefile": "",
+    "tests/conftest.py": "",
+    "tests/support/people.py": "from tests.unit.samples import NAME\n",
+    "tests/architecture/test_links.py": "",
+    "tests/server/test_guide.py": "",
+    "tests/unit/samples.py": "",
+    "tests/unit/test_schema.py": 'SCHEMA = ROOT / "docs/reference/meeting.schema.json"\n',
+    "tests/integration/funding/test_grants.py": "from tests.integration.meetings import (\n    steps,\n)\n",
+    "tests/integration/meetings/steps.py": "from tests.integration.decisions.matters.test_machine import play\n",
+    "tests/integration/meetings/test_minutes.py": 'COMMAND = ["-m", "tests.crowd"]\n',
+    "tests/browser/test_tour.py": 'TOUR = ROOT / "docs" / "tour.md"\n',
+    "tests/integration/decisions/matters/test_machine.py": "",
+}
+INTEGRATION = "integration/decisions integration/funding integration/meetings"
+EVERY_PART = f"machines browser {INTEGRATION} server unit"
+
+
+@pytest.mark.parametrize(
+    ("path", "parts"),
+    [
+        ("app/config.py", EVERY_PART),
+        ("something/new.txt", EVERY_PART),
+        ("docs/handbok/post.md", EVERY_PART),
+        ("tests/conftest.py", EVERY_PART),
+        ("tests/factories/new.py", EVERY_PART),
+        ("tests/data/new.txt", EVERY_PART),
+        ("tests/releases/7.tar.xz", EVERY_PART),
+        ("tests/unit/samples.py", EVERY_PART),  # the shared code imports it
+        ("tests/integration/conftest.py", f"machines {INTEGRATION}"),
+        ("tests/integration/decisions/matters/test_machine.py", f"machines {INTEGRATION}"),
+        ("tests/integration/meetings/steps.py", "integration/funding integration/meetings"),
+        ("tests/integration/meetings/steps.toml", "integration/funding integration/meetings"),
+        ("tests/integration/meetings/__init__.py", "integration/funding integration/meetings"),
+        ("tests/integration/meetings/test_minutes.py", "integration/meetings"),
+        ("tests/crowd.py", "integration/meetings"),
+        ("tests/fleet_load.py", ""),
+        ("tests/slow.txt", ""),
+        ("docs/development/testing.md", "browser server"),
+        ("README.md", "server"),
+        ("changelog.d/new.md", "server"),
+        ("docs/reference/meeting.schema.json", "browser server unit"),
+    ],
+)
+def test_a_file_changes_the_keys_of_the_architecture_and_of_the_parts_that_depend_on_it(tmp_path, path, parts):
+    def map_keys():
+        hashes = content.hash_files(tmp_path)
+        inputs = {part: part_inputs.list_inputs(tmp_path, part, hashes) for part in full_run.list_parts(tmp_path)}
+        return {part: content.compute_key(hashes, paths) for part, paths in inputs.items()}
+
+    commit(tmp_path, DEPENDENT_FILES)
+    before = map_keys()
+
+    commit(tmp_path, {path: DEPENDENT_FILES.get(path, "") + "# changed\n"})
+
+    assert {part for part, key in map_keys().items() if key != before[part]} == {"architecture", *parts.split()}
+
+
+def test_the_state_machines_depend_on_the_folders_that_their_target_runs():
+    plan = subprocess.run(["make", "--dry-run", "test-machines"], cwd=ROOT, capture_output=True, text=True, check=True)
+    paths = re.findall(r"tests/\S+", plan.stdout)
+
+    assert len(paths) == len(part_inputs.MACHINE_FOLDERS)
+    assert all(f"{path}/".startswith(part_inputs.MACHINE_FOLDERS) for path in paths)
 
 
 def test_an_unknown_part_is_refused(checkout):
