@@ -17,7 +17,7 @@ from sqlalchemy import create_engine, text
 from app import __version__
 from app.config import ROOT
 from app.kernel.database.db import require
-from scripts import full_run, offered
+from scripts import bench, full_run, offered
 from tests.support import postgres
 from tests.support.database import create_postgresql
 
@@ -33,7 +33,9 @@ def main(version: str) -> None:
     """Do everything that can fail before anything in the checkout changes."""
     status = ["git", "status", "--porcelain"]
     changed = subprocess.run(status, check=True, stdout=subprocess.PIPE, text=True).stdout
-    if reason := refusal(version, __version__, changed, is_tested=not full_run.list_remaining_parts(ROOT)):
+    is_tested = not full_run.list_remaining_parts(ROOT)
+    is_measured = bench.has_passed(ROOT, bench.PAGES)
+    if reason := refusal(version, __version__, changed, is_tested=is_tested, is_measured=is_measured):
         sys.exit(reason)
     number = following(offered.RELEASES)
     with tempfile.TemporaryDirectory(prefix="klubba-release-") as folder:
@@ -47,7 +49,7 @@ def main(version: str) -> None:
     print(f".venv/bin/pytest tests/releases, then: git add -A && git commit -m 'Release {version}'")
 
 
-def refusal(version: str, current: str, changed: str, *, is_tested: bool) -> str:
+def refusal(version: str, current: str, changed: str, *, is_tested: bool, is_measured: bool) -> str:
     """Return why no release can be made, or ""; ``changed`` is the uncommitted changes."""
     major, minor, _ = _parts(current)
     if not re.fullmatch(r"\d+\.\d+\.\d+", version) or _parts(version) <= _parts(current):
@@ -55,7 +57,9 @@ def refusal(version: str, current: str, changed: str, *, is_tested: bool) -> str
     if changed:
         return f"Commit or remove what is not committed, or it becomes part of it:\n{changed}"
     if not is_tested:
-        return "Run make test-all first. The state machines and every test must pass on this commit."
+        return "Run make test-all first. The state machines and every test must pass on what is checked out."
+    if not is_measured:
+        return "Run make bench first, or make bench parts=pages. klubba bench must pass on the program as it is."
     return "" if postgres.is_available() else f"{postgres.MISSING}: a release keeps its backup too."
 
 

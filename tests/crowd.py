@@ -29,7 +29,7 @@ from tests.support import database, gunicorn, people, postgres
 
 _HEADERS = {"Content-Type": "application/x-www-form-urlencoded", "Connection": "close"}
 _TWICE_EVERY = 10
-_ANSWERS, _MINUTE = 5000, 60
+_ANSWERS = 5000
 
 
 def _send_request(port: int, path: str, body: str | None = None) -> str:
@@ -80,7 +80,7 @@ def compute_expected_counts(respondents: int) -> list[list[int]]:
 @click.option("--answers", default=_ANSWERS)
 @click.option("--database", "kinds", multiple=True, default=("sqlite", "postgresql"))
 def main(answers: int, kinds: tuple[str, ...]) -> None:
-    """Print the time on each database; the exit status is 1 when a count is wrong or the time is over its budget."""
+    """Print the time on each database, and fail if a count is wrong. The time depends on cores and disk."""
     postgres.make_run_directory()
     try:
         verdicts = [_measure(kind, answers) for kind in kinds]
@@ -107,15 +107,13 @@ def _measure(kind: str, answers: int) -> bool:
         used = _processor_seconds() - before
         app.extensions["engine"].dispose()
     scaled_seconds = seconds / statistics.mean((slowness_before, reference.measure_slowness(600)))
-    is_in_time = scaled_seconds <= _MINUTE * answers / _ANSWERS
     is_correct = counts == compute_expected_counts(answers)
     click.echo(
         f"{kind}: {answers} answers in {seconds:.1f} s ({used:.1f} s of processor time in "
-        f"gunicorn), or {scaled_seconds:.1f} s on the reference machine; within the budget: "
-        f"{'yes' if is_in_time else 'NO'}; every count right: "
+        f"gunicorn), or {scaled_seconds:.1f} s on the reference machine; every count right: "
         f"{'yes' if is_correct else 'NO'}"
     )
-    return is_correct and is_in_time
+    return is_correct
 
 
 if __name__ == "__main__":

@@ -35,7 +35,7 @@ from tests.support import database, postgres, processes
 from tests.support.fleets import Fleet
 
 PAGES, SAMPLES = 40, 2000
-MAX_GB, MAX_P95_RATIO, MAX_IDLE_PERCENT = 2.5, 1.5, 5
+MAX_GB, MAX_P95_RATIO = 2.5, 1.5
 # The worker is not idle until it has sealed the last rows of each audit log.
 FOLLOW_UP_SECONDS = SEAL_INTERVAL.total_seconds() + 150
 _START = "2026-10-14T09:30+02:00"  # far from the nightly checks, during which the worker is not idle
@@ -175,12 +175,13 @@ def measure(folder: Path, count: int) -> bool:
         follow_up = _measure_cpu_percent(background.pid, FOLLOW_UP_SECONDS)
         idle = _measure_cpu_percent(background.pid, LONGEST_REST)
         web_gb = max(map(_peak_gb, descendants.list_children(web.pid)))
-        follow_up_note = f"{follow_up:.1f} % in the {FOLLOW_UP_SECONDS:.0f} s after the last page."
         verdicts += [
             _report("web process, GB", web_gb, MAX_GB),
             _report("worker, GB", _peak_gb(background.pid), MAX_GB),
-            _report("idle worker, % of a core", idle, MAX_IDLE_PERCENT, follow_up_note),
         ]
+        # These depend on the machine's speed, so they have no limit.
+        click.echo(f"worker in the {FOLLOW_UP_SECONDS:.0f} s after the last page, % of a core: {follow_up:.1f}")
+        click.echo(f"idle worker, % of a core: {idle:.1f}")
     errors = [line for line in (folder / "log").read_text().splitlines() if " ERROR " in line]
     click.echo("\n".join([f"{len(errors)} errors in the log.", *errors[:5]]))
     return all(verdicts) and not errors

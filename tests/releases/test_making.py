@@ -48,18 +48,26 @@ def test_gather_prepends_changelog_entries_and_sets_the_version(checkout: Path):
 
 @pytest.mark.parametrize("version", ["", "0.9.1", "0.9.0", "1.0", "v1.0.0", "1.0.0 "])
 def test_a_version_that_is_not_after_the_last_is_refused(version: str):
-    message = release.refusal(version, "0.9.1", "", is_tested=True)
+    message = release.refusal(version, "0.9.1", "", is_tested=True, is_measured=True)
 
     assert message == "Say a version after 0.9.1: make release version=0.10.0"
 
 
 def test_only_a_clean_checkout_is_released():
-    assert (release.refusal("0.10.0", "0.9.0", "", is_tested=True) == "") == postgres.is_available()
-    assert release.refusal("0.10.0", "0.9.0", " M README.md\n", is_tested=False).endswith(":\n M README.md\n")
+    assert (release.refusal("0.10.0", "0.9.0", "", is_tested=True, is_measured=True) == "") == postgres.is_available()
+    assert release.refusal("0.10.0", "0.9.0", " M README.md\n", is_tested=False, is_measured=True).endswith(
+        ":\n M README.md\n"
+    )
 
 
 def test_a_commit_is_not_released_before_every_test_has_passed_on_it():
-    assert release.refusal("0.10.0", "0.9.0", "", is_tested=False).startswith("Run make test-all first.")
+    message = release.refusal("0.10.0", "0.9.0", "", is_tested=False, is_measured=True)
+
+    assert message.startswith("Run make test-all first.")
+
+
+def test_a_program_is_not_released_before_its_pages_have_kept_their_budgets():
+    assert release.refusal("0.10.0", "0.9.0", "", is_tested=True, is_measured=False).startswith("Run make bench first")
 
 
 def test_release_archives_sort_numerically_and_have_no_owner(tmp_path: Path):
