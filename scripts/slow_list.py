@@ -29,6 +29,7 @@ MAIN_PATH = (
 # The files in tests/architecture that test the developers' tools and not the product.
 _TESTS_OF_TOOLS = {
     "test_check.py",
+    "test_bench.py",
     "test_ci.py",
     "test_full_run.py",
     "test_gates.py",

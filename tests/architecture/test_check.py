@@ -126,7 +126,6 @@ def test_a_failing_linter_fails_the_check(monkeypatch, capsys):
     assert "sh failed:\nline 7" in capsys.readouterr().out
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("calls", "unreached"),
     [
