@@ -20,7 +20,7 @@ class Meeting:
         self.day = day
         director.start("Möten", "Planera sammanträde")
         director.press("Planera sammanträdet", held_on=day, starts_at="9", ends_at="12", place="Kansliet")
-        self._address = director.find("a", r"Styrelsen \w+ \d+ \w+ 20\d\d$").get("href")
+        self._address = director.find("a", r"Styrelsen \d+ \w+ 20\d\d$").get("href")
 
     def open_page(self, *links: str) -> Person:
         return self.director.open(self._address).follow(*links)

@@ -366,15 +366,16 @@ FACTS = [
         "a delegation decision",
         f"Feldelegation|felfirman|{day('2017-02-21')}",
         "Rättdelegation",
-        "page:delegation.index file:kallelse",
+        "page:minutes.latest_decisions file:kallelse",
         "delegation.new:heading delegation.new:clauses-N delegation.new:decided_on",
         {
             "entered..sent": lambda c: correct_delegated(
                 c, {"heading": "Rättdelegation", "clauses-0": "anlita rättfirman", "decided_on": "2017-02-22"}
             )
         },
-        # The replaced decision is kept with a label. A meeting that has begun has been notified of it as it read.
-        stays_in={"entered": "page:delegation.*", "opened": SIGNED_MINUTES},
+        # The replaced decision is kept with a label, and as a record in its case.
+        # A meeting that has begun has been notified of it as it read.
+        stays_in={"entered": "page:delegation.* page:minutes.*decisions page:registry.case", "opened": SIGNED_MINUTES},
     ),
     Fact(
         "a notice's day",
