@@ -6,7 +6,7 @@ compound. Rare words weigh more than common ones.
 
 A match has two measures. Its coverage is the share of the query's weight that the destination matches anywhere, and
 decides whether it is listed. Its score decides the order, and adds the best single phrase, so that a destination with
-both words in one phrase beats one that has them in two.
+both words in one phrase beats one that has them in two. Words in the title add a little more.
 """
 
 import math
@@ -22,6 +22,8 @@ from app.kernel.text.lemmas import find_inside, stem, tokenize
 _SYNONYM, _NEAR_SPELLING, _PART, _IN_TEXT = 0.85, 0.8, 0.6, 0.4
 _WEAK_WORD_WEIGHT, _UNKNOWN_WORD_WEIGHT = 0.8, 3.0  # other words weigh from about 1.5 to 6
 _MIN_PART_LENGTH, _MIN_MISSPELT_LENGTH = 4, 6  # letters
+_TITLE_SHARE = 0.3  # what a word adds to the score by being in the title
+_MIN_WHOLE_LENGTH = 6  # a shorter word often begins an unrelated one
 _MIN_LIKENESS = 0.87
 _MAX_WORDS = 8
 _WORD = re.compile(r"[^\W\d_]{2,}")
@@ -38,6 +40,7 @@ class Destination(NamedTuple):
     note: str = ""  # where it is: the menu entry or the chapter
     help_path: str = ""
     text: str = ""  # of a handbook section
+    anchor: str = ""  # of a section of a page
 
 
 class Match(NamedTuple):
@@ -133,10 +136,13 @@ class DestinationIndex:
                 candidates.update(destinations)
 
         best_phrase = _score_best_phrases(weights_by_phrase, total_weight)
+        titles = [phrase for phrase in weights_by_phrase if phrase.number == 0]
+        in_title = {title.destination_number: sum(weights_by_phrase[title]) / total_weight for title in titles}
         matches = []
         for number in sorted(candidates):
             coverage = weight_by_destination[number] / total_weight
-            matches.append(Match(self.destinations[number], coverage, coverage + best_phrase[number]))
+            score = coverage + best_phrase[number] + _TITLE_SHARE * in_title.get(number, 0)
+            matches.append(Match(self.destinations[number], coverage, score))
         return matches
 
     def list_unknown_words(self, query: str) -> list[str]:
@@ -163,9 +169,9 @@ class DestinationIndex:
         qualities: dict[str, float] = {}
         root = stem(word)
         if len(root) >= _MIN_PART_LENGTH:  # indexed compounds that contain the word
-            qualities = {form: _PART for form in self._vocabulary if root in form and find_inside(form, [root])}
+            qualities = dict.fromkeys(self._list_compounds(root), _PART)
         if is_unfinished:
-            qualities |= {form: _NEAR_SPELLING for form in self._vocabulary if form.startswith(word)}
+            qualities |= dict.fromkeys(self._list_completions(word), _NEAR_SPELLING)
         if not qualities and len(word) >= _MIN_MISSPELT_LENGTH and not self._is_known(word):
             # Nothing matches so far. Try indexed words that are parts of this one, and then similar spellings.
             parts = [form for form in self._vocabulary if form in word and len(form) >= _MIN_MISSPELT_LENGTH]
@@ -176,6 +182,17 @@ class DestinationIndex:
         for form in own_forms:
             qualities |= dict.fromkeys(self._synonyms.get(form, ()), _SYNONYM)
         return qualities | dict.fromkeys(own_forms, 1.0)
+
+    def _list_compounds(self, root: str) -> list[str]:
+        """List the indexed words that contain a root, with their synonyms: "mejl" leads to "e-postadress"."""
+        compounds = [form for form in self._vocabulary if root in form and find_inside(form, [root])]
+        return compounds + [synonym for form in compounds for synonym in self._synonyms.get(form, ())]
+
+    def _list_completions(self, beginning: str) -> list[str]:
+        """List the words that a beginning may become, but not their compounds: "protokoll", not "protokollsmall"."""
+        forms = [form for form in self._vocabulary if form.startswith(beginning)]
+        words = [form for form in forms if len(form) >= _MIN_WHOLE_LENGTH]
+        return [form for form in forms if not any(form != word and form.startswith(word) for word in words)]
 
     def _look_up(self, word: str, forms: dict[str, float]) -> tuple[dict[_Phrase, float], dict[int, float]]:
         """Return the quality of a word's best match in each phrase, and in each destination."""

@@ -38,7 +38,8 @@ def load_index(menu_pages: tuple[Destination, ...]) -> DestinationIndex:
     destinations = list(menu_pages)
     for title, page in catalogue["pages"].items():
         phrases = tuple(page["words"].split(","))
-        destinations.append(Destination(title, page["view"], phrases, subject=page.get("subject", "")))
+        subject, anchor = page.get("subject", ""), page.get("anchor", "")
+        destinations.append(Destination(title, page["view"], phrases, subject=subject, anchor=anchor))
     for heading, settings in BY_HEADING.items():
         first_setting = next(iter(settings))  # a heading leads to the first setting under it
         destinations.append(Destination(heading, _SETTINGS_VIEW, setting=first_setting, note="Inställningar"))

@@ -8,9 +8,10 @@ from typing import Any, NamedTuple
 
 from flask import current_app, url_for
 
+from app.association.organisation.domain.features import list_labels
 from app.association.organisation.domain.settings import group_shown_settings
 from app.kernel.core import clock
-from app.kernel.core.features import is_shown
+from app.kernel.core.features import find_features
 from app.kernel.database import db
 from app.kernel.http import menu, ui
 from app.kernel.http.authz import current_actor, url_if_allowed
@@ -19,14 +20,14 @@ from app.site.navigation import queries
 from app.site.navigation.domain import Destination, DestinationIndex, Match
 
 _INDEX = "navigation.index"  # the key under which the index is cached in ``current_app.extensions``
+_START_VIEW = "front.start"  # it sends those who are logged in on to Översikt
 _MAX_LINKS = 5
-_MAX_PARTIAL_ABOVE_CONTENT = 3
 # Coverage is the share of the query that a destination matches. Below full coverage, the match is partial.
 _FULL_COVERAGE = 0.75
 _MIN_COVERAGE_ABOVE_CONTENT = 0.45
 _MIN_COVERAGE = 0.33
 _MIN_SHARE_OF_BEST_SCORE = 0.7
-_HELP_PENALTY, _PUBLIC_PENALTY, _SETTING_PENALTY = 0.05, 0.1, 0.25  # among equals the user's own page comes first
+_HELP_PENALTY, _PUBLIC_PENALTY, _SETTING_PENALTY = 0.05, 0.25, 0.25  # among equals the user's own page comes first
 _TITLE_BONUS = 0.24
 _ONLY_CONTENT = re.compile(r'["”“„]|§ ?\d|\d[/:-]\d')  # a phrase, a §, a case number or a date
 
@@ -66,13 +67,10 @@ def find_links(query: str, *, has_content: bool, is_unfinished: bool = False) ->
     for match in sorted(matches, key=lambda match: _rank(match, query), reverse=True):
         if len(links) == _MAX_LINKS or match.score < min_score:
             break
-        is_partial = match.coverage < _FULL_COVERAGE
-        if is_partial and has_content and len(links) >= _MAX_PARTIAL_ABOVE_CONTENT:
-            continue
         link = build_link(match.destination)
         if link and (link.kind, link.title) not in titles:
             titles.add((link.kind, link.title))
-            links.setdefault(link.href, link._replace(is_partial=is_partial))
+            links.setdefault(link.href, link._replace(is_partial=match.coverage < _FULL_COVERAGE))
             min_score = max(min_score, match.score * _MIN_SHARE_OF_BEST_SCORE)
     return list(links.values())
 
@@ -96,13 +94,17 @@ def _is_public(destination: Destination) -> bool:
 
 
 def build_link(destination: Destination) -> Link | None:
-    """Return the link, or None if the user lacks the view's permission or the association does not use the page."""
+    """Return the link, or None if the user may not open it. A page that is turned off leads to its switch instead."""
     actor = current_actor()
     view: Any = current_app.view_functions[destination.view]
     association = ui.association_of_page()
     hidden = association.hidden if association else frozenset()  # the features that the association has turned off
-    if not view.permission.allows(actor) or not is_shown(view, hidden):
+    if not view.permission.allows(actor) or (actor and destination.view == _START_VIEW):
         return None
+    if turned_off := find_features(view) & hidden:
+        href = url_if_allowed("association.features")
+        title = f"Delen {list_labels(turned_off)[0]} är avstängd"
+        return Link("Inställning", title, href, "Här slår du på den") if href else None
     if destination.setting:
         is_used = any(destination.setting in names for names in group_shown_settings(hidden).values())
         href = url_for(destination.view, visa=destination.setting, _anchor=destination.setting)
@@ -129,5 +131,7 @@ def _build_page_link(destination: Destination) -> Link | None:
             return None
         arguments["day"], note = meeting.day, format_day(meeting.held_on)
     href = url_if_allowed(destination.view, meeting, **arguments)
+    if href and destination.anchor:
+        href += f"#{destination.anchor}"
     kind = "Publik sida" if actor and _is_public(destination) else "Sida"
     return Link(kind, destination.title, href, note) if href else None
