@@ -39,6 +39,7 @@ class Kind(StrEnum):
 
 HitKey = tuple[Kind, int]
 NAMED_KINDS = (Kind.PERSON, Kind.INITIATIVE, Kind.APPLICATION, Kind.GOVERNING)  # their headings are names
+DATED_KINDS = (Kind.MEETING, Kind.EARLIER_MEETING, Kind.GROUP_MEETING)  # their headings have a date
 
 
 class FileState(StrEnum):
@@ -67,7 +68,7 @@ class Group(NamedTuple):
 
 
 GROUPS = (
-    Group("moten", "Möte", "Möten", (Kind.MEETING, Kind.EARLIER_MEETING, Kind.GROUP_MEETING)),
+    Group("moten", "Möte", "Möten", DATED_KINDS),
     Group(
         "beslut",
         "Beslut",
@@ -130,6 +131,7 @@ class TextPiece(NamedTuple):
 Span = tuple[int, int]
 LINE_SEPARATOR = " · "  # an excerpt is shown on one line
 _BEFORE, _LONGEST = 20, 140  # letters before the first hit, and in all
+_DATE_KEY = re.compile(r"\d+(-\d\d)+")  # a day, a month, or a day without its year
 _QUOTATION = re.compile('["”“„]([^"”“„]*)["”“]')
 
 
@@ -180,10 +182,32 @@ def find_excerpt_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
 
 def is_named_by(kind: Kind, document: SearchDocument, words: Sequence[WordToken]) -> bool:
     """Say whether every search word is a whole word in the name of a person, a grant or a styrdokument."""
-    if kind not in NAMED_KINDS:
+    return kind in NAMED_KINDS and len(list_words_in_heading(document, words)) == len(words)
+
+
+def list_words_in_heading(document: SearchDocument, words: Iterable[WordToken]) -> list[WordToken]:
+    """List the search words that are whole words of the heading. "16 mars" is one in "2027-03-16"."""
+    keys = {key for token in tokenize(document.heading) for key in (*token.keys, *token.parts)}
+    return [word for word in words if keys.intersection(word.keys)]
+
+
+def is_mentioned(
+    kind: Kind, document: SearchDocument, words: Sequence[WordToken], rare_words: Sequence[WordToken], *, has_hits: bool
+) -> bool:
+    """Say whether a search names a thing, whatever other words it has. ``rare_words`` are those that no page has.
+
+    A meeting is named by its date, and the ``NAMED_KINDS`` by their whole name. One rare word is enough if it is a
+    person's name or begins a name. If the search finds nothing else, any rare word of a heading will do, also a case's.
+    """
+    if kind in DATED_KINDS:
+        return any(_DATE_KEY.fullmatch(word.keys[0]) for word in list_words_in_heading(document, words))
+    name = list(tokenize(document.heading))
+    is_typed = [any(set(token.keys) & set(word.keys) for word in words) for token in name]
+    if kind in NAMED_KINDS and name and all(is_typed):
+        return True
+    if not list_words_in_heading(document, rare_words):
         return False
-    keys = {key for token in tokenize(document.heading) for key in token.keys}
-    return all(keys.intersection(word.keys) for word in words)
+    return not has_hits or kind is Kind.PERSON or (kind in NAMED_KINDS and is_typed[0])
 
 
 def highlight_hits(text: str, hits: Iterable[Span]) -> list[TextPiece]:

@@ -1,6 +1,7 @@
 """The search page. It is public: each user finds only what they may read."""
 
 import logging
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from http import HTTPStatus
 from typing import Any, NamedTuple
@@ -36,8 +37,10 @@ from app.site.search.domain import (
     find_excerpt_spans,
     find_match_spans,
     highlight_hits,
+    is_mentioned,
     is_named_by,
     list_phrases,
+    list_words_in_heading,
 )
 from app.site.search.queries import files, phrases, suggestions
 
@@ -47,6 +50,7 @@ pages = Blueprint("search", __name__)
 
 _MAX_PAGES = 10_000
 _MAX_NAMES_ABOVE_PAGES, _MAX_NAMES_SUGGESTED = 2, 4
+_MAX_PAGES_ABOVE_CONTENT = 2
 _NAMES_READ = 6  # a hit on a name ranks above one in a text
 _TEMPLATE = "site/search/index.html"
 
@@ -107,7 +111,7 @@ def index() -> ViewResponse:
         has_several_words=len(words) > 1,
         has_phrase=any(word.phrase for word in words),
         hits_read=phrases.MAX_READ if results.is_partial else None,
-        total=total,
+        total=max(total, len(named_hits) + len(hits)),  # what is named need not have every word
         everywhere=results.numbers.total(),
         choices=list(_list_filter_choices(text, group, counts_by_group)),
         newer=url_for("search.index", sida=page - 1, **url_args) if page > 1 else None,
@@ -143,37 +147,41 @@ def suggest() -> ViewResponse:
 def _arrange_first_page(
     text: str, words: list[WordToken], hits: Documents, *, has_content: bool
 ) -> tuple[Documents, list[Link], Documents]:
-    """Return the names, the pages and the other hits. Names come first, unless a page has exactly that title."""
+    """Return the named things, the pages and the other hits. Names come first, unless a page has exactly that title."""
     links = find_links(text, has_content=has_content)
-    if any(link.title.lower() == text.lower() for link in links):
-        return [], links, hits
-    names = [(kind, document) for kind, document in hits if is_named_by(kind, document, words)]
-    if not names and (mentioned := _find_mentioned_name(text, words)):
-        name_words = mentioned[1].heading.lower().split()
-        errand = " ".join(word for word in text.lower().split() if word not in name_words)
-        if errand_links := find_links(errand, has_content=True):
-            names, links = [mentioned], errand_links
+    names = Documents()
+    if not any(link.title.lower() == text.lower() for link in links):
+        names = [(kind, document) for kind, document in hits if is_named_by(kind, document, words)]
+        names = names or _list_mentioned(text, words, has_hits=has_content)
+        if names and all(link.is_partial for link in links):
+            links = find_links(_remove_name(text, names[0][1]), has_content=True) or links
     if links:
         names = names[:_MAX_NAMES_ABOVE_PAGES]
     name_keys = {(kind, document.id) for kind, document in names}
     others = [(kind, document) for kind, document in hits if (kind, document.id) not in name_keys]
+    if has_content:
+        links = links[:_MAX_PAGES_ABOVE_CONTENT]
     return (names, links, others) if links else ([], [], names + others)
 
 
-def _find_mentioned_name(text: str, words: list[WordToken]) -> tuple[Kind, SearchDocument] | None:
-    """Find the name in a search that also has an errand, such as "utbetalning Stegen vidare"."""
+def _list_mentioned(text: str, words: list[WordToken], *, has_hits: bool) -> Documents:
+    """List what a search names beside other words, as in "Wallmark telefon": those with most of its words."""
     actor = current_actor()
     if not actor or len(words) <= 1 or list_phrases(words):
-        return None
-    unknown = list(tokenize(" ".join(get_index().list_unknown_words(text))))
-    if len(unknown) < len(words):
-        for kind, document in queries.search_index(
-            db.session(), actor, unknown, NAMED_KINDS, page_size=_NAMES_READ
-        ).hits:
-            first_word = document.heading.partition(" ")[0]
-            if is_named_by(kind, document, unknown) and find_match_spans(first_word, words):
-                return kind, document
-    return None
+        return []
+    rare_words = list(tokenize(" ".join(get_index().list_unknown_words(text))))
+    by_word_count: dict[int, Documents] = defaultdict(list)
+    for kind, document in queries.list_by_heading(db.session(), actor, words):
+        if is_mentioned(kind, document, words, rare_words, has_hits=has_hits):
+            by_word_count[len(list_words_in_heading(document, words))].append((kind, document))
+    return by_word_count[max(by_word_count, default=0)][:_MAX_NAMES_ABOVE_PAGES]
+
+
+def _remove_name(text: str, document: SearchDocument) -> str:
+    """Return the errand that is left of a search without the words of a thing's name."""
+    for word in reversed(list_words_in_heading(document, tokenize(text))):
+        text = text[: word.start] + text[word.end :]
+    return text.strip()
 
 
 def _refresh_index() -> bool:

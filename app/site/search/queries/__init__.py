@@ -22,7 +22,17 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.lemmas import MIN_PART_LENGTH, WordToken, list_inner_forms
-from app.site.search.domain import HitKey, Kind, SearchDocument, find_match_spans, list_phrases, tokenize_query
+from app.site.search.domain import (
+    DATED_KINDS,
+    NAMED_KINDS,
+    HitKey,
+    Kind,
+    SearchDocument,
+    Weight,
+    find_match_spans,
+    list_phrases,
+    tokenize_query,
+)
 from app.site.search.models import SearchEntry, SearchFileWord, SearchFilling, SearchWord
 from app.site.search.queries import grants, phrases, sources, terms
 from app.site.search.queries.file_hits import WordPatterns, describe_files
@@ -31,6 +41,7 @@ from app.site.search.queries.readable import build_readable_condition, list_body
 PAGE_SIZE = 30
 MAX_WORDS = 8
 _MAX_CALLS = 10_000  # rows of the index; far more than all public calls have
+_MAX_HEADINGS = 40
 _FORMS = 4  # An entry seldom has more forms than this of one word
 _FILE_RANK, _FILE_COMPOUND_RANK = -1, -2  # below every word of other text
 
@@ -82,6 +93,33 @@ def search_index(
     documents = _load_hit_documents(session, actor, words, rows, passage_ids)
     hits = [(kind, search.masked_calls.get(hit.id, hit) if kind == Kind.CALL else hit) for kind, hit in documents]
     return SearchResults(hits, counts, is_partial)
+
+
+def list_by_heading(session: Session, actor: Actor, words: Sequence[WordToken]) -> list[tuple[Kind, SearchDocument]]:
+    """List readable things that may be named in a search: those with most of its words in their heading first.
+
+    A grant is listed once. Among equals the latest comes first, and cases last.
+    """
+    keys = tuple(key for word in words for key in word.keys)
+    statement = _select_by_heading(actor, list_body_ids(session), today=clock.today(), keys=keys)
+    hit_keys = [(row.kind, row.subject_id) for row in db.fetch_rows(session, statement)]
+    homes = grants.map_homes(session, actor, hit_keys) if hit_keys else {}
+    rows = {homes.get(hit_key, hit_key): homes.get(hit_key, hit_key) for hit_key in hit_keys}
+    return list(_load_hit_documents(session, actor, words, rows, {}))
+
+
+@prepared
+def _select_by_heading(actor: Actor, bodies: tuple[int, ...], *, today: date, keys: Any) -> Statement:
+    entry = SearchEntry
+    is_readable = build_readable_condition(actor, bodies, today, (*NAMED_KINDS, *DATED_KINDS, Kind.CASE))
+    return (
+        select(entry.kind, entry.subject_id)
+        .join(SearchWord, SearchWord.entry_id == entry.id)
+        .where(SearchWord.word.in_(keys), SearchWord.weight >= Weight.HEADING - 1, is_readable)  # one less for a part
+        .group_by(entry.id)
+        .order_by(entry.kind == Kind.CASE, func.count().desc(), entry.day.desc().nulls_last(), entry.id)
+        .limit(_MAX_HEADINGS)
+    )
 
 
 def has_hits(session: Session, actor: Actor | None, words: Sequence[WordToken]) -> bool:

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import User
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.domain.settings import SETTINGS
-from app.association.organisation.models import Body
+from app.association.organisation.models import Association, Body
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.decisions.governing.domain import GoverningKind
@@ -28,6 +28,7 @@ from app.site.handbook import queries as handbook
 from app.site.navigation.queries import read_catalogue
 from app.site.search import queries
 from app.site.search.domain import Kind
+from tests.factories.meetings import create_meeting
 from tests.integration.site.search.test_files import MARK
 from tests.support import people
 from tests.support.html_client import Page
@@ -73,6 +74,50 @@ def test_everyday_words_lead_to_the_pages_that_the_user_may_open(office, as_user
     assert list_hits(visitor, "överklaga")[0] == "/anslagstavla"
 
 
+def test_a_name_comes_first_beside_a_word_that_it_lacks(office, as_user, world, db_session):
+    case = register_cases.open_case(db_session, actor=None, heading="Zebraavtal för kansliet")
+    person = people.make_person(db_session, "Karin", "Zetterlund")
+    create_meeting(db_session, world, held_on=date(2017, 3, 21))
+    db_session.commit()
+    expected = {
+        "Zetterlund telefon": f"/forbundet/personer/{person.id}",
+        "zebraavtalet uppsägning": f"/diarium/{case.id}",
+        "fika styrelsen 21 mars": "/sammantraden/2017-03-21",
+    }
+
+    assert {text: list_hits(office, text)[0] for text in expected} == expected
+    assert f"/forbundet/personer/{person.id}" not in list_hits(as_user(world.chair), "Zetterlund telefon")
+
+
+def test_at_most_two_pages_stand_above_the_content(office, db_session):
+    assert len(list_hits(office, "lösenord")) > 2
+    case = register_cases.open_case(db_session, actor=None, heading="Lösenord")
+
+    assert list_hits(office, "lösenord")[2:] == [f"/diarium/{case.id}"]
+
+
+def test_a_part_that_is_turned_off_leads_only_the_office_to_its_switch(office, as_user, world, db_session):
+    switch = "/forbundet/installningar/delar"
+    assert switch not in list_hits(office, "årsredovisning")
+
+    office.post(switch, data={"features": ["meetings", "applications"], "confirmed": "money year"})
+
+    assert list_hits(office, "årsredovisning")[0] == switch
+    assert switch not in list_hits(as_user(world.chair), "årsredovisning")
+
+
+def test_a_member_finds_the_office_and_what_to_do_about_recusal(as_user, world, new_client, db_session):
+    db_session.scalars(select(Association)).one().telephone = "0910-555 01 10"
+    member = as_user(world.chair)
+
+    assert list_hits(member, "kontakta ordföranden")[0] == "/forbundet/styrdokument#kontakt"
+    contact = member.get("/forbundet/styrdokument").tree.get_element_by_id("kontakt")
+    assert "0910-555 01 10" in contact.text_content()
+    assert list_hits(member, "jäv")[0] == "/hjalp/ledamot#anmäl-jäv"
+    assert list_hits(new_client(), "kontakt")[0] == "/#kontakt"
+    assert "/#kontakt" not in list_hits(member, "kontakt")
+
+
 @pytest.mark.slow
 def test_suggestions_have_a_limit_of_their_own(world, new_client):
     visitor = new_client()
@@ -115,7 +160,11 @@ def test_notes_styrdokument_and_duties_follow_seats_and_secrecy(db_session, dire
 
     def find_kinds(actor):
         db_session.commit()
-        return set(queries.search_index(db_session, actor, queries.parse_query(db_session, "zebra")).numbers)
+        kinds = set(queries.search_index(db_session, actor, queries.parse_query(db_session, "zebra")).numbers)
+        if actor:  # a search by name finds the same, but for duties
+            named = queries.list_by_heading(db_session, actor, queries.parse_query(db_session, "zebrapolicy 1 mars"))
+            assert {kind for kind, _ in named} == kinds - {Kind.DUTY}
+        return kinds
 
     assert find_kinds(member) == {Kind.GROUP_MEETING, Kind.GOVERNING}
     assert find_kinds(outsider) == {Kind.GOVERNING}

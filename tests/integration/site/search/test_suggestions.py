@@ -39,7 +39,6 @@ def test_the_misspelt_words_are_replaced_if_that_gives_hits(db_session, office):
         "Vikanderson": "Wikanderson",
         "Wikandersson rehab Ekstrommer": "Wikanderson rehab Ekströmmer",
         '"rehabilitring enligt"': '"rehabilitering enligt"',
-        "rehabilitring lokalhyra": None,
         "trädgård": None,
         "lokalhir": "lokalhyra",  # not its stem, which is nearer
     }
@@ -47,6 +46,16 @@ def test_the_misspelt_words_are_replaced_if_that_gives_hits(db_session, office):
     assert {text: suggest(office, text) for text in expected} == expected
     address = office.get("/sok?q=rehabilitring").tree.find(".//a[@id='forslag']").get("href")
     assert f'href="/diarium/{case.id}"' in office.get(address).text
+
+
+def test_a_misspelt_word_beside_a_name_is_replaced_only_if_that_gives_hits(db_session, office):
+    case = register_cases.open_case(db_session, actor=None, heading="Lokalhyra för trädgården")
+    register_cases.open_case(db_session, actor=None, heading="Rehabilitering")
+
+    for text, suggestions in {"trädgorden lokalhyra": ["trädgården lokalhyra"], "rehabilitring lokalhyra": []}.items():
+        page = office.get(f"/sok?q={text}").tree
+        assert page.xpath("//ol[@class='search-hits']/li/a/@href") == [f"/diarium/{case.id}"]
+        assert page.xpath("//a[@id='forslag']/text()") == suggestions
 
 
 def test_a_word_of_a_secret_file_is_neither_offered_nor_hinted_at(
