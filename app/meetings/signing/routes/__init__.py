@@ -310,10 +310,10 @@ def _describe_signing(version: MinutesVersion) -> str:
 
 
 def _endpoint_after_signing(version: MinutesVersion) -> str:
-    """Lead the office on to what follows, and others to the signed text if they may read it."""
+    """Lead the office on to what follows once all have signed, and otherwise to the text if the signer may read it."""
     if not require_actor().may(READ_MINUTES, version.meeting):
         return "signing.attestation"
-    if version.paragraph_id is None and require_actor().may(HANDLE_SIGNING, version):
+    if version.paragraph_id is None and not version.waiting and require_actor().may(HANDLE_SIGNING, version):
         return "after.index"
     return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
 
