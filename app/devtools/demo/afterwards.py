@@ -7,14 +7,18 @@ from typing import Any
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
+from app.decisions.circulation import services as circulation
+from app.decisions.circulation.domain import Audience
 from app.decisions.extracts import queries as extracts_queries
 from app.decisions.extracts import services as extracts
 from app.decisions.extracts.domain import DeliveryMethod
+from app.decisions.public_minutes import queries as public_queries
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Kind
 from app.devtools import seed_people
 from app.devtools.demo import frozen_on, meeting_events, people, workday_on_or_before
 from app.devtools.demo.play import Player
+from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
@@ -49,6 +53,17 @@ def play_post_meeting_events(player: Player) -> None:
     _correct_and_republish(player)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.FROZEN)):
         _play_review(player, meeting)
+
+
+def send_published_minutes(player: Player) -> None:
+    """Send the published minutes to all who should get them, on the day of their last version."""
+    session = player.session
+    for meeting in session.scalars(select(Meeting).where(Meeting.state.in_([_S.POSTED, _S.FINAL]))).all():
+        newest = public_queries.list_versions(session, player.version(meeting).id)[0]
+        with clock.frozen_at(newest.published_at):
+            for audience in Audience:
+                circulation.send_minutes(**player.cast.office, meeting_id=meeting.id, audience=audience)
+            player.mark_emails_sent()
 
 
 def get_last_attestation_day(player: Player, meeting: Meeting) -> date:

@@ -1,6 +1,6 @@
 """Demo events between meetings: delegated decisions, requested items, replies, plans."""
 
-from datetime import date, timedelta
+from datetime import date, time, timedelta
 
 from sqlalchemy import select
 
@@ -8,6 +8,8 @@ from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.devtools.demo import frozen_on, office_day, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
+from app.devtools.demo.plans import OFFICE_ROOM
+from app.devtools.demo.recess import is_recess
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
@@ -16,6 +18,7 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, replying, waiting
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.models import MeetingPlan
 from app.meetings.reader import services as reader
 
 _AGO = timedelta(days=9)
@@ -30,7 +33,7 @@ _ANSWERS = (
 _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 
 
-def play_between_meetings(cast: Cast, today: date) -> None:
+def play_between_meetings(cast: Cast, today: date, *, fits_plans: bool) -> None:
     """Play delegated decisions, a requested item, agenda drafting and year plans."""
     _register_delegated_decisions(cast, workday_on_or_before(today - _AGO))
     services.enqueue_matter(
@@ -45,7 +48,7 @@ def play_between_meetings(cast: Cast, today: date) -> None:
     drafting = select(Meeting).where(Meeting.state == MeetingState.DRAFTING)
     for meeting in cast.session.scalars(drafting.order_by(Meeting.held_on).limit(1)):
         _edit_draft_agenda(cast, meeting)
-    _plan_the_years(cast, today)
+    _plan_the_years(cast, today, fits_plans=fits_plans)
 
 
 def _register_delegated_decisions(cast: Cast, day: date) -> None:
@@ -100,13 +103,27 @@ def reply_to_summons(cast: Cast, meeting: Meeting) -> None:
     reader.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
 
 
-def _plan_the_years(cast: Cast, today: date) -> None:
+def _plan_the_years(cast: Cast, today: date, *, fits_plans: bool) -> None:
     """Adopt this year's plan as the meetings are, and propose next year's."""
-    current_plan = calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year)
-    calendar.adopt_plan(**cast.office, plan=current_plan)
-    calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year + 1)
+    for year in (today.year, today.year + 1):
+        plan = calendar.propose_plan(**cast.office, body_id=cast.board.id, year=year)
+        if fits_plans:
+            _fit_plan(cast, plan, today)
+        if year == today.year:
+            calendar.adopt_plan(**cast.office, plan=plan)
     reported_on = office_day(date(today.year, 3, 20))
     if reported_on < today - timedelta(days=1):
         calendar.mark_duty(
             **cast.office, year=today.year, kind=DutyKind.ANNUAL_REPORT, done_on=reported_on, reference="Utanför Klubba"
         )
+
+
+def _fit_plan(cast: Cast, plan: MeetingPlan, today: date) -> None:
+    """Remove the proposed days in a recess, and see that the board meets for the annual report and for the budget."""
+    for day in list(plan.days):
+        if day.meeting is None and is_recess(day.held_on):
+            calendar.remove_day(**cast.office, plan=plan, day_id=day.id)
+    for months in ((1, 2, 3), (9, 10, 11)):
+        held_on = workday_on_or_before(date(plan.year, months[-1], 12))
+        if held_on > today and not any(day.held_on.month in months for day in plan.days):
+            calendar.add_day(**cast.office, plan=plan, facts=calendar.DayFacts(held_on, time(9), time(15), OFFICE_ROOM))

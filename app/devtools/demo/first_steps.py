@@ -7,7 +7,7 @@ those notes in advance. Each ``confirm`` must give the same key and value as its
 from sqlalchemy import select
 
 from app.association.organisation.domain.grant_terms import PaymentRhythm
-from app.devtools.demo.play import Player
+from app.devtools.demo.play import CLOSING_TEXTS, Player
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.services import confirm
 from app.funding.agreements.services import choose_payment_rhythm
@@ -18,10 +18,6 @@ from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.services.attendance import set_distance
 
 _DISTANCE_BASIS = "styrelsens beslut om deltagande på distans i arbetsordningen"
-_BACKGROUNDS = {
-    "Informationsärenden": "Förbundschefen informerar om kön till samverkansteamen. Väntetiden är nu sex veckor.",
-    "Övriga frågor": "Inga övriga frågor har anmälts.",
-}
 
 
 def prepare_first_steps(player: Player) -> None:
@@ -29,7 +25,7 @@ def prepare_first_steps(player: Player) -> None:
     cast = player.cast  # the demonstration's people; ``cast.office`` and ``cast.on`` make a call as the director
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
     set_distance(**cast.on(meeting), basis=_DISTANCE_BASIS)
-    player.decide_as_proposed(meeting, backgrounds=_BACKGROUNDS)
+    player.decide_as_proposed(meeting, backgrounds=CLOSING_TEXTS)
     roster = summarize_roster(load_minutes(cast.session, meeting.id))
     confirm(**cast.office, subject=f"minutes:{meeting.id}", key="attendance", value=roster)
     confirm(**cast.office, subject=ASSOCIATION, key="general_clauses", value="")

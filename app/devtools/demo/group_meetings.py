@@ -1,4 +1,4 @@
-"""Create two demonstration meetings of the preparatory group LSG: a past one with notes, and a summoned one."""
+"""The groups' meetings in the demonstration: LSG's past one with notes and its summoned one, and today's."""
 
 from collections.abc import Iterable
 from datetime import date, time, timedelta
@@ -16,6 +16,7 @@ from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import meetings, planning, summoning
 
 _OCCASION = Occasion(time(9), time(11, 30), OFFICE_ROOM, "https://mote.klubba.example/lsg")
+_AFTER_THE_BOARD = Occasion(time(15, 30), time(17), OFFICE_ROOM, "")
 _NOTES = {
     "Kön till samverkansteamen": "Väntetiden har gått ned från nio veckor till sex. Gruppen följer upp den nästa gång.",
     "Kunskapsdag om unga": "Alla parter vill skicka handläggare. Förbundschefen tar förslaget till styrelsen.",
@@ -43,6 +44,15 @@ def play_group_meetings(cast: Cast, today: date) -> None:
     coming = select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on > today)
     with frozen_on(workday_on_or_before(today - timedelta(days=3))):
         _summon(cast, cast.session.scalars(coming).one(), _NEXT_POINTS)
+
+
+def plan_todays_meeting(cast: Cast, today: date) -> None:
+    todays = select(GroupMeeting).filter_by(held_on=today, body=cast.groups["development"])
+    meeting = cast.session.scalars(todays).one()
+    with frozen_on(today - timedelta(days=14)):
+        planning.save_plan(
+            **cast.office, meeting=meeting, version=meeting.version_id, occasion=_AFTER_THE_BOARD, headings={}
+        )
 
 
 def _summon(cast: Cast, meeting: GroupMeeting, headings: Iterable[str]) -> None:

@@ -65,8 +65,10 @@ def load(session: Session, progress: Progress = ignore_progress) -> None:
         partial(budgeting.play_outside_budgets, session, office, today, last_outside_year, _OUTSIDE),
         *(partial(player.play, demo) for demo in meetings),
         partial(afterwards.play_post_meeting_events, player),
+        partial(afterwards.send_published_minutes, player),
         *list_office_parts(player, play_payments=partial(paying.play_payments, cast, today), budget_parts=budget_parts),
         partial(group_meetings.play_group_meetings, cast, today),
+        partial(group_meetings.plan_todays_meeting, cast, today),
         partial(keeping_up.keep_up, cast, today),
         partial(first_steps.prepare_first_steps, player),
         partial(incoming_mail.receive_messages, session, today),
@@ -111,7 +113,7 @@ def list_office_parts(player: Player, *, play_payments: Part, budget_parts: Iter
     office = cast.director
     today = player.today
     return [
-        partial(between.play_between_meetings, cast, today),
+        partial(between.play_between_meetings, cast, today, fits_plans=not player.is_detailed),
         player.desk.play_pending_applications,
         partial(reporting.play_reports, session, player.desk.applicant, office, today),
         play_payments,

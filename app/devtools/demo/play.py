@@ -42,6 +42,10 @@ ENDS, CLOSED = time(15), time(14, 30)
 _PRESIDIUM_STARTS = time(13)
 _ORDINARY = DemoMeeting(0, _S.PLANNED, ())
 PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
+CLOSING_TEXTS = {  # of the fixed §§ that come from the agenda with only a heading
+    "Informationsärenden": "Förbundschefen informerar om kön till samverkansteamen och om läget i insatserna.",
+    "Övriga frågor": "Inga övriga frågor har anmälts.",
+}
 
 
 class Player:
@@ -209,6 +213,10 @@ class Player:
         """Let the board decide as proposed, and close the meeting."""
         if self.is_detailed:
             self.decide_as_proposed(meeting, sent)
+        else:
+            for row in minutes_queries.list_paragraphs(self.session, meeting.id):
+                if row.heading in CLOSING_TEXTS:
+                    self._confirm(meeting, row, CLOSING_TEXTS[row.heading])
         session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def decide_as_proposed(
@@ -216,17 +224,21 @@ class Player:
     ) -> None:
         """Confirm every §. ``sent`` (recipients of extracts, a line each) and ``backgrounds`` go by heading."""
         for row in minutes_queries.list_paragraphs(self.session, meeting.id):
-            writing.save_paragraph(
-                **self.cast.on(meeting),
-                paragraph_id=row.id,
-                version=row.version_id,
-                heading=row.heading,
-                background=(backgrounds or {}).get(row.heading, row.background),
-                clauses=list_typed_clauses(self.session, row) if row.clauses else _decision_without_proposal(row),
-                dispatch_to=(sent or {}).get(row.heading, ""),
-                confirmed=True,
-            )
-            confirm_text(**self.cast.on(meeting), paragraph_id=row.id)
+            background = (backgrounds or {}).get(row.heading, row.background)
+            self._confirm(meeting, row, background, (sent or {}).get(row.heading, ""))
+
+    def _confirm(self, meeting: Meeting, row: Paragraph, background: str, dispatch_to: str = "") -> None:
+        writing.save_paragraph(
+            **self.cast.on(meeting),
+            paragraph_id=row.id,
+            version=row.version_id,
+            heading=row.heading,
+            background=background,
+            clauses=list_typed_clauses(self.session, row) if row.clauses else _decision_without_proposal(row),
+            dispatch_to=dispatch_to,
+            confirmed=True,
+        )
+        confirm_text(**self.cast.on(meeting), paragraph_id=row.id)
 
     def freeze(self, meeting: Meeting) -> None:
         """Freeze the minutes."""

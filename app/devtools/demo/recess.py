@@ -15,7 +15,7 @@ _PRESIDIUM_AHEAD = timedelta(days=14)  # a presidium meeting prepares a board me
 _SHIFTS = sorted(range(-30, 31), key=abs)  # days, the smallest move first
 
 
-def _is_recess(day: date) -> bool:
+def is_recess(day: date) -> bool:
     month_day = day.month, day.day
     is_summer = (7, 1) <= month_day <= (8, 10)
     is_christmas = month_day >= (12, 21) or month_day <= (1, 10)
@@ -31,9 +31,9 @@ def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[Demo
         elif abs(meeting.days) <= _NEAR_DAYS:
             yield meeting
         elif not meeting.is_presidium:
-            shift = next(days for days in _SHIFTS if not _is_recess(day + timedelta(days=days)))
+            shift = next(days for days in _SHIFTS if not is_recess(day + timedelta(days=days)))
             yield replace(meeting, moved_by=shift)
-        elif not (_is_recess(day) or _is_recess(day + _PRESIDIUM_AHEAD)):
+        elif not (is_recess(day) or is_recess(day + _PRESIDIUM_AHEAD)):
             yield meeting
 
 
