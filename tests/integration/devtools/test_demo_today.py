@@ -1,12 +1,15 @@
 """Whatever day it is loaded on, the demonstration looks like an office in an ordinary week."""
 
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date, time, timedelta
+from urllib.parse import unquote
 
 import pytest
 from flask import current_app
 from sqlalchemy import func, select
 
+from app.decisions.circulation.domain import Audience
+from app.decisions.circulation.services import find_signed_minutes
 from app.decisions.governing.models import GoverningVersion
 from app.decisions.matters.services import audit
 from app.decisions.own_duties.models import OwnDutyDone
@@ -14,6 +17,7 @@ from app.devtools.demo import loading
 from app.documents.files.models import Document, FileVersion
 from app.finance.books.models import Book
 from app.finance.budget.models import Budget
+from app.funding.applications.models import GroupMeeting
 from app.funding.initiatives.models import Initiative
 from app.funding.preparation.models import GroupSending
 from app.funding.rulings.queries.frame import find_frame
@@ -25,7 +29,9 @@ from app.kernel.core.settings import settings
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.queries import find_current_version
+from app.meetings.calendar.models import PlannedMeeting
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.queries import find_current_version, list_paragraphs
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.queries import find_document
 from app.site.dashboard.queries import list_recent_activities
@@ -76,6 +82,8 @@ def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(
     assert "Gå igenom 3 meddelanden i Inkommet" in own_tasks
     assert client.get("/diarium").tree.xpath("//nav//a[@href='/diarium/inkommet']")
     check_history(db_session, today)
+    check_meetings(db_session, client, today)
+    check_guide(client, today)
     check_first_steps(db_session, client, today)
 
 
@@ -90,6 +98,34 @@ def check_history(session, today):
     assert today.year in {budget.year for budget in adopted}
     meeting_days = set(session.scalars(select(Meeting.held_on)))
     assert {budget.decided_on for budget in adopted if "§" in budget.reference} <= meeting_days
+
+
+def check_meetings(session, client, today):
+    assert session.scalars(select(GroupMeeting.starts_at).filter_by(held_on=today)).all() == [time(15, 30)]
+    for year in (today.year, today.year + 1):
+        assert "Inget sammanträde ligger" not in client.get(f"/sammantraden/plan/{year}").words
+    planned = session.scalars(select(PlannedMeeting.held_on).where(PlannedMeeting.held_on > today))
+    assert [day for day in planned if day.month == 12 and day.day > 21] == []
+    recent = select(Meeting).where(Meeting.state.in_(ATTESTED), Meeting.held_on > today - timedelta(days=200))
+    for meeting in session.scalars(recent):
+        minutes = find_signed_minutes(session, meeting)
+        assert [audience for audience in Audience if minutes.list_unsent(audience)] == []
+        paragraphs = list_paragraphs(session, meeting.id)
+        assert [row.heading for row in paragraphs if not (row.background or row.clauses)] == []
+
+
+def check_guide(client, today):
+    """The bar appears once the guide is started, and its button goes on from a step that is only read."""
+
+    def list_targets(path):
+        actions = client.get(path).tree.xpath("//*[@class='guide-bar']/button/@formaction")
+        return [unquote(action.partition("next=")[2]).partition("#")[0] for action in actions]
+
+    assert list_targets("/oversikt") == []
+    (application,) = list_targets("/demonstration")
+    assert list_targets("/oversikt") == [application]
+    assert list_targets(application) == [f"/sammantraden/{today}/las-handlingar"]
+    assert list_targets(f"/sammantraden/{today}/las") == []
 
 
 def check_first_steps(session, client, today):

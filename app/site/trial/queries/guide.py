@@ -1,39 +1,37 @@
-"""Finds the demonstration's application and meetings for the trial's guided tour. A visitor may have removed them."""
+"""Finds the application that the demonstration's guide follows. A visitor may have renamed or removed it."""
 
+from typing import NamedTuple
+
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.domain.demonstration import GROUP_MEMBER, DemoRole
-from app.association.organisation import queries as organisation
-from app.funding.preparation.queries import RequestedOpinionRow, list_requested_opinions
-from app.kernel.core import clock
-from app.meetings.agenda.domain import MeetingState
+from app.association.accounts.domain.demonstration import DemoRole
+from app.funding.applications.models import Application
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.meetings import list_meetings_of_body
+from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import find_current_version
 
-_APPLICATION_NAME = "Ny kurs"
-_COMING_STATES = frozenset({MeetingState.PLANNED, MeetingState.DRAFTING, MeetingState.SUMMONED})
+_APPLICATION_NAME = "Nästa steg"
 
 
-def find_opinion(session: Session) -> RequestedOpinionRow | None:
-    user = accounts.find_user_by_email(session, GROUP_MEMBER.email)
-    if user is None:
-        return None
-    for opinion in list_requested_opinions(session, user.person_id, clock.today()):
-        if opinion.name.startswith(_APPLICATION_NAME):
-            return opinion
-    return None
+class Story(NamedTuple):
+    """The application, and the meeting and agenda item at which the board decides on it."""
+
+    application_id: int
+    meeting: Meeting
+    agenda_item_id: int | None
 
 
-def find_latest_and_next_meeting(session: Session) -> tuple[Meeting | None, Meeting | None]:
-    """Return the board's latest meeting that has been opened, and the one after it."""
-    next_meeting = None
-    for meeting in reversed(list_meetings_of_body(session, organisation.get_board(session).id)):  # the latest first
-        if meeting.state not in _COMING_STATES:
-            return meeting, next_meeting
-        next_meeting = meeting
-    return None, next_meeting
+def find_story(session: Session) -> Story | None:
+    row = session.execute(
+        select(Application.id, Meeting, Paragraph.agenda_item_id)
+        .join(Paragraph, Paragraph.case_id == Application.case_id)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .where(Application.name == _APPLICATION_NAME)
+        .order_by(Meeting.held_on)
+    ).first()
+    return Story(row.id, row.Meeting, row.agenda_item_id) if row else None
 
 
 def has_signed(session: Session, meeting: Meeting, role: DemoRole) -> bool:

@@ -1,68 +1,109 @@
-"""The page that leads a visitor through the demonstration, in Swedish and English."""
+"""The guide that leads a visitor through the demonstration, in Swedish and English.
 
-from __future__ import annotations
+Its page starts it, and a bar on every page then shows the step to take. The texts are in ``site/trial/_guide.html``.
+"""
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from flask import Blueprint, abort, render_template, url_for
+from flask import Blueprint, abort, g, make_response, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain.demonstration import ATTESTER, CHAIR, DIRECTOR, GROUP_MEMBER, DemoRole
+from app.association.accounts import queries as accounts
+from app.association.accounts.domain.demonstration import ATTESTER, CHAIR, DIRECTOR, DemoRole
 from app.association.accounts.services import demonstration
 from app.kernel.database import db
-from app.kernel.http.authz import PUBLIC, requires
-from app.kernel.http.web import ViewResponse
-from app.meetings.agenda.domain import MeetingState
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import ATTESTED
 from app.site.trial.queries import guide as queries
-
-if TYPE_CHECKING:
-    from app.meetings.agenda.models import Meeting
 
 pages = Blueprint("guide", __name__, url_prefix="/demonstration")
 
+_COOKIE = "guide"  # holds the language. The login's session would not do: it is cleared at each change of role
+
 
 class Step(NamedTuple):
-    """Who does a step, and where. It has no URL while it waits for an earlier step."""
+    """Who does a step, and where. A step that is only read has nothing to click on its page."""
 
+    name: str
     role: DemoRole
     url: str
-    is_done: bool = False
+    is_done: bool
+    is_only_read: bool = False
+
+
+class Bar(NamedTuple):
+    """The step that the bar describes, and the one that its button opens. It has no button while the page has it."""
+
+    language: str
+    number: int
+    step_count: int
+    step: Step
+    opens: Step | None
 
 
 @pages.get("", defaults={"language": "sv"})
 @pages.get("/en", defaults={"language": "en"})
 @requires(PUBLIC)
 def show(language: str) -> ViewResponse:
-    """Show the steps from an application to signed minutes, each with a button that logs in and leads there."""
+    """Start the guide and list its steps, or with ``avsluta`` close its bar."""
     session = db.session()
     if not demonstration.is_open(session):
         abort(404)
-    steps = {}
-    if opinion := queries.find_opinion(session):
-        url = url_for("applications.opinion", application_id=opinion.application_id)
-        steps["opinion"] = Step(GROUP_MEMBER, url, is_done=not opinion.waits)
-    latest_meeting, next_meeting = queries.find_latest_and_next_meeting(session)
-    if next_meeting:
-        url = url_for("meetings.summons", day=next_meeting.day)
-        steps["summons"] = Step(DIRECTOR, url, is_done=next_meeting.state is MeetingState.SUMMONED)
-    if latest_meeting:
-        steps |= _build_minutes_steps(session, latest_meeting)
-    return render_template(f"site/trial/guide_{language}.html", steps=steps)
+    if "avsluta" in request.args:
+        response = make_response(redirect_to("front.start"))
+        response.delete_cookie(_COOKIE)
+        return response
+    g.guide_language = language
+    response = make_response(render_template("site/trial/guide.html", language=language, steps=_list_steps(session)))
+    response.set_cookie(_COOKIE, language, httponly=True, samesite="Lax", secure=request.is_secure)
+    return response
 
 
-def _build_minutes_steps(session: Session, meeting: Meeting) -> dict[str, Step]:
+def build_bar() -> Bar | None:
+    """Describe the unfinished step whose page is open, or else the first one. None until the guide is started."""
+    language = g.get("guide_language") or request.cookies.get(_COOKIE, "")
+    steps = _list_steps(db.session()) if language in {"sv", "en"} else []
+    unfinished = [step for step in steps if not step.is_done]
+    if not unfinished:
+        return None
+    step = unfinished[0]
+    opens: Step | None = step
+    for open_step, following in zip(unfinished, [*unfinished[1:], None], strict=True):
+        if _is_open(open_step):
+            step = open_step
+            opens = following if step.is_only_read else None
+            break
+        if not open_step.is_only_read:
+            break  # the later steps wait for this one
+    return Bar(language, steps.index(step) + 1, len(steps), step, opens)
+
+
+def _is_open(step: Step) -> bool:
+    """Say whether this request is for the step's page, in the step's role."""
+    actor = current_actor()
+    if actor is None or request.path != step.url.partition("#")[0]:
+        return False
+    return accounts.get_user(db.session(), actor.user_id).email == step.role.email
+
+
+def _list_steps(session: Session) -> list[Step]:
+    """List the steps. The group met and the summons was sent before today, so the first two are only read."""
+    story = queries.find_story(session)
+    if story is None:
+        return []
+    meeting = story.meeting
     is_locked = meeting.state not in WRITING_STATES
-    reading_url = url_for("minutes.read", day=meeting.day)
-    if is_locked:
-        steps = {"lock": Step(DIRECTOR, reading_url, is_done=True)}
-        signing_url = url_for("signing.attestation", day=meeting.day, _anchor="justera")
-    else:
-        steps = {"lock": Step(DIRECTOR, url_for("minutes.freeze", day=meeting.day))}
-        signing_url = ""
+    opinions_url = url_for("applications.workspace", application_id=story.application_id, _anchor="beredning")
+    papers_url = url_for("reading.papers", day=meeting.day, _anchor=f"arende-{story.agenda_item_id}")
+    signing_url = url_for("signing.attestation", day=meeting.day, _anchor="justera")
+    steps = [
+        Step("opinions", DIRECTOR, opinions_url, is_locked, is_only_read=True),
+        Step("papers", ATTESTER, papers_url, is_locked, is_only_read=True),
+        Step("lock", DIRECTOR, url_for("minutes.freeze", day=meeting.day), is_locked),
+    ]
     for name, role in (("secretary", DIRECTOR), ("chair", CHAIR), ("attester", ATTESTER)):
-        steps[name] = Step(role, signing_url, is_done=queries.has_signed(session, meeting, role))
-    is_signed = is_locked and meeting.state is not MeetingState.FROZEN  # FROZEN: locked, but awaiting signatures
-    steps["download"] = Step(DIRECTOR, reading_url if is_signed else "")
-    steps["after"] = Step(DIRECTOR, url_for("after.index", day=meeting.day) if is_signed else "")
-    return steps
+        is_done = meeting.state in ATTESTED or queries.has_signed(session, meeting, role)
+        steps.append(Step(name, role, signing_url, is_done))
+    return [*steps, Step("download", ATTESTER, url_for("minutes.read", day=meeting.day), is_done=False)]

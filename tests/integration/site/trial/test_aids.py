@@ -149,6 +149,7 @@ def test_the_demonstration_has_every_aid_and_no_warning(app, cast, saved, client
 
 @pytest.mark.parametrize("server", [{"production": True}, {"unknown_kind": "prdo"}, {"fleet_name": "norr"}])
 def test_a_server_has_none_even_with_the_demonstrations_data(app, cast, saved, client, sign_in, configure, server):
+    client.get("/demonstration/en")  # starts the guide
     configure(**server)
     pages = [client.get("/"), client.get("/logga-in")]
     sign_in(client, Role.DIRECTOR)
