@@ -24,6 +24,7 @@ def take_step(visitor):
     bar = visitor.page.get_by_role("region", name="Guide")
     expect(bar).to_be_in_viewport(ratio=1)
     if bar.get_by_role("button").count():
+        expect(visitor.page.get_by_role("link", name="Gå till justeringen")).to_have_count(0)  # it would lead back
         with visitor.turning():
             bar.get_by_role("button").click()
         return
