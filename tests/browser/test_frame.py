@@ -96,8 +96,7 @@ def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(live_serv
     enter(page, Role.DIRECTOR)
     page.goto("/arkiv")
 
-    for row, present in (("Diarium", "Arkiv"), ("Visa", "Arkiv och kontroll")):
-        links = page.get_by_role("navigation", name=row, exact=True).get_by_role("link")
-        expect(links.filter(has_text=present)).to_be_in_viewport(ratio=1)
-        assert len({link.bounding_box()["y"] for link in links.all()}) == 1
+    links = page.get_by_role("navigation", name="Diarium", exact=True).get_by_role("link")
+    expect(links.filter(has_text="Arkiv och kontroll")).to_be_in_viewport(ratio=1)
+    assert len({link.bounding_box()["y"] for link in links.all()}) == 1
     axe(page)

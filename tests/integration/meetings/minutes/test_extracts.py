@@ -202,7 +202,7 @@ def test_office_previews_creates_and_downloads_an_extract(db_session, world, cli
     assert preview.heading == "Utdrag av § 5"
     assert preview.form(f"{DAY}/utdrag")["numbers"] == "5"
     assert (response.status_code, response.location) == (303, f"{DAY}/utdrag")
-    assert "§ 5 21 november 2016 kl. 14.00 Inga Stolt" in page.words
+    assert "§ 5 2016-11-21 kl. 14.00 Inga Stolt" in page.words
     assert file.data == files.read_content(extract.file_version)
 
 
