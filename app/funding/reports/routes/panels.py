@@ -26,20 +26,25 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 
+def _list_late_report_tasks(session: Session, today: date) -> list[Task]:
+    """Return one task for all the late reports, if there are any."""
+    late = [
+        (period.deadline, schedule.initiative.name)
+        for schedule in queries.list_possibly_late_schedules(session, today)
+        for period in schedule.periods
+        if period.is_late(today)
+    ]
+    if not late:
+        return []
+    deadline, name = min(late)
+    text = f"En rapport är sen: {name}" if len(late) == 1 else f"{len(late)} rapporter är sena"
+    return [Task(text, url_for("results.index"), deadline, others=True)]
+
+
 def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's reports to review or chase, or an owner's reports to send."""
     if actor.may(HANDLE_REPORTS):
-        late_deadlines = [
-            period.deadline
-            for schedule in queries.list_possibly_late_schedules(session, today)
-            for period in schedule.periods
-            if period.is_late(today)
-        ]
-        text = "En rapport är sen" if len(late_deadlines) == 1 else f"{len(late_deadlines)} rapporter är sena"
-        reminder_tasks = (
-            [Task(text, url_for("results.index"), min(late_deadlines), others=True)] if late_deadlines else []
-        )
-        return reminder_tasks + [
+        return _list_late_report_tasks(session, today) + [
             Task(
                 f"Granska {row.period.name.lower()}en om {name}",
                 url_for("reports.report", initiative_id=row.initiative_id, number=row.number),
