@@ -171,4 +171,4 @@ def test_rule_num_the_list_of_decisions_tells_why_numbers_are_missing(db_session
 
     assert "§§ 1–8" in words
     assert "Protokollet från den 18 november 2016 är upplåst och skrivs igen." in words
-    assert "8 paragrafer" in words
+    assert "Beslut 2016 8" in client.get("/sammantraden/beslut/2016?visa=alla").words
