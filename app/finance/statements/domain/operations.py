@@ -241,7 +241,7 @@ def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected 
     )
     columns, remark = _build_comparison_columns(booked_columns, budget_column, forecast_column, books, 1)
     if budget and budget.grants.keys() - _sum_by_initiative(budget.entries).keys():
-        remark += " För en insats utan egen rad i budgeten visas det beviljade, som är avräknat från det ofördelade."
+        remark += " En insats utan egen rad i budgeten har det beviljade, minus det återförda, ur det ofördelade."
     if unsplit_headings := [column.heading for column in booked_columns if column.ore.keys() == {"total"}]:
         remark += f" Bokföringen för {join_words(unsplit_headings).lower()} är inte uppdelad på insatser."
     by_size = sorted(items.values(), key=lambda item: [-column.ore.get(item.key, 0) for column in columns])

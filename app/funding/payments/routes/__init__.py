@@ -279,6 +279,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
         "balance": read_balance(session, initiative),
         "conditions": withhold_conditions(session, actor, initiative, conditions),
         "debt": debt,
+        "awaits_move": bool(debt.unclaimed) and debts.awaits_move_to_later_year(session, initiative),
         "has_outdated_claim": debts.has_outdated_claim(session, initiative),
         "waiting": sum(
             payment_request.ore

@@ -603,7 +603,7 @@ def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, accou
 def _iter_earlier_payment_warnings(session: Session, initiative: "Initiative", account: Account) -> Iterator[str]:
     if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
         remedy = "Slutreglera först." if account.is_final else "Återkräv eller räkna av beloppet först."
-        yield f"{format_kronor(unclaimed)} för mycket är utbetalt för andra kostnader. {remedy}"
+        yield f"{format_kronor(unclaimed)} för mycket är redan utbetalt till insatsen. {remedy}"
     if account.parts or initiative.payments_missing is False:  # the office has answered
         return
     due = queries.compute_due_now(session, initiative, account)

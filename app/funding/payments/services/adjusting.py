@@ -327,7 +327,14 @@ def deduct_debt(session: Session, adjustment: Adjustment) -> None:
     parts = debt.list_set_off_parts()
     services.add_payment(session, adjustment.actor, initiative, PaymentKind.DEDUCTED, parts, paid_on=clock.today())
     _log_adjustment(session, adjustment, "set_off", f"räknade av {format_kronor(debt.deductible)}")
-    email = render_email("funding/payments/email/debt_deducted.txt", initiative=initiative, ore=debt.deductible)
+    years = [str(year) for year in sorted({part.key.year for part in parts if part.ore < 0})]
+    email = render_email(
+        "funding/payments/email/debt_deducted.txt",
+        initiative=initiative,
+        ore=debt.deductible,
+        years=years,
+        left=debt.net_left,
+    )
     queue_to_owner(session, initiative, email)
 
 

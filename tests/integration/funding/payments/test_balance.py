@@ -161,6 +161,8 @@ def test_a_closed_years_unused_money_is_deducted_and_the_deduction_voided(paid_g
     result = office.post(f"{page}/avrakna", data=form, follow_redirects=True)
 
     assert "Makulera avräkning på 30 000 kr" in result.words
+    email = " ".join(outbox()[-1].body.split())
+    assert re.findall(r"\d+ 000 kr|för 2017", email) == ["30 000 kr", "för 2017", "70 000 kr"]
     assert office.post(f"{page}/avrakna", data=form).status_code == 422
     assert grant.years == [(100_000, 70_000, 70_000), (100_000, 0, 30_000)]
     assert (grant.account.owed, grant.account.left) == (0, 70_000 * KR)
@@ -170,6 +172,18 @@ def test_a_closed_years_unused_money_is_deducted_and_the_deduction_voided(paid_g
     grant.adjust(adjusting.request_voiding, row=deduction)
     grant.adjust(adjusting.void_entry, actor=grant.director, row=deduction)
     assert (grant.account.owed, grant.account.left) == (30_000 * KR, 100_000 * KR)
+
+
+def test_the_task_for_left_over_money_waits_while_an_extension_is_pending(paid_grant):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    office, page = grant.story.office, f"/insatser/{grant.initiative.id}/pengar"
+    assert page in office.get("/oversikt").tree.xpath("//main//a/@href")
+
+    grant.story.send(grant.story.write("time", ends_on="2019-03-31"))
+
+    assert page not in office.get("/oversikt").tree.xpath("//main//a/@href")
+    assert "väntar på beslut" in office.get(page).words
 
 
 def test_a_corrected_report_opens_a_deducted_amount_again(paid_grant):
