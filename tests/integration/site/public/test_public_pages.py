@@ -9,7 +9,7 @@ from app.decisions.public_minutes.domain import Kind
 from app.funding.rulings.queries import open_data as grants
 from app.kernel.core import clock as now
 from app.kernel.core.actor import Role
-from app.kernel.http.ui import full_date, long_date
+from app.kernel.http.ui import long_date
 from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from tests.factories import cycle
@@ -89,7 +89,7 @@ def test_rule_k20_decision_page_shows_the_decision_and_how_to_appeal(
         "Styrelsen beslutar: att bevilja Medlefors folkhögskola medfinansiering",
         "Överklagandet skickas till Förvaltningsrätten i Umeå, Box 193, 901 05 Umeå.",
         "Den som är medlem i en kommun eller region",
-        f"senast {full_date(last_day)}",
+        f"senast {long_date(last_day)}",
     ):
         assert expected in words, expected
     anchor = f"#p-{granted.paragraph_label.removeprefix('§ ')}"
