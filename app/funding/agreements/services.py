@@ -192,7 +192,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
 
     Raises:
         NotFound: when there is none.
-        DomainError: the first thing that does not add up; what the agreement's machine says no to.
+        DomainError: the first thing that does not add up; if the agreement's state does not allow it.
     """
     agreement = db.or_404(queries.find_agreement(session, application_id))
     application = agreement.application

@@ -58,7 +58,7 @@ def advance_application(
     ``facts`` go to the guards; whether a completion is open is looked up if not given.
 
     Raises:
-        DomainError: what the machine says no to.
+        DomainError: if its state does not allow it.
     """
     if "completion_open" not in facts:
         facts["completion_open"] = queries.find_open_completion_request(session, application.id) is not None

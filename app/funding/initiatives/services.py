@@ -359,7 +359,7 @@ def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> I
     """Start an initiative from its first day on, unless being cancelled (rule AGR).
 
     Raises:
-        DomainError: what the machine says no to.
+        DomainError: if its state does not allow it.
     """
     return _apply_event(session, actor, initiative_id, InitiativeEvent.START, "startade insatsen")
 
@@ -370,7 +370,7 @@ def end_initiative(session: Session, *, actor: Actor, initiative_id: int, last_d
     An early end stops money, and so does not wait for a debt to be claimed or waived.
 
     Raises:
-        DomainError: ``initiative.last_day``, or what the machine says no to.
+        DomainError: ``initiative.last_day``, or if its state does not allow it.
     """
     initiative = _lock_initiative(session, initiative_id)
     facts = load_initiative_facts(session, initiative)
@@ -413,7 +413,7 @@ def reopen_initiative(session: Session, *, actor: Actor, initiative_id: int) -> 
     """Take an ending back, until the settlement. The agreement's last day applies again.
 
     Raises:
-        DomainError: what the machine says no to.
+        DomainError: if its state does not allow it.
     """
     initiative = _lock_initiative(session, initiative_id)
     facts = _load_reopening_facts(session, initiative)

@@ -45,9 +45,9 @@ def put_into_effect(
     check_ruling(matter, ruling, authority, decision)
     authority.check_signers(StoredSituation(matter, decision), ruling)
 
-    # Only a decision from minutes that are kept outside Klubba has no origin.
+    is_outside_klubba = authority.origin is None  # the minutes are kept elsewhere, and no ruling is stored here
     is_new_between_meetings = authority.origin in BETWEEN_MEETINGS and not isinstance(authority, DelegateCorrection)
-    if ruling is None and authority.origin is None:
+    if ruling is None and is_outside_klubba:
         # The office takes back an outside decision that it registered by mistake.
         matter.on_registration_undone(actor)
     elif ruling is None:
@@ -58,7 +58,7 @@ def put_into_effect(
         agenda_services.take_case_off_agenda(matter.session, actor, matter.case_id)
         matter.on_decided_between_meetings(actor, ruling, decision)
     elif matter.stage is MatterStage.DECIDED:
-        # A rättelse or a new decision replaces the ruling in effect.
+        # A rättelse, a delegate's correction or a new decision replaces the ruling in effect.
         clauses = row.clauses if row else decision.clauses
         matter.on_revised(actor, ruling, decision, clauses=clauses, cause=cause or lifecycle.format_citation(decision))
     elif ruling.verdict.postpones:

@@ -152,7 +152,7 @@ def request_full_application(
     The case and the answers are kept.
 
     Raises:
-        DomainError: ``completion.no_idea``, and what :func:`request_completion` says no to.
+        DomainError: ``completion.no_idea``, and what :func:`request_completion` refuses.
     """
     application = application_queries.get_application_for_update(session, application_id)
     if application.form.start is not tailoring.FormPreset.IDEA:

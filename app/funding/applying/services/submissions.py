@@ -276,15 +276,16 @@ def submit_application(
         after_last_day=late,
         called_off=application.is_called_off and not application.on_paper,
     )
+    # Only a check, before anything is stored. ``advance_application`` changes the state below.
     application_domain.APPLICATION_MACHINE.next_state(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts
     )
     quotas.spend_unless_office(session, limits.SUBMISSIONS, actor)
     heading = open_case(session, actor, application, arrived_on)
     scan_file_ids = []
-    if scan and application.is_received_file:
+    if scan and application.is_received_file:  # the file is the application, and the answers only notes about it
         _attach_scan_once(session, actor, application, scan)
-    elif scan:
+    elif scan:  # the office has typed in the answers, and the scan is kept as the original
         scan_file_ids.append(_validate_and_store_scan(session, actor, application, scan).id)
     submission = create_submission(session, actor=actor, application=application)
     register_submission(
@@ -354,7 +355,8 @@ def register_submission(
         attachment.file_version_id for attachment in application_queries.list_attachments(session, application.id)
     ]
     file_ids = [*extra_file_ids, *attachment_ids]
-    if submission.number > 1 or not application.is_received_file:  # the office's notes have not come in
+    # The office's first notes about a received file are no incoming record.
+    if submission.number > 1 or not application.is_received_file:
         file_ids.insert(0, submission.file_version_id)
     registrar = _get_registrar(actor, application)
     register_in_case(session, registrar, application, RecordDirection.IN, content, file_ids, dated=dated)
@@ -466,7 +468,7 @@ def withdraw_application(
     agenda. The writers get a receipt, and a group that was preparing it is notified.
 
     Raises:
-        DomainError: from :func:`check_withdrawal_allowed`; what the application's machine says no to.
+        DomainError: from :func:`check_withdrawal_allowed`; if the application's state does not allow it.
     """
     application = application_queries.get_application_for_update(session, application_id)
     reason = reason.strip()

@@ -51,8 +51,8 @@ def put_on_agenda(
     only prepares, unless the decision is ``delegated`` to it.
 
     Raises:
-        DomainError: on ``meeting_id``; what the application's machine says no to, above all that
-            there is no proposal or that a completion is waited for; ``matter.meeting_begun``;
+        DomainError: on ``meeting_id``; if the application's state does not allow it, as when
+            there is no proposal or a completion is awaited; ``matter.meeting_begun``;
             ``board.proposal_outdated`` when a completion has lowered what is applied for.
     """
     application = application_queries.get_application(session, application_id)
@@ -63,6 +63,7 @@ def put_on_agenda(
     if not is_on_agenda:
         is_completion_open = application_queries.load_access(session, application).completion_open
         facts = domain.ApplicationFacts(completion_open=is_completion_open, proposal_made=proposal is not None)
+        # Only a check. ``place_on_agenda`` changes the state, through ``ApplicationMatter.on_placed``.
         domain.APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
     meeting = next((candidate for candidate in list_open_meetings(session) if candidate.meeting_id == meeting_id), None)
     if meeting is None:
@@ -70,9 +71,10 @@ def put_on_agenda(
     if proposal is None:
         raise DomainError("application.no_proposal")
     applied = ruling_domain.get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
-    if not application.topic and any(line.ore > applied.get((line.year, line.position), 0) for line in proposal.lines):
+    exceeds_applied = any(line.ore > applied.get((line.year, line.position), 0) for line in proposal.lines)
+    if exceeds_applied and not application.topic:  # only a change to a grant has a topic
         raise DomainError("board.proposal_outdated")
-    matter = AgendaMatter(
+    item = AgendaMatter(
         case_id=application_queries.get_case_id(application),
         heading=application.heading,
         background=background.strip(),
@@ -85,10 +87,10 @@ def put_on_agenda(
     elif delegated:
         application.delegated_body_id = meeting.body_id
     matters.place_on_agenda(
-        db.require(matters.find_matter(session, matter.case_id)),
+        db.require(matters.find_matter(session, item.case_id)),
         actor=actor,
         meeting_id=meeting.meeting_id,
-        proposal=matter,
+        proposal=item,
     )
     # A brief that was made a moment ago shows what the item proposed until now.
     if is_on_agenda and (placement := find_placement(session, application)):

@@ -1,4 +1,15 @@
-"""An application as a matter before the board."""
+"""An application as a matter before the board.
+
+Meetings know only a ``Matter`` and a general ``MatterRuling``. ``ApplicationMatter`` translates them to an
+application's states and its own ``Ruling``. In the usual case it is called in this order:
+
+1. ``on_placed``, when the application is put on an agenda;
+2. ``check_ruling``, whenever a ruling is entered, locked or signed;
+3. ``on_signed``, for every signed § about it, even one that only prepares it or has no ruling;
+4. ``on_adopted`` or ``on_returned``, when the ruling of the deciding § takes effect.
+
+``on_decided_between_meetings`` replaces steps 1, 3 and 4 for a delegate's decision. ``on_revised`` changes a decision.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -238,6 +249,11 @@ class ApplicationMatter(Matter):
         services.advance_application(self.session, actor, self.application, ApplicationEvent.TAKE_OFF_AGENDA, log_text)
 
     def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:
+        """Record the §. If it is the deciding one (``counts``), the application then waits only for its ruling.
+
+        The board may take up an application at any stage, but only one that is on the agenda can be decided. So the
+        application is first advanced to that state.
+        """
         is_pending = counts and self.stage is not MatterStage.DECIDED
         decisions.record_paragraph(self.session, self.application, signed, counts=is_pending)
         if is_pending:
@@ -246,17 +262,24 @@ class ApplicationMatter(Matter):
             self.on_placed(None, signed.meeting_on)
 
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
-        """Record the §, apply its ruling, and void releases that no longer fit."""
+        """Record the grant or the rejection on the application.
+
+        A ruling can also come later, from two people or a rättelse, for a § that did not count when it was signed. So
+        the steps of ``on_signed`` are taken here too; they change nothing the second time.
+        """
         paragraph = decisions.record_paragraph(self.session, self.application, signed, counts=True)
         if self.stage is MatterStage.PREPARING:
             taking_up.end_preparation(self.session, actor, self.application)
             if not ruling.verdict.postpones:
-                self.check_ruling(ruling)  # unsent answers to a completion are gone now
+                # That has discarded the applicant's unsent changes, so the amounts applied for may be others now.
+                self.check_ruling(ruling)
         self.on_placed(actor, signed.meeting_on)
+
         decisions.apply_ruling(self.session, actor, self.application, self._to_application_ruling(ruling), paragraph)
+        # A decision that lowers a grant overrules what the office has given back to the year's frame.
         adjusting.void_releases_after_decision(self.session, self.case_id)
 
-    on_returned = on_adopted
+    on_returned = on_adopted  # ``apply_ruling`` also handles a ruling that tables or refers back
 
     def on_decided_between_meetings(
         self, actor: Actor | None, ruling: MatterRuling, decision: DecisionRecorded

@@ -161,7 +161,7 @@ def send_summons(
     Raises:
         DomainError: on ``late_accepted`` when the sending is late and nobody has said that it
             shall be sent all the same (rule SUM); ``summons.nothing_changed``; what the
-            meeting's machine says no to; why the packet cannot go with it.
+            meeting's state does not allow; why the packet cannot go with it.
     """
     queries.lock_meeting(session, meeting.id)
     newest = sending.find_last_summons(session, meeting.id)

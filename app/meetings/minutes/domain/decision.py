@@ -9,7 +9,8 @@ key. A motion or a postponement names the keys that it is about; no keys means t
 2. Postponed parts are replaced with the att-sats that tables them or refers them back.
 3. A rejection and the winning amendments replace the parts that remain.
 4. Winning additions become conditions of the ruling, or att-satser of their own.
-5. The closing att-satser follow: taking note, other typed ones, assignments and omedelbar justering.
+5. A matter that is only noted loses its ruling.
+6. The closing att-satser follow: taking note, other typed ones, assignments and omedelbar justering.
 
 No other code puts att-satser and the ruling together (ADR 52).
 """
@@ -190,9 +191,9 @@ class _Parts:
 
     def replace_whole(self, clauses: list[Clause], ruling: MatterRuling | None) -> None:
         """Replace every remaining part. A draft without a ruling takes the first one that it is given."""
-        if self.remaining_keys:
+        if self.remaining_keys:  # the usual case
             self.replace(list(self.remaining_keys), clauses, ruling)
-        elif not self.clauses_by_key and not self.only_clauses:
+        elif not self.clauses_by_key and not self.only_clauses:  # an item without a proposal is tabled, for example
             self.only_clauses = clauses
         if self.draft.ruling is None and self.ruling is None:
             self.ruling = ruling

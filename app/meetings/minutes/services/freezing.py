@@ -190,7 +190,7 @@ def freeze_minutes(
     if not without_left_out and list_texts_missing_from_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
     _assign_numbers(session, locked_meeting)
-    _fix_wording(session, [paragraph for paragraph in facts.paragraphs if paragraph.immediate_version is None])
+    _pin_wording(session, [paragraph for paragraph in facts.paragraphs if paragraph.immediate_version is None])
     facts = queries.load_minutes(session, locked_meeting.id)
     new_version = _add_full_version(session, actor, facts)
     content = f"Protokoll {facts.span}, låst för justering"
@@ -251,8 +251,11 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
         session.refresh(row, ["series", "number"])
 
 
-def _fix_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None:
-    """Note that §§ are locked by today's rules and wording, without bumping their versions."""
+def _pin_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None:
+    """Note that §§ are locked by today's rules and wording, without bumping their versions.
+
+    A § that an earlier release locked keeps that release's sentences about motions, and lacks ``names_sides``.
+    """
     if ids := [paragraph.id for paragraph in paragraphs if paragraph.deliberation.motions]:
         session.execute(update(Paragraph).where(Paragraph.id.in_(ids)).values(names_sides=True))
     for paragraph in paragraphs:
@@ -262,7 +265,8 @@ def _fix_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None
 def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
     """Store the draft of an untouched § in the case of a document that is not proposed (rule DEC).
 
-    Without one it would pass for an earlier release's text, which two people may read as adopting a later file.
+    Example: the board only hears about the budget. A § without a draft counts as an earlier release's plain text, so
+    two people could later enter it as the decision that adopts the finished budget.
     """
     if paragraph.stored_draft or paragraph.case_id is None:
         return
@@ -414,7 +418,7 @@ def freeze_immediate(
         context,
         label=paragraph_facts.label,
     )
-    _fix_wording(session, [paragraph_facts])
+    _pin_wording(session, [paragraph_facts])
     new_version = _add_version(
         session,
         actor,
