@@ -58,10 +58,10 @@ def list_notice_facts(posting: queries.NoticeRow) -> list[tuple[str, str]]:
         ("Organ", posting.body_name),
         ("Sammanträdesdatum", " till ".join(days)),
         ("Paragraf" if posting.immediate else "Paragrafer", posting.paragraphs),
-        ("Paragrafen justerad" if posting.immediate else "Protokollet justerat", ui.long_date(posting.attested_on)),
-        ("Anslaget sätts upp", ui.long_date(posting.posted_on)),
-        ("Sista dag för överklagande", ui.long_date(last_day) if last_day else domain.LAST_DAY_PENDING),
-        ("Anslaget tas ned", ui.long_date(posting.take_down_on) if posting.take_down_on else domain.TAKE_DOWN_PENDING),
+        ("Paragrafen justerad" if posting.immediate else "Protokollet justerat", ui.full_date(posting.attested_on)),
+        ("Anslaget sätts upp", ui.full_date(posting.posted_on)),
+        ("Sista dag för överklagande", ui.full_date(last_day) if last_day else domain.LAST_DAY_PENDING),
+        ("Anslaget tas ned", ui.full_date(posting.take_down_on) if posting.take_down_on else domain.TAKE_DOWN_PENDING),
         ("Protokollet förvaras hos", posting.kept_at),
     ]
 

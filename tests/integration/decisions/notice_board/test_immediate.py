@@ -81,7 +81,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     assert map_task_deadlines()[text] == date(2016, 11, 23)
     office = as_user(world.director)
     page = office.get(f"{DAY}/efter")
-    assert "§ 5 justerades omedelbart, måndag 21 november 2016" in page.words
+    assert "§ 5 justerades omedelbart, 21 november 2016" in page.words
     action = f"{DAY}/anslag/tavla/{physical.id}/paragraf/{paragraph_id}"
     early_response = office.post(action, data={f"tavla-{physical.id}-paragraf-{paragraph_id}-posted_on": "2016-11-20"})
     assert early_response.status_code == 422

@@ -284,7 +284,7 @@ def test_rule_unl_correction_is_flagged_at_once_and_printed_in_the_next_version(
     (waiting,) = queries.list_awaiting_publication(db_session, date(2017, 1, 1))
     assert waiting.published
     page_text = client.get(PAGE).words
-    assert "§ 5 rättades måndag 5 december 2016." in page_text
+    assert "§ 5 rättades 5 december 2016." in page_text
     assert "31 mars 2018" not in page_text
 
     publish(meeting)
