@@ -18,13 +18,19 @@ from app.association.register.models import Case
 from app.funding.applications import domain, models, queries
 from app.funding.applications.models import Application, AppliedYear, Call, Submission
 from app.funding.applications.queries import build_visibility_filter
-from app.funding.casework.domain.lists import OUTCOMES_BY_GROUP, STATES_BY_GROUP, ApplicationFilter, ApplicationListRow
+from app.funding.casework.domain.lists import (
+    OUTCOMES_BY_GROUP,
+    STATES_BY_GROUP,
+    ApplicationFilter,
+    ApplicationListRow,
+    StateGroup,
+)
 from app.funding.casework.domain.own_answers import Submitted
 from app.funding.casework.models import SavedView
 from app.funding.casework.queries.after_decision import list_awaiting_letter
-from app.funding.initiatives.domain import sees_only_own
+from app.funding.initiatives.domain import FINISHED_STATES, sees_only_own
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.initiatives.queries import build_owned_filter, select_signed_applications
+from app.funding.initiatives.queries import build_owned_filter, list_initiatives, select_signed_applications
 from app.funding.ledger.queries import sum_granted_here
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
@@ -121,6 +127,8 @@ def _iter_filter_conditions(filters: ApplicationFilter) -> Iterator[ColumnElemen
         yield Application.submitted_at < clock.start_of_year(filters.year + 1)
     if filters.standing in STATES_BY_GROUP:
         yield Application.state.in_(STATES_BY_GROUP[filters.standing])
+    if filters.standing is StateGroup.ENDED:  # an application is closed as soon as its initiative begins
+        yield Initiative.id.is_(None) | Initiative.state.in_(FINISHED_STATES)
     if filters.standing in OUTCOMES_BY_GROUP:
         yield Application.outcome.in_(OUTCOMES_BY_GROUP[filters.standing])
     if filters.kind is not None:
@@ -130,6 +138,32 @@ def _iter_filter_conditions(filters: ApplicationFilter) -> Iterator[ColumnElemen
     if filters.municipality:
         is_in_municipality = models.ApplicationPlace.municipality == filters.municipality
         yield Application.id.in_(select(models.ApplicationPlace.application_id).where(is_in_municipality))
+
+
+def list_other_initiatives(session: Session, actor: Actor, filters: ApplicationFilter) -> Sequence[Initiative]:
+    """List the matching initiatives that no listed application stands for: own projects and imported grants.
+
+    They have no type or kommun, and their year is one in which they run.
+    """
+    if filters.kind or filters.municipality or filters.standing not in {None, StateGroup.GRANTED, StateGroup.ENDED}:
+        return []
+    imported = select(Application.id).where(Application.moved_in)
+    conditions = [Initiative.application_id.is_(None) | Initiative.application_id.in_(imported)]
+    words = search_terms.split_query(filters.text)
+    conditions += [
+        text_search.contains_any_spelling(session, word, Initiative.name, Initiative.owner) for word in words
+    ]
+    if filters.year:
+        conditions += [
+            Initiative.starts_on <= date(filters.year, 12, 31),
+            Initiative.ends_on >= date(filters.year, 1, 1),
+        ]
+    if filters.direction:
+        conditions.append(Initiative.direction == filters.direction)
+    if filters.standing is StateGroup.GRANTED:
+        conditions.append(Initiative.application_id.is_not(None))
+    matches = list_initiatives(session, actor, *conditions, everything=not sees_only_own(actor))
+    return [row for row in matches if filters.standing is not StateGroup.ENDED or row.is_over(clock.today())]
 
 
 def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[int, Submitted]:

@@ -75,11 +75,11 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
 
 
 def _render_list(filters: ApplicationFilter, *, with_applications: bool, **context: Any) -> str:
-    """Render what is in progress, and a page of what is finished. A filter shows only the applications that match."""
+    """Render what is in progress, and a page of what is finished. A filter shows only what matches."""
     session, actor = db.session(), require_actor()
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
     steps = map_next_steps(session, actor, "app.funding")
-    running, ended = ([], []) if filters.narrows else _split_initiatives(actor, steps, page)
+    running, ended = _split_initiatives(actor, filters, steps, page)
     ended = ended[(page - 1) * _ENDED_INITIATIVES_PER_PAGE :]
     in_progress, folded = [], []
     if filters.narrows:
@@ -93,7 +93,7 @@ def _render_list(filters: ApplicationFilter, *, with_applications: bool, **conte
         "funding/casework/index.html",
         case_filter=filters,
         in_progress=in_progress,
-        applied_total=sum(row.applied_ore for row in in_progress if row.applied_ore > 0),
+        shown_total=sum(row.granted_ore or row.applied_ore for row in in_progress),
         schedules=schedules,
         granted=granted,
         granted_total=sum(granted.get(initiative.id, 0) for initiative in running),
@@ -102,7 +102,7 @@ def _render_list(filters: ApplicationFilter, *, with_applications: bool, **conte
         more=len(folded) > lists.PAGE_SIZE or len(ended) > _ENDED_INITIATIVES_PER_PAGE,
         page=page,
         steps=steps,
-        waiting=map_waiting_texts(session) if in_progress and actor.may(READ_REGISTER) else {},
+        waiting=map_waiting_texts(session) if (in_progress or folded) and actor.may(READ_REGISTER) else {},
         initiative_status=get_status,
         with_applications=with_applications,
         sees_others=policies.can_see_others_applications(actor, None),
@@ -116,12 +116,16 @@ def _render_list(filters: ApplicationFilter, *, with_applications: bool, **conte
     )
 
 
-def _split_initiatives(actor: Actor, steps: Iterable[str], page: int) -> tuple[list[Initiative], list[Initiative]]:
+def _split_initiatives(
+    actor: Actor, filters: ApplicationFilter, steps: Iterable[str], page: int
+) -> tuple[list[Initiative], list[Initiative]]:
     """Return the user's running initiatives, and the ended ones up to a page. One with a next step is not folded."""
     running: list[Initiative] = []
     ended: list[Initiative] = []
     if not actor.may(SEE_INITIATIVES):
         return running, ended
+    if filters.narrows:  # all that match are shown with the filters
+        return running, [*lists.list_other_initiatives(db.session(), actor, filters)]
     below_list = (url.removeprefix(url_for("followup.index") + "/") for url in steps)
     with_step = {int(rest) for rest in below_list if rest.isdecimal()}
     most = page * _ENDED_INITIATIVES_PER_PAGE + len(with_step) + 1  # one more shows that there is a next page

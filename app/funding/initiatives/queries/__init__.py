@@ -50,7 +50,12 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
 
 
 def list_initiatives(
-    session: Session, actor: Actor, *, everything: bool, most_finished: int | None = None, keep: Collection[int] = ()
+    session: Session,
+    actor: Actor,
+    *where: ColumnElement[bool],
+    everything: bool,
+    most_finished: int | None = None,
+    keep: Collection[int] = (),
 ) -> Sequence[Initiative]:
     """List initiatives, the latest last day first; only the actor's own unless ``everything``.
 
@@ -60,7 +65,7 @@ def list_initiatives(
     it is therefore listed only if it has money budgeted or booked last year or later.
     """
     today = clock.today()
-    statement = select(Initiative).order_by(Initiative.ends_on.desc(), Initiative.name, Initiative.id)
+    statement = select(Initiative).where(*where).order_by(Initiative.ends_on.desc(), Initiative.name, Initiative.id)
     if not everything:
         statement = statement.where(build_owned_filter(actor.person_id))
     if most_finished is not None:

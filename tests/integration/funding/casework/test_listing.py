@@ -101,7 +101,7 @@ def test_the_page_shows_each_application_once_and_the_filters(db_session, world,
     assert page.status_code == 200
     assert page.tree.xpath("//*[@class='list-name']/a/text()") == ["Åter i arbete"]
     narrowed = client.get("/ansokningar?text=finns+inte&year=1999&kind=nonsens")
-    assert "Inga ansökningar matchar urvalet" in narrowed.text
+    assert "Inget matchar urvalet" in narrowed.text
 
 
 def test_a_choice_of_filters_is_saved_used_and_removed(db_session, world, sign_in, client):

@@ -82,6 +82,25 @@ def test_each_role_sees_only_the_rows_that_it_may_open(db_session, world, client
     assert {client.get(url).status_code for url in page.tree.xpath("//*[@class='list-name']/a/@href")} <= {200}
 
 
+@pytest.mark.parametrize(
+    ("query", "names"),
+    [
+        ("text=bron+2015", ["Bron 2015"]),
+        ("text=skellefteå&standing=granted", ["Bron 2016", "Bron 2015"]),
+        ("standing=pending", ["Brofästet"]),
+        ("text=tunnel", []),
+    ],
+)
+def test_the_filters_also_find_imported_grants(db_session, world, client, sign_in, query, names):
+    add_initiatives(db_session, world, range(2015, 2017))
+    add_application(db_session, "Brofästet", ApplicationState.SUBMITTED)
+    sign_in(client, Role.DIRECTOR)
+    assert list_names(client.get(f"/ansokningar?{query}")) == names
+
+    sign_in(client, Role.APPLICANT)
+    assert list_names(client.get(f"/ansokningar?{query}")) == []
+
+
 def test_only_initiatives_are_listed_where_applications_are_turned_off(db_session, world, client, sign_in):
     add_initiatives(db_session, world, range(2016, 2017))
     add_application(db_session, "Ny", ApplicationState.SUBMITTED)
