@@ -217,7 +217,7 @@ class Standing:
         if outlook.year > self.today.year:
             return "Året har inte börjat, så prognosen bygger på budgeten och det som hittills är beviljat."
         if outlook.booked_to is None:
-            return "Ingen bokföring är inläst, så prognosen bygger på budgeten, besluten och insatsernas rapporter."
+            return "Utan bokföring bygger prognosen på budgeten, besluten och insatsernas rapporter."
         assumption = "Prognosen räknar med att intäkter och kostnader blir som budgeterat, beviljat eller rapporterat."
         if self.is_past:
             day = format_day(outlook.booked_to)
