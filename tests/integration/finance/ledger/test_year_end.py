@@ -205,6 +205,7 @@ def test_the_office_chooses_the_year_and_a_later_report_leaves_the_year_end(db_s
     (page,) = build_draft(db_session, document).pages
     assert [(row.label, row.cells[0].value // KR) for row in page.amounts.rows] == [
         ("Beviljat", 150_000),
+        ("Avgår: inte förbrukat", -19_000),
         ("Förbrukat", 131_000),
         ("Avgår: kostnader som inte godtas", -12_000),
         ("Förbundets kostnad", 119_000),
