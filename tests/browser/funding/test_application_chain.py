@@ -36,7 +36,7 @@ SEED = SeedInitiative(
     form="association",
     ages=(18, 29),
 )
-MEETING = "Styrelsen 24 februari 2017"
+MEETING = "Styrelsen fredag 24 februari 2017"
 DAY = "2017-02-24"
 GRANTED = {"2017": {"Personal": 120_000}, "2018": {"Personal": 200_000}}
 WHOLE = "Tillstyrker(?! delvis)"
@@ -211,7 +211,7 @@ def give_to_the_group(helena):
     choose_radio_by_prefix(helena, r"Lokala samverkansgruppen")
     helena.fill("Gruppens möte", "2017-01-25")
     helena.fill("Yttranden senast", "2017-01-23")
-    helena.press("Be gruppen bereda ansökan", "25 januari")
+    helena.press("Be gruppen bereda ansökan", "onsdag 25 januari")
 
 
 def submit_group_opinions(house):
@@ -256,7 +256,7 @@ def recuse(house):
 def take_position(helena):
     helena.log_in_by_request("helena")
     open_application(helena)
-    helena.link("Skriv gruppens ställningstagande", "25 januari")
+    helena.link("Skriv gruppens ställningstagande", "onsdag 25 januari")
     helena.fill(f"Belopp 2017, {NAME}", "120 000")
     helena.fill(f"Belopp 2018, {NAME}", "200 000")
     helena.page.get_by_role("textbox", name=f"Skäl, {NAME}").fill("Lokalkostnaden bör rymmas hos sökanden.")

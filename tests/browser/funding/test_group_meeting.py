@@ -19,7 +19,7 @@ from tests.integration.funding.preparation.preparing_acts import create_competin
 from tests.integration.funding.preparation.test_meeting_page import APPLIED, URL, create_round_of_three
 
 pytestmark = [pytest.mark.usefixtures("clock"), pytest.mark.thorough(reason="a long journey in the browser")]
-PRESS = "Lägg rapporten och förslagen på dagordningen 24 mars 2017"
+PRESS = "Lägg rapporten och förslagen på dagordningen fredag 24 mars 2017"
 
 
 def load_registered(session):
@@ -50,7 +50,7 @@ def test_three_registered_applications_reach_the_agenda(open_house, enter, recor
     director.fill("Gruppens möte", "2017-02-15")
     director.press("Be gruppen bereda ansökan")
     director.menu("Översikt")
-    director.link("Skriv ställningstagandena från LSG 15 februari 2017", "LSG 15 februari")
+    director.link("Skriv ställningstagandena från LSG 15 februari 2017", "LSG onsdag 15 februari")
 
     page.get_by_role("button", name="Hela beloppet till Steg för steg").click()
     expect_left(page, "450 000 kr kvar")
@@ -74,7 +74,7 @@ def test_three_registered_applications_reach_the_agenda(open_house, enter, recor
     typed = counter.total
 
     director.press(PRESS)
-    director.link("dagordningen 24 mars", "Dagordning")
+    director.link("dagordningen fredag 24 mars", "Dagordning")
 
     headings = "\n".join(agenda.list_headings(director))
     assert [name for name in ("Rapport från LSG", *APPLIED) if name not in headings] == []

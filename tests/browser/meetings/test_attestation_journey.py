@@ -23,7 +23,7 @@ from tests.browser import acts
 pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 DAY = "2016-11-18"
-MEETING = "Styrelsen 18 november 2016"
+MEETING = "Styrelsen fredag 18 november 2016"
 REVIEW = "Granskning av protokollet från den 18 november 2016"
 ATTESTATION = "Justering av protokollet"
 ASKED = "Kontrollera om ansökan ska skrivas ut i sin helhet."

@@ -16,7 +16,7 @@ from tests.browser import acts, agenda
 pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 DAY = "2017-02-24"
-MEETING = "Styrelsen 24 februari 2017"
+MEETING = "Styrelsen fredag 24 februari 2017"
 OWN = [item for item in seed_summons.ITEMS if not item.fixed]
 SUS = "SUS-stödjare för Norrland"
 SUS_DECISION = (
