@@ -18,6 +18,7 @@ PageSizes = tuple[tuple[int, int], ...]
 
 _WIDTH, _MAX_HEIGHT = 1240, 5000  # pixels: A4 at 150 dpi, and a cap for very long pages
 _QUALITY = 75
+_EFFORT = 2  # of 0 to 6. The default, 4, takes more than twice as long and saves a few per cent of the size
 
 
 @contextmanager
@@ -64,7 +65,7 @@ def render_page(content: bytes, number: int) -> bytes | None:
         with closing(page.render(scale=width / page.get_width())) as bitmap:
             image = bitmap.to_pil().convert("RGB")
     stream = BytesIO()
-    image.save(stream, "WEBP", quality=_QUALITY)
+    image.save(stream, "WEBP", quality=_QUALITY, method=_EFFORT)
     return stream.getvalue()
 
 
