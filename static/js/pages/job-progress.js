@@ -2,7 +2,7 @@
  * Shows the progress of a long job by polling the page and copying its status. Without JavaScript, a link
  * reloads the page.
  */
-const POLL_MS = 2000; // between polls
+const POLL_MS = 400; // between polls; most PDFs take a second or two
 
 /**
  * @param {HTMLElement} container with data-job-progress, the URL of its page; it contains the
