@@ -38,15 +38,14 @@ def _parse_key(kind: str) -> Disposable:
 @pages.get("")
 @requires(READ_RETENTION)
 def index() -> ViewResponse:
-    """List the record kinds with their retention terms and how many items are due."""
+    """List the record kinds with their retention terms and how many items are past them."""
     session, year = db.session(), clock.today().year
     terms = queries.get_terms(session)
     return render_template(
         "records/retention/index.html",
         rows=[(kind, domain.describe_term(kind, terms)) for kind in KINDS],
         terms=terms,
-        due_counts={key: len(due.list_due_items(session, key, term)) for key, term in terms.items()},
-        max_items=due.MAX_ITEMS,
+        expired_counts={key: len(list(due.find_expired_items(session, key, term))) for key, term in terms.items()},
         review_year=year if queries.is_review_due(session, year) else None,
         may_keep=require_actor().may(KEEP_RETENTION),
     )

@@ -34,15 +34,32 @@ _IS_UNFINISHED = PaymentRequest.state.in_(
 
 def list_due_items(session: Session, key: Disposable, term: Term) -> list[DueItem]:
     """List the oldest items that are due for disposal, at most ``MAX_ITEMS``."""
-    cutoff = compute_first_kept_day(term.years, clock.today())
-    return list(islice(_FINDERS[key](session, cutoff), MAX_ITEMS))
+    items = (item for item in find_expired_items(session, key, term) if _may_be_erased(session, key, item))
+    return list(islice(items, MAX_ITEMS))
+
+
+def find_expired_items(session: Session, key: Disposable, term: Term) -> Iterator[DueItem]:
+    """Yield all that is past the term, also what is protected: that takes a dozen statements an item to check."""
+    return _FINDERS[key](session, compute_first_kept_day(term.years, clock.today()))
+
+
+def _may_be_erased(session: Session, key: Disposable, item: DueItem) -> bool:
+    """Whether the item is neither protected nor recent bookkeeping."""
+    if key in {Disposable.EMAILS, Disposable.DRAFTS}:  # these are not records
+        return True
+    record = session.get_one(Record, item.id)
+    if key is Disposable.SUMMONSES:
+        files = session.execute(_select_summons_files().where(RecordFile.record_id == record.id)).all()
+        return not any(erasure.plan_file_erasure(session, record.case, file_id).protection for _, file_id in files)
+    plan = erasure.plan_record_erasure(session, record)
+    return plan.protection is None and not any(map(is_recent_bookkeeping, plan.files))
 
 
 def _start_of_day(day: date) -> datetime:
     return datetime.combine(day, time(), clock.STOCKHOLM)
 
 
-def _list_records(session: Session, *conditions: ColumnElement[bool]) -> Sequence[Record]:
+def _find_records(session: Session, *conditions: ColumnElement[bool]) -> Iterator[DueItem]:
     statement = (
         select(Record)
         .join(Record.case)
@@ -50,20 +67,9 @@ def _list_records(session: Session, *conditions: ColumnElement[bool]) -> Sequenc
         .options(contains_eager(Record.case))
         .order_by(Record.dated, Record.id)
     )
-    return session.scalars(statement).all()
-
-
-def _to_item(record: Record) -> DueItem:
-    note = f"{record.dated.isoformat()}. {record.case.heading}"
-    return DueItem(record.id, f"{record.number} {record.content}", note)
-
-
-def _find_erasable(session: Session, *conditions: ColumnElement[bool]) -> Iterator[DueItem]:
-    """Yield the matching records that are neither protected nor recent bookkeeping."""
-    for record in _list_records(session, *conditions):
-        plan = erasure.plan_record_erasure(session, record)
-        if plan.protection is None and not any(map(is_recent_bookkeeping, plan.files)):
-            yield _to_item(record)
+    for record in session.scalars(statement).all():
+        note = f"{record.dated.isoformat()}. {record.case.heading}"
+        yield DueItem(record.id, f"{record.number} {record.content}", note)
 
 
 def _select_summons_files() -> Select[int, int]:
@@ -82,14 +88,12 @@ def get_summons_file_id(session: Session, record_id: int) -> int:
 
 def _find_summonses(session: Session, before: date) -> Iterator[DueItem]:
     summons_files = _select_summons_files().join(Meeting, Meeting.id == Summons.meeting_id)
-    file_ids = dict(session.execute(summons_files.where(Meeting.held_on < before)).all())
-    for record in _list_records(session, Record.id.in_(file_ids)):
-        if erasure.plan_file_erasure(session, record.case, file_ids[record.id]).protection is None:
-            yield _to_item(record)
+    record_ids = summons_files.where(Meeting.held_on < before).with_only_columns(RecordFile.record_id)
+    return _find_records(session, Record.id.in_(record_ids))
 
 
 def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
-    """Yield the erasable records of old, finished payment and contribution requests."""
+    """Yield the records of old, finished payment and contribution requests."""
     holders = (
         select(RecordFile.record_id)
         .join(RecordFile.file_version)
@@ -98,7 +102,7 @@ def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
     )
     unfinished = select(FileVersion.document_id).join(PaymentRequest).where(_IS_UNFINISHED)
     holders = holders.where(Document.id.not_in(unfinished.correlate(None)))
-    return _find_erasable(session, Record.id.in_(holders), Record.dated < before)
+    return _find_records(session, Record.id.in_(holders), Record.dated < before)
 
 
 def _is_case_ended_before(before: date) -> ColumnElement[bool]:
@@ -108,20 +112,20 @@ def _is_case_ended_before(before: date) -> ColumnElement[bool]:
 
 
 def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
-    """Yield due records of closed cases that no meeting, decision, grant or similar uses."""
+    """Yield the records of closed cases that no meeting, decision, grant or similar uses."""
     unreferenced = [
         Case.id.not_in(select(column).where(column.is_not(None)))
         for column in list_referring_columns(Case)
         # A message is only a record, and a link keeps nothing.
         if column.table not in (Record.__table__, OfficeMessage.__table__, CaseLink.__table__)
     ]
-    return _find_erasable(session, _is_case_ended_before(before), *unreferenced)
+    return _find_records(session, _is_case_ended_before(before), *unreferenced)
 
 
 def _find_requests(session: Session, before: date) -> Iterator[DueItem]:
-    """Yield the erasable records of old, closed requests without a written decision."""
+    """Yield the records of old, closed requests without a written decision."""
     undecided = select(RecordRequest.case_id).where(RecordRequest.decided_on.is_(None))
-    return _find_erasable(session, _is_case_ended_before(before), Case.id.in_(undecided))
+    return _find_records(session, _is_case_ended_before(before), Case.id.in_(undecided))
 
 
 def _is_finished_email() -> ColumnElement[bool]:

@@ -13,6 +13,7 @@ from app.association.bounces import services as bounces
 from app.association.register import queries as register_queries
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
+from app.devtools.bench.saving import list_statements
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
@@ -26,6 +27,7 @@ from app.kernel.database import audit_chain
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.jobs import worker
 from app.kernel.mail import outbox as mail
+from app.meetings.agenda.services import agenda
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
 from app.records.record_requests.services.answering import answer_request
@@ -172,6 +174,32 @@ def test_one_table_gives_the_documents_and_the_privacy_notice(office, db_session
         assert [kind.name for kind in KINDS if kind.name not in words] == []
         assert "Gallras 13 år" in words
         assert ("Gallras 2 år" in words) == (name == "dokumenthanteringsplan")  # a proposal
+
+
+def test_the_plan_runs_no_more_statements_in_a_year_when_records_are_due(
+    app, office, db_session, world, director, sign_in, clock, add_letter
+):
+    for day in (date(2017, 3, 24), date(2017, 4, 21)):
+        meeting = meetings.create_meeting(db_session, world, held_on=day)
+        agenda.add_item(db_session, actor=director, meeting=meeting, heading="Lokaler")
+        meetings.send_summons(db_session, world, meeting)
+    for kind in ("handling", "handling", "rekvisition"):
+        add_letter(kind=kind)
+    for key in Disposable:
+        services.set_term(db_session, actor=director, key=key, term=TERM._replace(years=7))
+
+    def view(year):
+        clock.stop(f"{year}-03-01T09:00")
+        sign_in(office, world.director)
+        links = office.get(PATH).tree.xpath("//td//a[strong]")
+        counts = {link.get("href").split("/")[-2]: int(link.findtext("strong").split()[-1]) for link in links}
+        return counts, len(list_statements(app, lambda: office.get(PATH)))
+
+    counts_before, statements_before = view(2018)
+    counts_after, statements_after = view(2025)
+
+    assert (counts_before, counts_after) == ({}, {"kallelser": 2, "rekvisitioner": 1, "ovriga-arenden": 3})
+    assert statements_after == statements_before
 
 
 def test_summons_is_erased_and_its_annexes_are_kept(db_session, world, dispose_all):
