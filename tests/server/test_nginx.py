@@ -64,7 +64,7 @@ def front(app, db_session, tmp_path):
         text = (ROOT / "docs/operations/install/nginx.conf").read_text("utf-8")
         for before, after in (
             ("listen 80;", f"listen 127.0.0.1:{plain};"),
-            ("listen 443 ssl;", f"listen 127.0.0.1:{secure} ssl;"),
+            ("listen 443 ", f"listen 127.0.0.1:{secure} "),
             ("127.0.0.1:8000", f"127.0.0.1:{server.port}"),
             ("/etc/ssl/certs/klubba.pem", str(tmp_path / "cert")),
             ("/etc/ssl/private/klubba.key", str(tmp_path / "key")),
@@ -164,6 +164,30 @@ def test_no_kind_of_personal_link_is_logged_or_passed_on(app, front, tmp_path):
     ordinary, _ = send(front, "GET", path="/logga-in?next=/diarium")
     assert (ordinary.headers["Referrer-Policy"], ordinary.headers["X-Robots-Tag"]) == ("same-origin", None)
     send(front, "GET", path="/halsa")  # by now, nginx has logged the request before
+    logged = (tmp_path / "access").read_text() + (tmp_path / "log").read_text()
+    assert "next=/diarium" in logged
+    assert token[:20] not in logged
+
+
+def test_browsers_get_http2_and_no_personal_link_is_logged_over_it(front, tmp_path):
+    _, secure, _ = front
+    token = secrets.token_urlsafe(32)
+
+    def fetch(path, *options):
+        command = ["curl", "--http2", "--insecure", "--silent", "--noproxy", "*", "--output", "/dev/null"]
+        command += ["--resolve", f"{NAME}:{secure}:127.0.0.1", "--write-out", "%{http_version} %{http_code}"]
+        address = f"https://{NAME}:{secure}{path}"
+        return subprocess.run([*command, *options, address], capture_output=True, text=True, check=False).stdout
+
+    link = f"/inbjudan/{token}"
+    fetch(link)
+    fetch(link, "--header", f"Cookie: {'a' * 9000}")
+    fetch(link, "--header", f"Cookie: {'~' * 20000}")
+    fetch(link, "--header", f"Content-Length: {2**30}", "--data", "a")
+    fetch("/logga-in", "--referer", f"https://{NAME}{link}")
+
+    assert fetch("/logga-in?next=/diarium") == "2 200"
+    fetch("/halsa")  # by now, nginx has logged the request before
     logged = (tmp_path / "access").read_text() + (tmp_path / "log").read_text()
     assert "next=/diarium" in logged
     assert token[:20] not in logged
