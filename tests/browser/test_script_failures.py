@@ -103,3 +103,36 @@ def test_a_broken_module_is_reported_and_the_others_run(page, module, source):
     expect(page.get_by_role("link", name="Stäng Godkännande av dagordning")).to_be_focused()
     page.get_by_label(HEADING).fill("Ny lokal")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
+
+
+@pytest.mark.parametrize(
+    ("before", "steps_back", "after"),
+    [("Skrivet för", 0, "e och efter"), ("Skrivet före ", 0, "och efter"), ("Skrivet efter", 5, "före och ")],
+    ids=["in a word", "after a space", "within the text"],
+)
+def test_the_editor_is_fetched_all_at_once_and_keeps_what_was_typed_meanwhile(page, before, steps_back, after):
+    held = []
+    page.route("**/editor/editor.js", lambda route: held.append(route))  # noqa: PLW0108 -- Playwright needs a function
+    visit(page, AGENDA)
+    address = page.get_by_role("link", name="Öppna Godkännande av dagordning").get_attribute("href")
+    with page.expect_request("**/prosemirror.js"):  # although the module that leads to it has not come
+        page.goto(address, wait_until="commit")
+    plain = page.locator("running-text textarea").first
+    plain.fill("")
+    plain.press_sequentially(before)
+    for _ in range(steps_back):
+        plain.press("ArrowLeft")
+    preloaded = page.eval_on_selector_all("link[rel=modulepreload]", "links => links.map(link => link.href)")
+    later = []
+    page.on("request", lambda request: later.append(request.url))
+
+    held[0].continue_()
+
+    expect(page.locator("html.js-ready")).to_be_attached()
+    page.keyboard.type(after)
+    page.get_by_label(HEADING).click()
+    expect(page.locator("running-text [role=textbox]").first).to_have_text("Skrivet före och efter")
+    expect(plain).to_have_value("Skrivet före och efter")
+    expect(page.locator("[data-save-state]")).to_have_text(SAVED)
+    assert len(preloaded) == len(set(preloaded))
+    assert [url for url in later if url.endswith(".js") and url not in preloaded] == []

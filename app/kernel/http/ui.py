@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from flask import Flask, Response, abort, current_app, request, url_for
+from flask import Flask, Response, abort, current_app, g, request, url_for
 from markupsafe import Markup, escape
 
 from app.config import ROOT
@@ -208,6 +208,8 @@ _CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
 _SCRIPT_DIR = re.compile(r"^js(-\w+)?/")
 _CSS_BUNDLE = "css/klubba.css"
 _EDITOR_LIBRARY = "js/prosemirror.js"
+_EDITOR_FOLDERS = ("core", "editor")  # it imports from no others
+_MODULE_PRELOAD = Markup('<link rel="modulepreload" href="{}">')
 # In cascade order.
 _STYLESHEETS = (
     "tokens",
@@ -242,6 +244,7 @@ def _serve_assets(app: Flask) -> None:
     folder = Path(app.static_folder or "")
     scripts = [*sorted(folder.glob("js/**/*.js")), Path(editor_library.__file__)]  # has its SHA-256
     scripts_dir = f"js-{_fingerprint(*scripts)}/"
+    editor_scripts = [f"js/{file.parent.name}/{file.name}" for file in scripts if file.parent.name in _EDITOR_FOLDERS]
     sheets = [folder / f"css/{sheet}.css" for sheet in _STYLESHEETS]
 
     # Safe to cache: an installation has a single base URL.
@@ -251,6 +254,12 @@ def _serve_assets(app: Flask) -> None:
             return url_for("static", filename=_SCRIPT_DIR.sub(scripts_dir, name))
         files = sheets if name == _CSS_BUNDLE else [folder / name]
         return url_for("static", filename=name, v=_fingerprint(*files))
+
+    def preload_editor() -> Markup:
+        """Link the editor's modules, once on a page. Found import by import, they would take six round trips."""
+        names = [] if g.get("is_editor_preloaded") else [_EDITOR_LIBRARY, *editor_scripts]
+        g.is_editor_preloaded = True
+        return Markup().join(_MODULE_PRELOAD.format(asset(name)) for name in names)
 
     def static(filename: str) -> Response:
         # Accept any hash: a page opened before an upgrade still requests the old directory.
@@ -268,7 +277,7 @@ def _serve_assets(app: Flask) -> None:
         return response
 
     app.view_functions["static"] = static
-    app.jinja_env.globals.update(asset=asset)
+    app.jinja_env.globals.update(asset=asset, preload_editor=preload_editor)
 
 
 def _read_editor_library(folder: Path) -> bytes:
