@@ -54,7 +54,7 @@ MINUTES = (
 )
 PAPERS = (
     "papers of a meeting on one page: 25 items, 60 uploaded annexes and 8 documents",
-    f"/sammantraden/{bench.LARGE_MEETING}/las-handlingar",
+    f"/sammantraden/{bench.LARGE_MEETING}/las-handlingar?vanta=1",  # with every text
 )
 # The lists are measured on a fixed day, since those of one year are empty in January.
 YEAR_END = datetime(2026, 12, 31, 12, tzinfo=clock.STOCKHOLM)

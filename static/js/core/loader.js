@@ -50,6 +50,7 @@ const MODULES = [
   ["[data-ballot]", "../meetings/ballot-count.js"],
   ["[data-job-progress]", "../pages/job-progress.js"],
   ["[data-reading]", "../meetings/papers-page.js"],
+  ["main:has([data-pending-text])", "../meetings/pending-texts.js"],
   ["[data-worker]", "../offline/offline.js"],
   ["[data-search]", "../pages/search-shortcut.js"],
   ["input[data-suggestions]", "../pages/search-suggestions.js"],

@@ -10,6 +10,8 @@ const LAST_DAY = new URLSearchParams(worker.location.search).get("till") ?? /\d{
 const CACHE_PREFIX = `klubba-las:${SCOPE}:`;
 const FROM_SUMMONS = `${SCOPE}/kallelse`; // the link in the e-mail
 const SAVED_NOTICE = "<div data-saved-copy";
+const PENDING_TEXT = " data-pending-text>";
+const MAX_REQUESTS = 100; // for the page, until it has every annex's text
 const TIMEOUT_MS = 6000; // a slower network counts as offline
 const REFRESH_DELAY_MS = 300; // from a save until the page is cached again
 const DENIED_STATUSES = new Set([403, 404, 410]);
@@ -123,8 +125,15 @@ const wait = (/** @type {number} */ ms) =>
   new Promise((resolve) => {
     setTimeout(resolve, ms);
   });
+/** Fetches the page until the server has parsed all its annexes, a few for each request. */
+async function fetchWholePage() {
+  for (let count = 1; ; count += 1) {
+    const response = await fetch(`${SCOPE}?vanta=1`, { credentials: "same-origin" });
+    if (count === MAX_REQUESTS || !(await response.clone().text()).includes(PENDING_TEXT)) return response;
+  }
+}
 const refetchPage = () =>
-  fetch(SCOPE, { credentials: "same-origin" })
+  fetchWholePage()
     .then(cachePage)
     .catch(() => {});
 /** Caches the page again, so that it includes what was just saved. */

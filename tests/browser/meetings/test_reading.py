@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from datetime import date, time, timedelta
 from typing import Any
 
@@ -20,10 +21,12 @@ from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda, annexes, planning, summoning
 from app.meetings.reader.models import PrivateNote
+from app.meetings.reader.routes import file_texts
 from tests.browser import acts
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 from tests.support import browser
+from tests.unit.meetings.packets.test_joining import build_pdf
 
 pytestmark = pytest.mark.thorough(reason="each test saves a meeting's papers in a new browser")
 
@@ -42,11 +45,12 @@ FETCHED = """async (link) => {
   const answer = await fetch(link.href);
   return [answer.status, [...new Uint8Array(await answer.arrayBuffer())]];
 }"""
+IDLE = "export function start() {}"
 READY = re.compile("Allt på sidan kan läsas utan nät")
 SAVED = re.compile(r"^Sparat kl\. \d\d\.\d\d$")
 
 
-def load_board_with_papers(session: Session) -> None:
+def load_board_with_papers(session: Session, papers: Sequence[tuple[str, bytes]] = PAPERS) -> None:
     """Load a board that has been summoned to a meeting with a text, a picture and a PDF."""
     world = create_world(session)
     session.execute(update(Seat).values(valid_to=None))
@@ -61,8 +65,8 @@ def load_board_with_papers(session: Session) -> None:
             background="Bakgrunden beskrivs i några meningar. " * 12,
             clauses=["bifalla förslaget"],
         )
-        if number <= len(PAPERS):
-            name, content = PAPERS[number - 1]
+        if number <= len(papers):
+            name, content = papers[number - 1]
             annexes.add_annex(session, actor=actor, meeting=meeting, item_id=item.id, filename=name, content=content)
     make.send_summons(session, world, meeting, link=f"https://klubba.example{DAY}")
 
@@ -428,3 +432,27 @@ def test_notes_are_printed_only_when_wanted(reader: Any) -> None:
     page.get_by_label("Ta med mina anteckningar när jag skriver ut").check()
     page.emulate_media(media="print")
     expect(on_paper).to_be_visible()
+
+
+@pytest.mark.parametrize("is_offline", [False, True], ids=["on the page", "in the saved copy"])
+def test_the_texts_of_long_annexes_follow_the_page(
+    live_server: Any, open_page: Any, enter: Any, app: Any, axe: Any, monkeypatch: Any, is_offline: bool
+) -> None:
+    words = ("Lingonris", "Hjortron", "Tranbär")
+    papers = [(f"{word}.pdf", build_pdf(*[f"Om {word.lower()}"] * 11)) for word in words]
+    page = open_page(live_server(lambda session: load_board_with_papers(session, papers)))
+    enter(page, get_user(app, "Kent"))
+    file_texts._read.cache_clear()
+    monkeypatch.setattr(file_texts, "_SECONDS_PER_WAIT", 0.002)  # one file for each request
+    if is_offline:  # so that the service worker alone must ask for the texts
+        page.route("**/pending-texts.js", lambda route: route.fulfill(body=IDLE, content_type="text/javascript"))
+
+    assert page.goto(PAGE).text().count("data-pending-text") == len(words)
+    if is_offline:
+        expect(page.locator("[data-worker]")).to_have_text(READY)
+        page.context.set_offline(True)
+        page.reload()
+
+    expect(page.locator(".reading-file-text")).to_contain_text([f"Om {word.lower()}" for word in words])
+    expect(page.locator("[data-pending-text]")).to_have_count(0)
+    axe(page)

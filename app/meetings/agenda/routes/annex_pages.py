@@ -6,8 +6,9 @@ These check no rights. Each caller finds the annex with the function that also g
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import Any
+from urllib.parse import urlencode
 
-from flask import Response, render_template
+from flask import Response, render_template, request
 
 from app.documents.files import domain as files
 from app.documents.files import queries as file_queries
@@ -29,6 +30,8 @@ from app.meetings.agenda.services.annex_content import as_shared
 _PAGE_SIZES_CACHE_SIZE = 2048  # files whose pages are known
 _PAGE_IMAGE_CACHE_SIZE = 256  # pages, some 50 to 100 kB each
 _MAX_PAGES, _MAX_CHARACTERS = 200, 200_000  # on one page; the rest is read in the file
+_MAX_PAGES_AT_ONCE = 10  # of all the annexes that are parsed before a page is shown; each takes some 30 ms
+_WAIT_ARGUMENT = "vanta"  # papers-worker.js sends it too
 _WAITING = "Bilagan är inte omvandlad till PDF ännu. Ladda om sidan om en stund."
 _NO_COPY = "Bilagan finns inte som PDF."
 _UNREADABLE_PDF = "Sidorna kan inte visas. Filen kan vara skadad eller skyddad med lösenord."
@@ -59,6 +62,21 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
         obstacle="" if pages or text or is_picture else explain_missing_pages(meeting, annex, copy),
         **values,
     )
+
+
+def are_slow_to_parse(pdf_sha256s: Iterable[str | None]) -> bool:
+    """Whether a page should be shown before some annexes are parsed, given their PDFs. One without counts as a page."""
+    return sum(len(get_page_sizes(sha256)) or 1 for sha256 in pdf_sha256s) > _MAX_PAGES_AT_ONCE
+
+
+def is_waiting_request() -> bool:
+    """Whether the client already shows this page, and now waits for what needs the annexes parsed."""
+    return _WAIT_ARGUMENT in request.args
+
+
+def build_waiting_url() -> str:
+    """Return the present page's URL, relative to itself, for such a request."""
+    return "?" + urlencode(request.args.to_dict() | {_WAIT_ARGUMENT: "1"})
 
 
 def explain_missing_pages(meeting: Meeting, annex: AnnexRow, copy: CopyRow | None) -> str:

@@ -19,7 +19,7 @@ from flask import current_app
 from jinja2 import Template
 from markupsafe import Markup
 
-from app.documents.file_text.domain.uploads import ScannedText
+from app.documents.file_text.domain.uploads import NOT_READ_YET, ScannedText
 from app.documents.files import domain as files
 from app.documents.files.services.rendering import render_delivered
 from app.documents.kinds import KINDS
@@ -63,6 +63,7 @@ class ListedPaper(NamedTuple):
     text: Markup | None = None
     about_text: str = ""  # a remark on how complete the text is
     has_scans: bool = False
+    pending_url: str = ""  # if the text has yet to be parsed: where to wait for it
 
 
 def map_listed_papers(
@@ -83,9 +84,8 @@ def read_annex(meeting: Meeting, annex: AnnexRow) -> ListedPaper:
 def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *, level: int) -> list[ListedPaper]:
     """Build the papers in two passes, so that the text of all scanned pages is loaded in one SQL statement."""
     files_by_id = queries.map_annex_files(db.session(), [annex.file_version_id for annex in annexes])
-    deadline = file_texts.compute_deadline()  # limits the time that one request spends on extracting text
     papers = []
-    texts_by_file = {}  # for the files that are shown as pages; None if the text cannot be read yet
+    uploads = {}  # the PDF, if any, of each annex that is shown as pages
     for annex in annexes:
         file = files_by_id[annex.file_version_id]
         # The PDF that the page images are made from: the annex itself, or ``file.copy``, its conversion to PDF.
@@ -104,15 +104,18 @@ def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *
             is_shown = pdf_sha256 is not None or annex.media_type in INLINE_TYPES
             obstacle = "" if is_shown else annex_pages.explain_missing_pages(meeting, annex, file.copy)
             paper = paper._replace(pages=annex_pages.get_page_sizes(pdf_sha256), obstacle=obstacle)
-            texts_by_file[file.id] = file_texts.find_text(annex, pdf_sha256, deadline)
+            uploads[annex] = pdf_sha256
         papers.append(paper)
 
+    texts_by_file = file_texts.map_texts(uploads)
     ids_with_scans = [file_id for file_id, text in texts_by_file.items() if text and text.has_scans]
     scanned_by_file = queries.map_scanned_texts(db.session(), ids_with_scans)
     template = file_texts.get_template()
 
     def add_text(paper: ListedPaper) -> ListedPaper:
         file_id = paper.annex.file_version_id
+        if paper.annex in uploads and file_id not in texts_by_file:
+            return paper._replace(about_text=NOT_READ_YET, pending_url=annex_pages.build_waiting_url())
         if file_id not in texts_by_file or (texts_by_file[file_id] is None and paper.obstacle):
             return paper
         scanned = scanned_by_file.get(file_id, ScannedText())

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+from concurrent.futures import ThreadPoolExecutor
 from io import BytesIO
 from itertools import pairwise
 
@@ -9,6 +11,7 @@ import docx
 import pikepdf
 import pytest
 
+from app.documents.file_text import documents
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.files.services import copies
@@ -253,13 +256,55 @@ def test_her_own_link_leads_a_member_who_is_logged_in_to_the_papers(
 def test_files_that_there_was_no_time_for_are_read_at_the_next_visit(db_session, place, office, monkeypatch):
     annexes.add_annex(db_session, filename="Brev.txt", content=b"Lingonris till 121212-1212", **place)
     with monkeypatch.context() as patch:
-        patch.setattr(file_texts, "compute_deadline", lambda: 0)
+        patch.setattr(file_texts, "_SECONDS_PER_PAGE", -1)
         file_texts._read.cache_clear()
         assert "Bilagans text är inte inläst ännu." in office.get(PAGE).words
 
     words = office.get(PAGE).words
 
     assert ("Lingonris till" in words, "121212-1212" in words) == (True, False)
+
+
+@pytest.fixture
+def parsed(monkeypatch):
+    """The media type of each file that is parsed for its text, from an empty cache."""
+    media_types, read_file = [], documents.read_file
+
+    def record(content, media_type):
+        media_types.append(media_type)
+        return read_file(content, media_type)
+
+    file_texts._read.cache_clear()
+    monkeypatch.setattr(documents, "read_file", record)
+    return media_types
+
+
+@pytest.mark.parametrize("path", [PAGE, f"{DAY}/bilaga/1/las"])
+def test_a_page_is_shown_before_a_long_annex_is_parsed(db_session, place, office, parsed, path):
+    annexes.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(*[f"{WORD} 121212-1212"] * 11), **place)
+
+    first = office.get(path)
+    [placeholder] = first.tree.xpath("//*[@data-pending-text]")
+    assert (parsed, WORD in first.words, len(first.tree.xpath("//img[contains(@src, '.webp')]"))) == ([], False, 11)
+
+    waited = office.get(path + placeholder.find("a").get("href"))
+    text = text_of(waited.tree.get_element_by_id(placeholder.get("id")))
+    assert (text.count(WORD), "121212-1212" in text) == (11, False)
+    assert (office.get(path).words.count(WORD), len(parsed)) == (11, 1)
+
+
+def test_members_who_ask_together_have_an_annex_parsed_once(app, db_session, place, parsed):
+    annex = annexes.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(*[WORD] * 40), **place)
+    source = file_texts._Source(annex.file_version.sha256, annex.file_version.media_type, deadline=math.inf)
+
+    def read(_):
+        with app.app_context():
+            return file_texts._read_once(source)
+
+    with ThreadPoolExecutor(4) as pool:
+        texts = set(pool.map(read, range(4)))
+
+    assert (len(texts), len(parsed)) == (1, 1)
 
 
 @pytest.mark.tesseract
