@@ -19,7 +19,7 @@ from app.documents.screening.domain import UNREAD_SCAN, FileFinding, Scan, ScanR
 from app.documents.screening.models import FileScan, FindingApproval
 from app.documents.screening.queries.numbers import hash_number, is_outdated
 from app.documents.secret_text.queries import load_check
-from app.documents.secret_text.queries.files import map_copy_findings, read_text
+from app.documents.secret_text.queries.files import list_files_to_extract, map_copy_findings, read_text
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
@@ -84,6 +84,12 @@ def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: 
             findings += [to_file_finding(sha256, name, *row) for row in rows]
             scanned[sha256] = name
     return [*findings, *list_copied_text(session, scanned)]
+
+
+def list_files_to_parse(session: Session, sha256s: Collection[str]) -> set[str]:
+    """Return the files that the worker has not reached, and that :func:`list_file_findings` may therefore parse."""
+    unscanned = {sha256 for sha256, file in map_stored_files(session, sha256s).items() if file.finds is None}
+    return unscanned | list_files_to_extract(session, sha256s)
 
 
 def list_copied_text(session: Session, files: Mapping[str, str]) -> list[FileFinding]:

@@ -97,6 +97,16 @@ def map_copy_findings(session: Session, files: Mapping[str, str]) -> dict[str, S
     return {sha256: finding for sha256, finding in findings.items() if sha256 not in marked}
 
 
+def list_files_to_extract(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return the files that :func:`map_copy_findings` would have to parse, since the search has not read them."""
+    index = load_check(session).index
+    clean = get_state(map_copy_findings, set[tuple[str, int, bool]]).copy()  # other threads add to it
+    checked = {sha256 for sha256, fingerprint, _ in clean if fingerprint == index.fingerprint}
+    if not index.passages or not (unchecked := set(checksums) - checked):
+        return set()
+    return {sha256 for sha256, file in map_stored_words(session, unchecked).items() if file.data is None}
+
+
 def list_marked_files(session: Session, checksums: Collection[str]) -> set[str]:
     """Return the files that are confidential, or are generated documents with a confidential § or item."""
     rows = db.fetch_rows(session, _select_files(checksums=sorted(checksums))).all() if checksums else []

@@ -1,5 +1,6 @@
 """Routes to preview, send and read the summons, and to follow its delivery."""
 
+from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
@@ -179,6 +180,15 @@ def _build_send_form(meeting: Meeting) -> SendForm:
     return form
 
 
+def _is_screening_slow(session: Session, annexes: Sequence[queries.AnnexRow]) -> bool:
+    """Whether the annexes that the worker has not screened yet are too long for the preview to wait for."""
+    if not annexes or annex_pages.is_waiting_request():
+        return False
+    to_parse = screening.list_files_to_parse(session, {annex.sha256 for annex in annexes})
+    pdfs = (annex_pages.get_pdf_sha256(annex, None) for annex in annexes if annex.sha256 in to_parse)
+    return annex_pages.are_slow_to_parse(pdfs)
+
+
 def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     """Render the office's summons page: preview, checks, recipients and delivery status."""
     session = db.session()
@@ -197,9 +207,10 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     rows = _build_recipient_rows(meeting, newest) if newest and not newest.outside else []
     opened_count = sum(row["opened"][0] == "done" for row in rows)
     summons_findings = screening.list_unapproved_findings(session, list_summons_findings(session, context))
-    annex_findings = screening.list_unapproved_findings(
-        session, screening.list_file_findings(session, journey.map_annex_names_by_sha256(whole.annexes))
-    )
+    # A pending page has no form, and is replaced by one that has waited for the findings.
+    is_pending = not form.is_submitted() and _is_screening_slow(session, whole.annexes)
+    annex_names = {} if is_pending else journey.map_annex_names_by_sha256(whole.annexes)
+    annex_findings = screening.list_unapproved_findings(session, screening.list_file_findings(session, annex_names))
     unscreened = [finding for finding in annex_findings if isinstance(finding, Unscreened)]
     form.unseen_files.data = " ".join(finding.sha256 for finding in unscreened)
     ids_with_login, link_reader_ids = (list_person_ids_with_login(session), list_link_reader_ids(session, meeting))
@@ -207,7 +218,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
     panels = services.workspace_panels(session, meeting, require_actor())
     panel_lacks = [lack for panel in panels for lack in panel.lacks]
-    packet_obstacle = by_link.find_packet_obstacle(session, meeting, context, if_approved=True)
+    packet_obstacle = None if is_pending else by_link.find_packet_obstacle(session, meeting, context, if_approved=True)
     in_annexes = [finding for finding in annex_findings if finding not in unscreened]
     if not form.is_submitted():
         form.with_packet.data = meeting.body.attaches_packet and not in_annexes  # those need a reason first
@@ -259,6 +270,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         ),
         is_withheld=bool(summons_findings),
         asks_reason=bool(summons_findings or in_annexes),
+        pending_url=annex_pages.build_waiting_url() if is_pending and changed else "",
         has_unscreened=bool(unscreened),
         offers_links=not settings_queries.get_charter(session).papers_by_link
         and require_actor().may(MANAGE_ASSOCIATION),

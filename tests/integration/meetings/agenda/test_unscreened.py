@@ -25,8 +25,8 @@ def add(db_session, director, meeting):
     set_papers_by_link(db_session, director, on=True)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ärendet")
 
-    def add_annex(text, *, large=False):
-        content = build_pdf(text)
+    def add_annex(text, *, large=False, pages=1):
+        content = build_pdf(*[text] * pages)
         if large:
             body, _, trailer = content.rpartition(b"startxref")
             content = body + b"%" + b"x" * MAX_BYTES_AT_ONCE + b"\nstartxref" + trailer
@@ -66,6 +66,32 @@ def test_the_page_scans_small_annexes_itself(add, office, client, world, outbox)
 
     assert office.post(SUMMONS, data=page.form()).status_code == 303
     assert list_statuses(client, get_papers_link(outbox, world.chair), 2) == [404, 200]
+
+
+def test_the_review_comes_without_its_form_until_a_long_annex_is_screened(db_session, add, office, monkeypatch):
+    add(SENSITIVE, pages=11)
+    with monkeypatch.context() as patch:
+        patch.delattr(screening, "scan_content")
+        first = office.get(SUMMONS)
+    assert first.tree.xpath("//input[@name='after_version']") == []
+    assert first.tree.xpath("//meta[@http-equiv='refresh']/@content") == ["0; url=?vanta=1"]
+
+    waited = office.get(f"{SUMMONS}?vanta=1")
+    assert (WARNING in waited.words, "release_reason" in waited.form()) == (True, True)
+    assert waited.tree.xpath("//meta[@http-equiv='refresh']") == []
+
+    run_worker(db_session)
+    assert office.get(SUMMONS).form() == waited.form()
+
+
+def test_a_long_annex_with_a_finding_needs_a_login(add, office, client, world, outbox):
+    add(SENSITIVE, pages=11)
+    form = office.get(f"{SUMMONS}?vanta=1").form()
+
+    refused = office.post(SUMMONS, data=form | {"with_packet": "y"})
+    assert (refused.status_code, WARNING in refused.words) == (422, True)
+    assert office.post(SUMMONS, data=form).status_code == 303
+    assert list_statuses(client, get_papers_link(outbox, world.chair), 1) == [404]
 
 
 @pytest.mark.parametrize(("reason", "status"), [("", 404), ("Jag har läst dem", 200)])
