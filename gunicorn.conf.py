@@ -6,9 +6,9 @@ import os
 from typing import Any
 
 
-def _parse_worker_count(setting: str) -> int:
+def _parse_worker_count(setting: str, default: int) -> int:
     """Parse WEB_WORKERS. Reject 0, with which gunicorn would start without any workers."""
-    value = setting.strip(" \t\r\n\"'") or "2"
+    value = setting.strip(" \t\r\n\"'") or str(default)
     if not value.isdecimal() or not int(value):
         raise SystemExit(f"WEB_WORKERS={value} är inget antal processer. Skriv WEB_WORKERS=2.")
     return int(value)
@@ -20,7 +20,8 @@ _port = os.environ.get("PORT", "8000")
 
 bind = f"[{_address}]:{_port}" if ":" in _address else f"{_address}:{_port}"
 worker_class = "gthread"
-workers = _parse_worker_count(os.environ.get("WEB_WORKERS", ""))
+# Each process parses the annexes and renders their pages for itself, so one association is served best by one.
+workers = _parse_worker_count(os.environ.get("WEB_WORKERS", ""), default=2 if _is_fleet else 1)
 threads = 96 if _is_fleet else 48  # most only wait: see app.kernel.http.admission
 preload_app = True
 timeout = 60

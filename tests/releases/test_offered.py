@@ -219,6 +219,13 @@ def test_every_released_variable_still_means_the_same(release, monkeypatch):
         assert name in {*VARIABLES, *SERVER, *IN_FILES, *FLEET}, "say above what it means"
 
 
+@pytest.mark.parametrize(("fleet", "workers"), [("", 1), ("/etc/klubba/fleet", 2)])
+def test_one_association_gets_one_web_process_and_a_fleet_two(fleet, workers, monkeypatch):
+    monkeypatch.setenv("KLUBBA_FLEET", fleet)
+    monkeypatch.delenv("WEB_WORKERS", raising=False)
+    assert runpy.run_path(str(ROOT / "gunicorn.conf.py"))["workers"] == workers
+
+
 @pytest.mark.parametrize("written", ["två", "0", "-1"])
 def test_server_rejects_an_invalid_worker_count(written, monkeypatch):
     monkeypatch.setenv("WEB_WORKERS", written)
