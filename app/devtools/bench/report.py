@@ -13,6 +13,7 @@ from app.config import ROOT
 from app.devtools.bench import (
     BenchRow,
     after_meeting,
+    annexes,
     crawl,
     documents,
     file_search,
@@ -72,6 +73,7 @@ def _map_parts(
         "import": lambda: [importing.measure(folder)],
         "saving": lambda: [*saving.measure(folder / "saving"), after_meeting.measure(folder / "after-meeting")],
         "start": lambda: start.measure(folder / "start"),
+        "annexes": lambda: annexes.measure(folder / "annexes"),
         "word": documents.measure,
         "pdf": lambda: [packets.measure(folder / "packet"), *pdf.measure(), *waiting.measure(folder / "waiting")],
     }

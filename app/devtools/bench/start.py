@@ -26,11 +26,12 @@ KLUBBA = (sys.executable, "-P", "-m", "app.command")
 HELP_BUDGET = RUN_BUDGET = 2.0
 ROUNDS = 5
 PAGES = (
-    ("Översikt", "/oversikt"),
-    ("list of meetings", "/sammantraden"),
-    ("meeting workspace", f"/sammantraden/{bench.LARGE_MEETING}"),
-    ("minutes", saving.MINUTES),
-    ("list of cases", "/diarium"),
+    ("Översikt", "/oversikt", budgets.PAGE),
+    ("list of meetings", "/sammantraden", budgets.PAGE),
+    ("meeting workspace", f"/sammantraden/{bench.LARGE_MEETING}", budgets.PAGE),
+    ("minutes", saving.MINUTES, budgets.PAGE),
+    ("list of cases", "/diarium", budgets.PAGE),
+    ("search", "/sok?q=samverkan", budgets.FIRST_SEARCH),
 )
 
 
@@ -63,11 +64,11 @@ def _measure_start(env: dict[str, str], cookie: str, load_ms: float) -> Iterator
         note = "floor: loading the application once"
         yield BenchRow.relative("klubba run, until it answers", load_ms, start_ms, RUN_BUDGET, note)
         [_, web_pid] = _list_processes(_list_children(pid)[0])
-        for name, path in PAGES:
+        for name, path, budget in PAGES:
             view = partial(_time_view, web_pid, port, path, cookie)
             first, *later = (reference.measure_scaled(view) for _ in range(1 + ROUNDS))
             label, note = f"first view in a new process: {name}", "floor: a later view"
-            yield BenchRow(label, statistics.median(later), first, budgets.PAGE, note)
+            yield BenchRow(label, statistics.median(later), first, budget, note)
 
 
 def _time_command(env: dict[str, str], argument: str, rounds: int = ROUNDS) -> float:
