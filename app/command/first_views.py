@@ -22,7 +22,8 @@ from app.meetings.minutes.domain.facts import WRITING_STATES
 
 log = logging.getLogger(__name__)
 
-_PAGES = ("/oversikt", "/sammantraden", "/diarium", "/ansokningar")
+# The suggestions index the menu and the handbook, which is most of a first search. The search itself may write.
+_PAGES = ("/oversikt", "/sammantraden", "/diarium", "/ansokningar", "/sok/forslag?q=protokoll")
 _WARM_UP_ACTOR = Actor(user_id=0, person_id=0, name="", seats=frozenset({(Role.DIRECTOR, None)}))
 
 

@@ -39,5 +39,5 @@ def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_f
     assert sum(len(gzip.compress(body, 6)) for body in bodies) < 50_000  # 60 kB with the headers
 
     meeting = f"/sammantraden/{bench.LARGE_MEETING}"
-    assert first_views.render_pages(app)[-2:] == [meeting, f"{saving.MINUTES}?oppen=1"]
+    assert first_views.render_pages(app)[-3:] == ["/sok/forslag?q=protokoll", meeting, f"{saving.MINUTES}?oppen=1"]
     assert app.extensions["engine"].pool.checkedin() == 0
