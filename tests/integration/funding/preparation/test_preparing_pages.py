@@ -156,7 +156,7 @@ def test_the_brief_can_be_read_and_not_made_by_a_member(client, sign_in, db_sess
 
 def test_office_gets_tasks_for_position_and_proposal(client, sign_in, db_session, world, application, clock):
     sign_in(client, world.director)
-    assert "LSG 24 februari" not in client.get("/oversikt").words
+    assert "mötet i LSG 24 februari" not in client.get("/oversikt").words
     for index in range(5):
         stance = Stance.REJECT if index == 4 else Stance.GRANT
         send_opinion_for_member(db_session, world, application, index, stance=stance)

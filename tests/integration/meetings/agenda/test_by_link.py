@@ -182,7 +182,7 @@ def test_member_summoned_before_the_seat_begins_can_read_and_reply(db_session, w
         assert elected.get(f"/sammantraden/2017-02-24{path}").status_code == 200
         for day in ("2017-02-17", "2017-03-24"):  # before the term, and not summoned
             assert elected.get(f"/sammantraden/{day}{path}").status_code == 403
-    listed = {link.get("href") for link in elected.get("/sammantraden").tree.iter("a")}
+    listed = {link.get("href").partition("#")[0] for link in elected.get("/sammantraden").tree.iter("a")}
     assert {href for href in listed if href.startswith("/sammantraden/2")} == {"/sammantraden/2017-02-24"}
     elected.post("/sammantraden/2017-02-24/svar", data={"answer": "attends"})
     reply = get_reply(db_session, meeting_id=meeting.id, person_id=seat.person_id)
