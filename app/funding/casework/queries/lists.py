@@ -148,7 +148,9 @@ def list_other_initiatives(session: Session, actor: Actor, filters: ApplicationF
     if filters.kind or filters.municipality or filters.standing not in {None, StateGroup.GRANTED, StateGroup.ENDED}:
         return []
     imported = select(Application.id).where(Application.moved_in)
-    conditions = [Initiative.application_id.is_(None) | Initiative.application_id.in_(imported)]
+    conditions: list[ColumnElement[bool]] = [
+        Initiative.application_id.is_(None) | Initiative.application_id.in_(imported)
+    ]
     words = search_terms.split_query(filters.text)
     conditions += [
         text_search.contains_any_spelling(session, word, Initiative.name, Initiative.owner) for word in words
