@@ -292,7 +292,7 @@ def mask(day: date) -> ViewResponse:
     if form.run_on_submit(services.mask_by_hand, meeting_id=meeting.id):
         message = "Texten är maskad."
         if form.kind.data is Kind.CONFIDENTIALITY:
-            message += " Har den redan skickats med e-post visas mottagarna strax under Diarium › Arkiv › Sekretess."
+            message += " Har den redan skickats med e-post visas mottagarna strax under Diarium › Sekretess."
         elif any(version.unpublished_at is None for version in queries.list_versions(db.session(), review.version.id)):
             flash("Texten syns på webben tills du publicerar protokollet igen.", "warning")
         return flash_and_redirect(message, "disclosure.show", day=day)

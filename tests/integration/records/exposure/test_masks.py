@@ -172,7 +172,7 @@ def test_a_mask_between_sending_and_publishing_gives_one_task(office):
     page = office.mask()
     office.publish()
 
-    assert (WITHDRAWN in page.words, "Diarium › Arkiv › Sekretess" in page.words) == (False, True)
+    assert (WITHDRAWN in page.words, "Diarium › Sekretess" in page.words) == (False, True)
     assert (office.list_incidents(), office.list_quotes()) == ([(False, {"Protokoll": 1})], [SENTENCE])
 
 
