@@ -236,8 +236,15 @@ def _select_possibly_late(*, today: date) -> Statement:
         .where(AgreementReport.due_on < today, ~settled.exists())
     )
     returned = select(ProgressReport.initiative_id).where(ProgressReport.state == ReportState.RETURNED)
+    has_final_report = select(ProgressReport.initiative_id).where(
+        ProgressReport.final, ProgressReport.state != ReportState.DRAFT
+    )
+    is_own_project = Initiative.first_report_year.is_not(None) & Initiative.id.not_in(has_final_report)  # no agreement
     return initiatives.select_with_extensions(
-        Initiative.id.in_(passed.correlate(None)) | Initiative.id.in_(returned) | Initiative.agreed_ends_on.is_not(None)
+        Initiative.id.in_(passed.correlate(None))
+        | Initiative.id.in_(returned)
+        | Initiative.agreed_ends_on.is_not(None)
+        | is_own_project
     )
 
 

@@ -171,6 +171,19 @@ def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
     assert "Teamet" not in office.client.get("/beviljade-insatser").words
 
 
+def test_a_late_report_is_among_the_offices_tasks_until_it_is_written(office, clock):
+    def list_task_urls():
+        return office.client.get("/oversikt/att-gora").tree.xpath("//main//a/@href")
+
+    assert "/rapporter" not in list_task_urls()
+    office.describe(office.team)
+    assert "/rapporter" in list_task_urls()
+
+    office.report_year()
+
+    assert "/rapporter" not in list_task_urls()
+
+
 def test_reports_count_at_once_and_nobody_is_reminded(office):
     mails = office.session.scalar(select(func.count()).select_from(OutboxMessage))
     office.describe(office.team)
