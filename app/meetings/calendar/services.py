@@ -19,6 +19,7 @@ from app.documents.word import Rendered, marks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.features import Feature
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.text.swedish import capfirst
@@ -293,4 +294,6 @@ def describe_deadlines(session: Session, actor: Actor, body_id: int | None, held
         deadline.kind: deadline.day for deadline in compute_deadlines(held_on, settings_queries.get_charter(session))
     }
     words = {DeadlineKind.APPLY: "söks senast", DeadlineKind.GROUP: "grupp", DeadlineKind.SUMMONS: "kallelse"}
+    if Feature.APPLICATIONS in organisation.get_hidden_features(session):
+        words = {DeadlineKind.SUMMONS: "kallelse senast"}
     return capfirst(", ".join(f"{word} {days[kind]}" for kind, word in words.items() if days[kind] >= clock.today()))

@@ -56,6 +56,7 @@ def render_list() -> ViewResponse:
         year=year,
         years=year_tabs({*years, year}, year, str(request.endpoint), "ar", _anchor="tidigare"),
         steps=steps,
+        uses_plan=Feature.YEAR not in hidden,
         uses_groups=Feature.APPLICATIONS not in hidden,
     )
 
