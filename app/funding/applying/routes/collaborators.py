@@ -122,7 +122,8 @@ def change_contact(application_id: int) -> ViewResponse:
     session = db.session()
     application = application_queries.get_application(session, application_id)
     names = {row.person_id: row.person.name for row in application_queries.list_collaborators(session, application_id)}
-    has_no_login = application.on_paper and not application.moved_in and not names
+    sharing = list_sharing_contacts(session, application)  # an initiative's contact needs a login to report
+    has_no_login = application.on_paper and not (application.moved_in or names or sharing)
     is_readable = application.on_paper or application.submitted_at
     named = services.find_named_contact(session, application) if is_readable else None
     if named:
@@ -137,7 +138,6 @@ def change_contact(application_id: int) -> ViewResponse:
     if form.run_on_submit(replace_contact, leaving_id=form.leaving.data or None, without_login=without_login, **kwargs):
         message = "Kontakten är ändrad." if without_login else form.mailed
         return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, message)
-    sharing = list_sharing_contacts(session, application)
     return form.render("funding/applying/contact.html", application=application, sharing=sharing)
 
 
