@@ -160,7 +160,7 @@ def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     story.decide(change)
     assert story.frame == {2017: 150_000, 2018: 140_000, 2019: 75_000}
     assert "Klubba lät styrelsens beslut" in story.office.get(f"/insatser/{initiative.id}").words
-    assert "Återkräv 25 000 kr" in story.office.get(f"/insatser/{initiative.id}").words
+    assert "Återkräv eller räkna av 25 000 kr" in story.office.get(f"/insatser/{initiative.id}").words
     assert "Belopp sänks enligt §" in story.office.get(f"/insatser/{initiative.id}/pengar").words
 
 

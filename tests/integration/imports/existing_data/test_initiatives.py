@@ -68,9 +68,9 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     assert "Gröna rummet" in office.get("/insatser", follow_redirects=True).words
     page = office.get(f"/insatser/{ended_initiative.id}").words
     assert "Delegationsbeslut Beviljat: 90 000 kr" in page
-    assert "14 februari 2025" in page
+    assert "2025-02-14" in page
     assert "undertecknades" not in page
-    assert "Vägval" not in office.get("/ansokningar?ar=alla").words
+    assert "Vägval" not in office.get("/ansokningar/export.csv").get_data().decode()
     assert (
         office.get(f"/ansokningar/{running_initiative.application_id}").location == f"/insatser/{running_initiative.id}"
     )
@@ -168,7 +168,8 @@ def test_contact_of_imported_initiative_can_report_request_and_change(db_session
     (email,) = outbox()
     assert "ansökan" not in email.heading + email.body
     link = urlsplit(re.search(r"http\S+", email.body)[0]).path
-    assert "Fler i arbete" in owner.get(link, follow_redirects=True).words
+    home = owner.get(link, follow_redirects=True).request.path
+    assert "Fler i arbete" in owner.get(f"{home}/rapporter").words
 
     earlier, now = (Key("Medfinansiering", year).field for year in (2016, 2017))
     story.fill(office, f"{home}/pengar/tidigare", day="2016-04-01", note="Bokfört", **{earlier: "150 000"})
