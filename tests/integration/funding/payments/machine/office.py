@@ -279,6 +279,8 @@ class Office:
             return None
         if not used:  # the model needs both costs to stay in the budget
             kronor = (kronor + 1) // 2
+        if model.released[source] and model.paid[source] > model.compute_budget(source) - kronor:
+            return None  # refused: an advance does not follow until the office has voided its release on the line
         self._change("years", {source: -kronor, target: kronor})
         model.shift(self.today, source, target, kronor)
         self._follow_agreement()
