@@ -232,13 +232,16 @@ class Model:
         is_within_limits = abs(self.moved[target]) <= max(tenth, moved_before) and self.compute_budget(source) >= 0
         return is_within_limits and not (replaced and self.owed > owed.total())
 
-    def set_off(self, day):
-        """Move what is paid in excess and not claimed to the lines that have money left, and return the kronor."""
+    def set_off(self, day, order=LINES):
+        """Move what is paid in excess and not claimed to the lines that have money left, and return the kronor.
+
+        The first line in ``order`` gets the krona that rounding leaves.
+        """
         taken = spread(sum(self.left_by_year.values()), self.uncovered_by_line)
         for line, kronor in taken.items():
             self.pay(day, line, -kronor)
         for year, share in spread(taken.total(), self.left_by_year).items():
-            left = Counter({line: self.compute_left(line) for line in list_lines(year)})
+            left = Counter({line: self.compute_left(line) for line in order if line[1] == year})
             shares = Counter({line: kronor * share // left.total() for line, kronor in left.items()})
             for line, kronor in (shares + spread(share - shares.total(), left - shares)).items():
                 self.pay(day, line, kronor)

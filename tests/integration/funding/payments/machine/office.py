@@ -167,7 +167,9 @@ class Office:
         sheet = build_sheet(self.session, report_queries.get_schedule(self.session, self.initiative), row.number)
         names = {(each.text, each.year): name for name, each in sheet.lines.items()}
         used = {each: self.reports[row].get(each, 0) for each in names}
-        if line in used:
+        if (
+            line in used and line[1] <= row.ends_on.year
+        ):  # a reopened grant's former final report also shows later years
             used[line] = self._invent_cost(line)
         answers = {names[each]: kronor * KR for each, kronor in used.items()}
         answers = row.answers | answers | {"reason": "Fel belopp.", "forecast": 200_000 * KR}
@@ -429,7 +431,8 @@ class Office:
         if model.is_final or not any(model.left_by_year.values()):
             return self._require_refusal(lambda: self._adjust(adjusting.deduct_debt))
         self._adjust(adjusting.deduct_debt)
-        return model.set_off(self.today)
+        order = [tuple(line.key) for line in queries.get_account(self.session, self.initiative).lines]
+        return model.set_off(self.today, order)
 
     def waive(self):
         model = self.model
