@@ -47,11 +47,12 @@ def get_decision(session: Session, decision_id: int) -> DelegatedDecision:
     return db.or_404(session.get(DelegatedDecision, decision_id, options=options))
 
 
-def list_decisions(session: Session, *, year: int) -> Sequence[DelegatedDecision]:
-    """Return a year's decisions and the unreported ones of other years, the latest first."""
+def list_decisions(session: Session, *, year: int, with_unreported: bool = False) -> Sequence[DelegatedDecision]:
+    """Return a year's decisions, the latest first; ``with_unreported``, also the unreported ones of other years."""
+    is_of_year = DelegatedDecision.year == year
     statement = (
         select(DelegatedDecision)
-        .where((DelegatedDecision.year == year) | _is_unreported())
+        .where(is_of_year | _is_unreported() if with_unreported else is_of_year)
         .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.kind, DelegatedDecision.number.desc())
         .options(joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.replacement))
     )

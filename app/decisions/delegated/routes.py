@@ -52,8 +52,9 @@ def list_years(session: Session) -> set[tuple[str, int]]:
 
 def list_decisions(session: Session, actor: Actor, year: int) -> list[ListedDecision]:
     """List a year's decisions, and all that are not yet notified (rules F17/K16)."""
-    decisions = queries.list_decisions(session, year=year) if actor.may(domain.READ_DELEGATED) else ()
-    return [_build_list_row(listed) for listed in decisions]
+    if not actor.may(domain.READ_DELEGATED):
+        return []
+    return [_build_list_row(listed) for listed in queries.list_decisions(session, year=year, with_unreported=True)]
 
 
 def _build_list_row(listed: DelegatedDecision) -> ListedDecision:
