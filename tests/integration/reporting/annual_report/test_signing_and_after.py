@@ -123,8 +123,8 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     form = office.get(send).form()
     assert "Skriv en e-postadress till Älvby kommun" in office.post(send, data=form).words
     assert "Välj minst en mottagare" in office.post(send, data={"message": "Hej"}).words
-    form |= {f"address_m{member_id}": f"Registrator <r{member_id}@medlem.example>" for member_id in ids}
-    assert [office.post(send, data=form).status_code for _ in range(2)] == [303, 303]
+    addresses = {f"address_m{member_id}": f"Registrator <r{member_id}@medlem.example>" for member_id in ids}
+    assert [office.post(send, data=form | addresses).status_code for _ in range(2)] == [303, 303]
     first = [email for email in outbox() if email.heading.startswith("Årsredovisning 2016,")]
     assert len(first) == 6
     assert f"{REPORT}/revisionsberattelse" in first[-1].body
@@ -139,7 +139,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
         auditor.post(replace_it, data=form | {"file": as_form_file(make.AUDIT)})
     assert "har bytts ut" in auditor.post(replace_it, data=form | {"file": as_form_file(make.SCAN)}).words
     assert "5 medlemmar har inte fått berättelsen" in office.get(REPORT).words
-    office.post(send, data=office.get(send).form())
+    office.post(send, data=office.get(send).form() | addresses)
     second = [email for email in outbox() if "och revisionsberättelse" in email.heading]
     assert [email.recipient for email in second] == [f"r{member_id}@medlem.example" for member_id in ids]
     assert f"Ange diarienummer {document.case.number}." in second[0].body
