@@ -75,12 +75,6 @@ def play_next_budget(session: Session, actor: Actor, today: date) -> None:
             consulting.close_consultation(session, actor=actor, consultation=consultation)
 
 
-def receive_late_contribution(session: Session, actor: Actor, today: date) -> None:
-    if (day := date(today.year, 9, 10)) < today:
-        with frozen_on(day):
-            BudgetPlayer(session, actor, today.year, today.year).receive()
-
-
 def _load_original_grants(session: Session, year: int) -> Amounts:
     """Return the grants of 2023 and 2024 as they were before any money was returned."""
     initiatives_by_name = earlier_years.map_initiatives_by_name(session)
@@ -184,11 +178,11 @@ class BudgetPlayer:
         request = Request(requests_by_member, clock.today() + timedelta(days=30), "Bankgiro", _SEED["giro"])
         contributing.request_contributions(self.session, payment_request=request, **self.contribution_args)
 
-    def receive(self, *, except_member: str = "") -> None:
+    def receive(self) -> None:
         """Record each member's outstanding contribution as paid today."""
         for contribution in queries.list_shares_for_year(self.session, self.year):
             ore = (contribution.requested or contribution.decided) - contribution.received
-            if ore and contribution.name != except_member:
+            if ore:
                 contributing.record_payment(
                     self.session, member_id=contribution.member_id, ore=ore, day=clock.today(), **self.contribution_args
                 )
@@ -215,12 +209,12 @@ class BudgetPlayer:
 
 
 def play_contributions(session: Session, actor: Actor, today: date) -> None:
-    """Request and receive this year's contributions by halves. One member is late in the autumn."""
+    """Request and receive this year's contributions by halves."""
     desk = BudgetPlayer(session, actor, today.year, today.year)
-    for month, late_member in ((1, ""), (7, "Norsjö kommun")):
+    for month in (1, 7):
         if (day := date(desk.year, month, 15)) < today:
             with frozen_on(day):
                 desk.request()
         if (day := date(desk.year, month + 1, 10)) < today:
             with frozen_on(day):
-                desk.receive(except_member=late_member)
+                desk.receive()

@@ -6,7 +6,7 @@ from sqlalchemy import select
 
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.decisions.own_duties import services as own_duties
-from app.devtools.demo import annual, budgeting, frozen_on
+from app.devtools.demo import annual, frozen_on
 from app.devtools.demo.people import Cast
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
@@ -31,7 +31,6 @@ def keep_up(cast: Cast, today: date) -> None:
     _accept_old_reports(cast, today)
     _settle_ended_initiatives(cast)
     _notify_decisions(cast)
-    budgeting.receive_late_contribution(**cast.office, today=today)
     _mark_yearly_duties(cast, today)
     annual.record_last_discharges(cast)
     duty = own_duties.DutyFacts(
