@@ -61,7 +61,8 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
     if has_later_ruling(matter, signed):
         return False  # the minutes were signed out of order
     if ruling is None:
-        # Only a § that an earlier release locked as plain text can decide without a ruling.
+        # Only a § that an earlier release locked as plain text can decide without a ruling. The gate then refuses
+        # the missing ruling, which leaves it for two people to enter.
         return signed.text_only and _waits_only_for(matter, signed)
     if ruling.verdict.postpones:
         is_about_current_version = ruling.version in {"", matter.version}  # "" if the matter has no versions
@@ -120,7 +121,10 @@ def on_corrected(
 
 
 def _list_other_clauses(matter: Matter, signed: DecisionRecorded) -> list[str]:
-    """List the §'s att-satser as they now stand, except those that any of its rulings has worded."""
+    """List the §'s att-satser as they now stand, except those that came from one of its rulings.
+
+    Example: the § grants an amount, and also gives the director a task. A rättelse of the amount keeps the task.
+    """
     rows = queries.list_applied(matter.session, signed.case_id, signed.record_id)
     ruling_clauses = {text for row in rows if row.content for text in row.content["clauses"]}
     if in_effect := matter.find_ruling_in_effect(signed.record_id):  # an earlier release stored no row for it

@@ -1,4 +1,7 @@
-"""Submit an application: check, freeze, register and acknowledge it in one transaction."""
+"""Submit an application: check, freeze, register and acknowledge it in one transaction.
+
+Begin with ``submit_application``. Above it are the check of the answers, and the schedule that the receipt states.
+"""
 
 import hashlib
 from collections.abc import Iterable, Mapping
@@ -174,11 +177,11 @@ def is_late(application: Application, day: date) -> bool:
 def _check_change(
     session: Session, application: Application, content: form.Content, first_page: str
 ) -> Iterable[FormProblem]:
-    """Yield a change's problems: what blocks it now, and its dates, owner and amounts."""
-    current = find_in_force_in_chain(session, application)
+    """Yield the problems of an application that changes or extends a grant, compared with that grant's terms."""
+    current = find_in_force_in_chain(session, application)  # the terms that apply now, after any earlier changes
     if obstacle := check_change_submittable(session, application, current):
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
-    if change := application.form.change:
+    if change := application.form.change:  # the short form, for other dates, amounts or another owner
         after = changes.compute_requested_grant(change, content)
         minimums = current.compute_minimum_amounts(change, after) if current else {}
         yield from changes.check_change(change, content, minimums)
@@ -189,7 +192,7 @@ def _check_change(
             initiative = db.require(find_initiative_for_application(session, current.applications[0].id))
             if (balance := read_balance(session, initiative)).ore:
                 yield build_warning(changes.CHANGE, "", "change.balance", balance.handover_sentence)
-    elif current:
+    elif current:  # the full form, which can only add time and money
         inherited_starts_on = current.applications[-1].starts_on
         yield from changes.check_full_form_change(current.grant, content, inherited_starts_on=inherited_starts_on)
 
@@ -336,7 +339,8 @@ def _keep_criteria(session: Session, application: Application, arrived_on: date)
         return
     if not (application.on_paper and call.criteria_changed_on and call.criteria_changed_on >= arrived_on):
         application.criteria = call.criteria
-    if not application.on_paper:  # the page that sends it has shown the changes
+    if not application.on_paper:
+        # The call's earlier terms were kept to show the applicant what had changed. The last page has now done so.
         session.execute(delete(EarlierCall).filter_by(application_id=application.id))
 
 

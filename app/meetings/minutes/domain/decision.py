@@ -163,7 +163,11 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
 
 
 class _Parts:
-    """A working copy of the draft's parts. Each part can be replaced once, so the earliest step wins."""
+    """A working copy of the draft's parts. Each part can be replaced once, so the earliest step wins.
+
+    Example: a draft has a ruling and the att-satser A and B. The board tables A, and then rejects the proposal. The
+    tabling replaces A, so the rejection replaces only the ruling and B.
+    """
 
     def __init__(self, draft: Draft) -> None:
         self.draft = draft
@@ -209,7 +213,7 @@ class _Parts:
         earlier_clauses = _ruling_clauses(self.ruling)
         self.ruling = self.ruling.with_conditions(addition)
         for part in (self.only_clauses, *self.clauses_by_key.values()):
-            if part == earlier_clauses:
+            if part == earlier_clauses:  # found by its text, since a motion's ruling may stand in any part's place
                 part[:] = _ruling_clauses(self.ruling)
         return True
 

@@ -248,13 +248,17 @@ def record_decision(
     session: Session, actor: Actor | None, facts: MinutesFacts, paragraph: ParagraphFacts, version: MinutesVersion
 ) -> None:
     """Let an attested § take effect in its case, and queue what it postponed (rule DEC)."""
-    # A § that an earlier release locked has only text. Its tabling or referral, if any, must be computed.
+    # The ruling was stored with the § when the minutes were frozen. A § that an earlier release locked has only
+    # text, so its tabling or referral, if any, must be computed.
     text_only = paragraph.stored_draft is None
     ruling = compute_decision(facts, paragraph).ruling if text_only else paragraph.ruling
     matter = rulings.find_matter(session, facts.body_id, paragraph.case_id)
     is_pending = matter is not None and matter.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
-    # A postponed matter comes back by itself, with its proposal and papers. Ask now: the hook changes its stage.
-    returns_itself = (is_pending or paragraph.proposed_ruling) and (text_only or (ruling and ruling.verdict.postpones))
+    # A postponed matter comes back by itself, with its proposal and papers; any other postponed § is queued below.
+    # Ask now, since the hook changes the matter's stage.
+    treats_matter = is_pending or paragraph.proposed_ruling is not None
+    may_postpone = text_only or (ruling is not None and ruling.verdict.postpones)
+    returns_itself = treats_matter and may_postpone
     if paragraph.case_id is not None:
         record = register_records.register_decision(
             session,

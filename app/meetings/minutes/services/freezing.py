@@ -62,7 +62,7 @@ def list_freezing_problems(
     """Return all problems to fix or consider before the minutes are frozen (rule K6).
 
     The checks that ask other packages can be limited to ``only`` some §§. The search for the names of all
-    applications and grants is then left to the lock.
+    applications and grants is then left until the minutes are frozen.
     """
     left_out = list_items_left_out(session, facts.meeting_id)
     immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
@@ -252,9 +252,9 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
 
 
 def _pin_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None:
-    """Note that §§ are locked by today's rules and wording, without bumping their versions.
+    """Mark §§ as frozen with today's wording, so that they print the same later. Their versions are not bumped.
 
-    A § that an earlier release locked keeps that release's sentences about motions, and lacks ``names_sides``.
+    ``names_sides`` selects today's sentences about motions. A § without it keeps those of the release that froze it.
     """
     if ids := [paragraph.id for paragraph in paragraphs if paragraph.deliberation.motions]:
         session.execute(update(Paragraph).where(Paragraph.id.in_(ids)).values(names_sides=True))
@@ -263,7 +263,7 @@ def _pin_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None
 
 
 def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
-    """Store the draft of an untouched § in the case of a document that is not proposed (rule DEC).
+    """Record that an untouched § decides nothing, if its document is not yet up for decision (rule DEC).
 
     Example: the board only hears about the budget. A § without a draft counts as an earlier release's plain text, so
     two people could later enter it as the decision that adopts the finished budget.
