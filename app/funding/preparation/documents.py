@@ -320,7 +320,7 @@ def build_brief_context(
         **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
         "om": about,
         **_compare_with_summary(about, summary),
-        "ansoker": describe_application(ruling_queries.build_matter(application), application.applied_ore),
+        "ansoker": describe_application(ruling_queries.build_subject(application), application.applied_ore),
         "uppgifter": _build_fact_rows(application, answers) + _build_completion_row(session, preparation),
         "sammanfattning": summary,
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
@@ -545,7 +545,7 @@ def build_official_letter_context(
     preparation = queries.find_latest_round(session, application.id)
     position_text = preparation.sentence if preparation else "Ansökan har inte beretts i någon grupp."
     heading = f"{application.about}, {application.name}"
-    clauses = build_clauses(ruling, ruling_queries.build_matter(application), lines)
+    clauses = build_clauses(ruling, ruling_queries.build_subject(application), lines)
     has_reasons = any(clause.startswith(REASONS_LABEL) for clause in clauses)
 
     return {

@@ -75,7 +75,7 @@ def build_document(
     applied = dict(sorted(read_budget(content.get(BUDGET)).applied.items()))
     asked_for = ""
     if application.kind in INHERITING:
-        asked_for = describe_application(ruling_queries.build_matter(application), application.applied_ore)
+        asked_for = describe_application(ruling_queries.build_subject(application), application.applied_ore)
     people = (content.get("contacts") or {}).get("people") or ()
     return Document(
         application=application,

@@ -144,7 +144,7 @@ def build_default_background(session: Session, application: Application) -> str:
     answers = application_queries.get_answers(session, application.id)
     table = build_comparison(session, application)
     parts = (
-        ruling_domain.describe_application(ruling_queries.build_matter(application), application.applied_ore),
+        ruling_domain.describe_application(ruling_queries.build_subject(application), application.applied_ore),
         f"Ansökan innebär följande.\n\n{changes.format_table_markup(table)}"
         if table
         else read_value(answers.get("initiative", {}), "summary"),

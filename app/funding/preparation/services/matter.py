@@ -9,6 +9,7 @@ application's states and its own ``Ruling``. In the usual case it is called in t
 4. ``on_adopted`` or ``on_returned``, when the ruling of the deciding § takes effect.
 
 ``on_decided_between_meetings`` replaces steps 1, 3 and 4 for a delegate's decision. ``on_revised`` changes a decision.
+These events come first in the class. The rest answers questions about the application, in groups with a heading each.
 """
 
 from collections.abc import Mapping, Sequence
@@ -30,7 +31,7 @@ from app.funding.payments.services import adjusting
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import agenda, rounds, taking_up
 from app.funding.rulings import queries
-from app.funding.rulings.domain import OUTCOMES, Ruling, terms
+from app.funding.rulings.domain import OUTCOMES, Ruling, Subject, terms
 from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.frame import list_frame_uses
@@ -63,149 +64,7 @@ class ApplicationMatter(Matter):
         super().__init__(session, application_queries.get_case_id(application))
         self.application = application
 
-    @property
-    def title(self) -> str:
-        return f"ansökan {self.application.name}"
-
-    @property
-    def own_name(self) -> str:
-        return self.application.name
-
-    @property
-    def names(self) -> tuple[str, ...]:
-        """The initiative's names, also misspelt ones, and the applicant's unless a field of the ruling corrects it."""
-        names = tuple(filter(None, [self.application.name, *self.application.former_names]))
-        return names if self._revision_fields else (self.application.applicant, *names)
-
-    @property
-    def _revision_fields(self) -> tuple[TermField, ...]:
-        """An extension or a change has none, since it inherits the owner and the start."""
-        is_revisable = self.stage is MatterStage.DECIDED and self.application.extends_id is None
-        return terms.list_revision_fields(queries.build_matter(self.application)) if is_revisable else ()
-
-    @property
-    def stage(self) -> MatterStage:
-        if self.application.moved_in or self.application.declined_on:
-            return MatterStage.ENDED
-        if self._has_group_position():
-            return MatterStage.WAITING
-        return _STAGES.get(self.application.state, MatterStage.PREPARING)
-
-    @property
-    def accepts_ruling(self) -> bool:
-        """The board may decide any application that has come in, prepared or not."""
-        return self.is_undecided or super().accepts_ruling
-
-    @property
-    def is_undecided(self) -> bool:
-        return self.application.state in UNDECIDED
-
-    @property
-    def is_prepared(self) -> bool:
-        if application_queries.find_open_completion_request(self.session, self.application.id):
-            return False
-        return super().is_undecided or self.application.state is ApplicationState.REGISTERED
-
-    @property
-    def submitted_on(self) -> date | None:
-        return clock.local_date(self.application.submitted_at) if self.application.submitted_at else None
-
-    def find_proposed_ruling(self) -> MatterRuling | None:
-        proposal = queries.find_proposal(self.session, self.application.id)
-        return self._to_matter_ruling(queries.read_ruling(proposal)) if proposal else None
-
-    def find_changed_proposal(self) -> MatterRuling | None:
-        placement = find_placement(self.session, self.application)
-        if placement is None or not placement.differs:
-            return None
-        return self._to_matter_ruling(queries.read_ruling(placement.proposal))
-
-    def _has_group_position(self) -> bool:
-        """Return whether the group has taken its position and the round only needs closing."""
-        if self.application.state is not ApplicationState.IN_PREPARATION:
-            return False
-        latest_round = preparation_queries.find_latest_round(self.session, self.application.id)
-        return latest_round is not None and latest_round.open and latest_round.position is not None
-
-    @property
-    def verdict_labels(self) -> Mapping[Verdict, str]:
-        return {Verdict.ADOPT: "Bevilja", Verdict.REJECT: "Avslå"}
-
-    @property
-    def fields(self) -> tuple[TermField, ...]:
-        lines = queries.list_applied_lines(self.session, self.application.id)
-        return (*terms.list_fields(queries.build_matter(self.application), lines), *self._revision_fields)
-
-    def is_decided_by(self, body_id: int) -> bool:
-        return body_id == self.application.delegated_body_id or super().is_decided_by(body_id)
-
-    def _to_application_ruling(self, ruling: MatterRuling) -> Ruling:
-        lines = queries.list_applied_lines(self.session, self.application.id)
-        return terms.from_terms(ruling.verdict, ruling.terms, queries.build_matter(self.application), lines)
-
-    def _to_matter_ruling(self, ruling: Ruling) -> MatterRuling:
-        return proposals.to_matter_ruling(self.session, self.application, ruling)
-
-    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
-        """Leave out an unchanged applicant or start, unless the decision in effect states it."""
-        in_effect = queries.find_decision_in_effect(self.session, self.application.id)
-        unchanged = {
-            field.name
-            for field in self._revision_fields
-            if terms.get(field.name) == field.default and not getattr(in_effect, field.name)
-        }
-        stated = {name: value for name, value in terms.items() if name not in unchanged}
-        return self._to_matter_ruling(self._to_application_ruling(MatterRuling(verdict, stated)))
-
-    def check_ruling(self, ruling: MatterRuling) -> None:
-        """Raise if the ruling is invalid, outdated or not allowed as a revision."""
-        application_ruling = self._to_application_ruling(ruling)
-        effect = self._to_matter_ruling(application_ruling)
-        if not (effect.has_same_effect(ruling) and terms.shows_amounts(ruling, effect)):
-            raise DomainError("matter.outdated")
-        try:
-            checked = proposals.validate_proposed_ruling(self.session, self.application, application_ruling)
-        except DomainError as error:
-            error.field = None if error.field == "kind" else error.field
-            raise
-        if self.stage is MatterStage.DECIDED:
-            revisions.check_revision(self.session, self.application, checked)
-
-    def summarize(self, ruling: MatterRuling) -> str:
-        return terms.summarize(
-            self._to_application_ruling(ruling), queries.list_applied_lines(self.session, self.application.id)
-        )
-
-    def list_cautions(self, ruling: MatterRuling) -> list[str]:
-        lines = queries.list_applied_lines(self.session, self.application.id)
-        cautions = list_ruling_cautions(self.session, self.application, self._to_application_ruling(ruling), lines)
-        if self.is_undecided and self.application.has_unchecked_background:
-            cautions.append("ansökan har rättats sedan rubriken eller bakgrunden skrevs om. Kontrollera texten.")
-        return cautions
-
-    def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
-        return list_frame_uses(self.session, self.application, self._to_application_ruling(ruling))
-
-    def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
-        place = notifications.get_screening_place(self.application)
-        services.approve_false_positives(
-            self.session, actor=actor, place=place, where="beslutet", texts=ruling.terms, reason=reason
-        )
-
-    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
-        decision = queries.find_decision_in_effect(self.session, self.application.id)
-        if decision is None or decision.record_id != record_id or decision.kind not in OUTCOMES:
-            return None
-        current, *former = self._list_wordings(queries.read_ruling(decision))
-        # A rättelse quotes and protects the att-satser, so they must read as the § has them.
-        if former and (effect := queries.find_decision_with_paragraph(self.session, self.application.id)):
-            signed = set(queries.get_clauses(*effect))
-            return max([current, *former], key=lambda wording: len(signed.intersection(wording.clauses)))
-        return current
-
-    def lock(self) -> None:
-        self.session.flush()
-        self.session.refresh(self.application, with_for_update={"of": Application})
+    # Events, from the agenda to the signed decision.
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Store the brief, and put the application on a meeting's agenda with its papers."""
@@ -223,9 +82,9 @@ class ApplicationMatter(Matter):
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
-        """Note the meeting date, close a finished round and mark it as on the agenda.
+        """Note the meeting's date, close the group's finished round, and mark the application as on the agenda.
 
-        Open completions were checked beforehand.
+        The caller has checked that no request for completion is open.
         """
         if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = held_on
@@ -243,6 +102,7 @@ class ApplicationMatter(Matter):
             )
 
     def on_left(self, actor: Actor | None) -> None:
+        """Let the application wait for the board again, since it was taken off the agenda."""
         if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = None
         log_text = "tog ärendet från dagordningen; det är åter klart för styrelsen"
@@ -262,7 +122,15 @@ class ApplicationMatter(Matter):
             self.on_placed(None, signed.meeting_on)
 
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
-        """Record the grant or the rejection on the application.
+        """Record the grant or the rejection on the application."""
+        self._apply(actor, ruling, signed)
+
+    def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
+        """Record that the application is tabled or referred back."""
+        self._apply(actor, ruling, signed)
+
+    def _apply(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
+        """Advance the application to the agenda if it is not there, and then apply the ruling.
 
         A ruling can also come later, from two people or a rättelse, for a § that did not count when it was signed. So
         the steps of ``on_signed`` are taken here too; they change nothing the second time.
@@ -279,11 +147,10 @@ class ApplicationMatter(Matter):
         # A decision that lowers a grant overrules what the office has given back to the year's frame.
         adjusting.void_releases_after_decision(self.session, self.case_id)
 
-    on_returned = on_adopted  # ``apply_ruling`` also handles a ruling that tables or refers back
-
     def on_decided_between_meetings(
         self, actor: Actor | None, ruling: MatterRuling, decision: DecisionRecorded
     ) -> None:
+        """Record a decision by a delegate, or by the board per capsulam."""
         session, application = self.session, self.application
         if self._has_group_position():
             rounds.close_round(session, actor=actor, application_id=application.id)
@@ -294,29 +161,218 @@ class ApplicationMatter(Matter):
     def on_revised(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded, *, clauses: Sequence[str], cause: str
     ) -> None:
-        session, application, new_ruling = (self.session, self.application, self._to_application_ruling(ruling))
+        """Replace the decision in effect, after a rättelse or a new decision."""
+        session, application = self.session, self.application
+        new_ruling = self._to_application_ruling(ruling)
         revisions.check_revision(session, application, new_ruling)
         paragraph = decisions.record_paragraph(session, application, signed, counts=False)
         revisions.revise_decision(session, actor, application, new_ruling, paragraph, clauses=clauses, cause=cause)
+
+    def lock(self) -> None:
+        self.session.flush()
+        self.session.refresh(self.application, with_for_update={"of": Application})
+
+    # What the application is called, and how far it has come.
+
+    @property
+    def title(self) -> str:
+        return f"ansökan {self.application.name}"
+
+    @property
+    def own_name(self) -> str:
+        return self.application.name
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The names that a rättelse may correct in the text of a § without changing the decision.
+
+        The applicant's name is one of them only if the ruling has no field for it.
+        """
+        names = tuple(filter(None, [self.application.name, *self.application.former_names]))
+        return names if self._revision_fields else (self.application.applicant, *names)
+
+    @property
+    def path(self) -> str:
+        return f"/ansokningar/{self.application.id}"
+
+    @property
+    def submitted_on(self) -> date | None:
+        return clock.local_date(self.application.submitted_at) if self.application.submitted_at else None
+
+    @property
+    def stage(self) -> MatterStage:
+        """The application's state, in the few steps that all matters share."""
+        if self.application.moved_in or self.application.declined_on:
+            return MatterStage.ENDED
+        if self._has_group_position():
+            return MatterStage.WAITING
+        return _STAGES.get(self.application.state, MatterStage.PREPARING)
+
+    def _has_group_position(self) -> bool:
+        """Return whether the group has taken its position and the round only needs closing."""
+        if self.application.state is not ApplicationState.IN_PREPARATION:
+            return False
+        latest_round = preparation_queries.find_latest_round(self.session, self.application.id)
+        return latest_round is not None and latest_round.open and latest_round.position is not None
+
+    @property
+    def accepts_ruling(self) -> bool:
+        """The board may decide any application that has come in, prepared or not."""
+        return self.is_undecided or super().accepts_ruling
+
+    @property
+    def is_undecided(self) -> bool:
+        return self.application.state in UNDECIDED
+
+    @property
+    def is_prepared(self) -> bool:
+        """Whether nothing is awaited from the applicant or the group. Only then may a delegate decide."""
+        if application_queries.find_open_completion_request(self.session, self.application.id):
+            return False
+        is_before_board = self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
+        return is_before_board or self.application.state is ApplicationState.REGISTERED
+
+    def is_decided_by(self, body_id: int) -> bool:
+        return body_id == self.application.delegated_body_id or super().is_decided_by(body_id)
+
+    # Entering and checking a ruling.
+
+    def find_proposed_ruling(self) -> MatterRuling | None:
+        """Return the office's proposal for a decision."""
+        proposal = queries.find_proposal(self.session, self.application.id)
+        return self._to_matter_ruling(queries.read_ruling(proposal)) if proposal else None
+
+    def find_changed_proposal(self) -> MatterRuling | None:
+        """Return the office's proposal, if it has been changed since it was put on the agenda."""
+        placement = find_placement(self.session, self.application)
+        if placement is None or not placement.differs:
+            return None
+        return self._to_matter_ruling(queries.read_ruling(placement.proposal))
+
+    @property
+    def verdict_labels(self) -> Mapping[Verdict, str]:
+        return {Verdict.ADOPT: "Bevilja", Verdict.REJECT: "Avslå"}
+
+    @property
+    def fields(self) -> tuple[TermField, ...]:
+        """The fields in which the secretary enters the terms: amounts, conditions, reasons and so on."""
+        lines = queries.list_applied_lines(self.session, self.application.id)
+        return (*terms.list_fields(self._subject, lines), *self._revision_fields)
+
+    @property
+    def _revision_fields(self) -> tuple[TermField, ...]:
+        """The applicant and the start. Once the application is decided, only a new ruling can correct them.
+
+        An extension or a change has neither field, since it inherits both from its initiative.
+        """
+        is_revisable = self.stage is MatterStage.DECIDED and self.application.extends_id is None
+        return terms.list_revision_fields(self._subject) if is_revisable else ()
+
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
+        """Build a ruling, with its att-satser, from what was entered in ``fields``.
+
+        The applicant and the start are left out if they are unchanged, unless the decision in effect states them.
+        """
+        in_effect = queries.find_decision_in_effect(self.session, self.application.id)
+        unchanged = {
+            field.name
+            for field in self._revision_fields
+            if terms.get(field.name) == field.default and not getattr(in_effect, field.name)
+        }
+        stated = {name: value for name, value in terms.items() if name not in unchanged}
+        return self._reword(MatterRuling(verdict, stated))
+
+    def check_ruling(self, ruling: MatterRuling) -> None:
+        """Raise if the ruling is outdated, invalid or not allowed as a revision."""
+        # If the application has changed since the ruling was entered, the same terms may now grant other amounts.
+        reworded = self._reword(ruling)
+        if not (reworded.has_same_effect(ruling) and terms.shows_amounts(ruling, reworded)):
+            raise DomainError("matter.outdated")
+        application_ruling = self._to_application_ruling(ruling)
+        try:
+            checked = proposals.validate_proposed_ruling(self.session, self.application, application_ruling)
+        except DomainError as error:
+            if error.field == "kind":  # only the office's proposal form has that field
+                error.field = None
+            raise
+        if self.stage is MatterStage.DECIDED:
+            revisions.check_revision(self.session, self.application, checked)
+
+    def summarize(self, ruling: MatterRuling) -> str:
+        """Compare the total granted with the total applied for, in a sentence."""
+        lines = queries.list_applied_lines(self.session, self.application.id)
+        return terms.summarize(self._to_application_ruling(ruling), lines)
+
+    def list_cautions(self, ruling: MatterRuling) -> list[str]:
+        lines = queries.list_applied_lines(self.session, self.application.id)
+        cautions = list_ruling_cautions(self.session, self.application, self._to_application_ruling(ruling), lines)
+        if self.is_undecided and self.application.has_unchecked_background:
+            cautions.append("ansökan har rättats sedan rubriken eller bakgrunden skrevs om. Kontrollera texten.")
+        return cautions
+
+    def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
+        """List what the ruling would take from each year's funds for applications."""
+        return list_frame_uses(self.session, self.application, self._to_application_ruling(ruling))
+
+    def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
+        """Record that numbers in the ruling's texts only look like personnummer."""
+        place = notifications.get_screening_place(self.application)
+        services.approve_false_positives(
+            self.session, actor=actor, place=place, where="beslutet", texts=ruling.terms, reason=reason
+        )
+
+    # The decision in effect, for rättelser and the audit.
+
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
+        """Return the grant or rejection in effect, if it comes from the § with this record in the register."""
+        decision = queries.find_decision_in_effect(self.session, self.application.id)
+        if decision is None or decision.record_id != record_id or decision.kind not in OUTCOMES:
+            return None
+        current, *former = self._list_wordings(queries.read_ruling(decision))
+        # Choose the wording that the signed § has, since a rättelse quotes and protects its att-satser.
+        if former and (effect := queries.find_decision_with_paragraph(self.session, self.application.id)):
+            signed = set(queries.get_clauses(*effect))
+            return max([current, *former], key=lambda wording: len(signed.intersection(wording.clauses)))
+        return current
+
+    def list_effects(self) -> list[Effect]:
+        """Return the ruling in effect with its §, for the audit that compares them."""
+        effect = queries.find_decision_with_paragraph(self.session, self.application.id)
+        if effect is None:
+            return []
+        decision, paragraph = effect
+        if decision.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
+            return []  # nothing rests on a postponement of an application that has ended
+        ruling = self._to_matter_ruling(queries.read_ruling(decision))
+        ground = queries.find_ground(self.session, decision)
+        return [Effect(paragraph.record_id, ruling, ground, tuple(paragraph.clauses))]
+
+    def list_violations(self) -> list[tuple[str, str]]:
+        return list_money_violations(self.session, self.application)
+
+    # A § without a usable ruling, such as one that an earlier release stored as plain text.
+
+    def list_printed_rulings(self) -> list[MatterRuling]:
+        """List each wording of the decision stored with the application. A signed text is compared with them."""
+        stated = queries.find_decision(self.session, self.application.id)
+        return self._list_wordings(queries.read_ruling(stated)) if stated else []
+
+    def list_worded_rulings(self) -> list[MatterRuling]:
+        """Add each wording of the office's proposal, since a text that is not yet signed may still be that."""
+        proposal = queries.find_proposal(self.session, self.application.id)
+        proposed = self._list_wordings(queries.read_ruling(proposal)) if proposal else []
+        return [*self.list_printed_rulings(), *proposed]
 
     def _list_wordings(self, ruling: Ruling) -> list[MatterRuling]:
         """Return the ruling as it is worded now, and as earlier releases did if that differs."""
         current = self._to_matter_ruling(ruling)
         return [replace(current, clauses=clauses) for clauses in list_wordings(current.clauses, ruling.reasons)]
 
-    def list_printed_rulings(self) -> list[MatterRuling]:
-        stated = queries.find_decision(self.session, self.application.id)
-        return self._list_wordings(queries.read_ruling(stated)) if stated else []
-
-    def list_worded_rulings(self) -> list[MatterRuling]:
-        proposal = queries.find_proposal(self.session, self.application.id)
-        proposed = self._list_wordings(queries.read_ruling(proposal)) if proposal else []
-        return [*self.list_printed_rulings(), *proposed]
-
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
-        """Do nothing: a § of the round waits for as long as it has no ruling."""
+        """Store nothing: ``on_signed`` has recorded the §, and ``find_awaiting`` sees that it has no ruling."""
 
     def find_awaiting(self) -> DecisionRecorded | None:
+        """Return the signed § whose ruling two people have yet to enter."""
         if self.stage is not MatterStage.ON_AGENDA:
             return None
         paragraph = queries.find_paragraph_awaiting_ruling(self.session, self.application)
@@ -334,22 +390,20 @@ class ApplicationMatter(Matter):
             text_only=True,
         )
 
-    def list_effects(self) -> list[Effect]:
-        effect = queries.find_decision_with_paragraph(self.session, self.application.id)
-        if effect is None:
-            return []
-        decision, paragraph = effect
-        if decision.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
-            return []
-        ruling, ground = (
-            self._to_matter_ruling(queries.read_ruling(decision)),
-            queries.find_ground(self.session, decision),
-        )
-        return [Effect(paragraph.record_id, ruling, ground, tuple(paragraph.clauses))]
+    # Translation between the meeting's ``MatterRuling`` and the application's ``Ruling``.
+
+    def _to_application_ruling(self, ruling: MatterRuling) -> Ruling:
+        lines = queries.list_applied_lines(self.session, self.application.id)
+        return terms.from_terms(ruling.verdict, ruling.terms, self._subject, lines)
+
+    def _to_matter_ruling(self, ruling: Ruling) -> MatterRuling:
+        return proposals.to_matter_ruling(self.session, self.application, ruling)
+
+    def _reword(self, ruling: MatterRuling) -> MatterRuling:
+        """Return the ruling as its verdict and terms would be worded for the application as it is now."""
+        return self._to_matter_ruling(self._to_application_ruling(ruling))
 
     @property
-    def path(self) -> str:
-        return f"/ansokningar/{self.application.id}"
-
-    def list_violations(self) -> list[tuple[str, str]]:
-        return list_money_violations(self.session, self.application)
+    def _subject(self) -> Subject:
+        """The applicant, initiative and period that a ruling's att-satser name."""
+        return queries.build_subject(self.application)

@@ -19,7 +19,7 @@ from app.funding.applications.queries import find_application_for_case, get_case
 from app.funding.preparation.services import briefs
 from app.funding.preparation.services.agenda import build_default_background, list_application_papers
 from app.funding.rulings import queries
-from app.funding.rulings.domain import AppliedLine, Matter, Ruling, normalise_ruling, terms
+from app.funding.rulings.domain import AppliedLine, Ruling, Subject, normalise_ruling, terms
 from app.funding.rulings.domain.positions import follow_position
 from app.funding.rulings.queries.agenda import find_placement, is_unsent
 from app.funding.rulings.queries.positions import find_position
@@ -48,7 +48,7 @@ class _Source:
     heading: str
     background: str
     papers: Mapping[int, str]
-    matter: Matter
+    subject: Subject
     lines: tuple[AppliedLine, ...]
 
 
@@ -57,7 +57,7 @@ def _read_source(session: Session, application: Application) -> _Source:
         application.heading,
         build_default_background(session, application),
         {paper.file_version_id: paper.title for paper in list_application_papers(session, application)},
-        queries.build_matter(application),
+        queries.build_subject(application),
         queries.list_applied_lines(session, application.id),
     )
 
@@ -70,7 +70,7 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
     if application.case_id is None:  # a draft
         return
     new = _read_source(session, application)
-    if (new.matter, new.lines) != (old.matter, old.lines):
+    if (new.subject, new.lines) != (old.subject, old.lines):
         _refresh_proposal(session, actor, application)
         _follow_in_minutes(session, application, old, new)
     for item in list_items_about_case(session, application.case_id):
@@ -111,7 +111,7 @@ def follow_names_after_unlocking(session: Session, _actor: Actor | None, version
         new = _read_source(session, application)
         for name in application.former_names:
             heading, background = (text.replace(application.name, name) for text in (new.heading, new.background))
-            old = replace(new, heading=heading, background=background, matter=replace(new.matter, name=name))
+            old = replace(new, heading=heading, background=background, subject=replace(new.subject, name=name))
             _follow_in_minutes(session, application, old, new)
 
 
@@ -119,7 +119,7 @@ def _follow_texts(application: Application, row: AgendaItem | Paragraph, old: _S
     """Return the heading and the background that an item or a § should have, and mark one that cannot follow."""
     heading = new.heading if row.heading == old.heading else row.heading
     background, is_rewritten = follow_paragraphs(row.background, old.background, new.background)
-    if is_rewritten or (old.matter.name in heading and new.matter.name not in heading):
+    if is_rewritten or (old.subject.name in heading and new.subject.name not in heading):
         application.has_unchecked_background = True
     return heading, background
 
@@ -128,8 +128,8 @@ def _reword(ruling: MatterRuling, old: _Source, new: _Source) -> MatterRuling:
     """Word a ruling with the new facts. A full grant stays full; a partial one keeps its amounts."""
     if ruling.verdict.postpones:
         return ruling
-    decided = terms.from_terms(ruling.verdict, ruling.terms, old.matter, old.lines)
-    return terms.to_matter_ruling(normalise_ruling(decided, new.lines), new.matter, new.lines)
+    decided = terms.from_terms(ruling.verdict, ruling.terms, old.subject, old.lines)
+    return terms.to_matter_ruling(normalise_ruling(decided, new.lines), new.subject, new.lines)
 
 
 def _follow_papers(session: Session, actor: Actor, item: AgendaItem, old: _Source, new: _Source) -> None:
@@ -138,7 +138,7 @@ def _follow_papers(session: Session, actor: Actor, item: AgendaItem, old: _Sourc
     successors = {title: file_id for file_id, title in added.items()}
     for annex in reversed(list_item_annexes(session, item)):
         title = old.papers.get(annex.file_version_id)
-        if title and annex.title == f"{title}, {old.matter.name}":  # as earlier releases titled it
+        if title and annex.title == f"{title}, {old.subject.name}":  # as earlier releases titled it
             annex.title = title
         if title is None or annex.file_version_id in new.papers:
             continue

@@ -20,7 +20,7 @@ from app.funding.applications.services import get_case_id, record_audit
 from app.funding.preparation import domain, notifications, queries
 from app.funding.preparation.services import links, opinions
 from app.funding.rulings.domain import describe_application
-from app.funding.rulings.queries import build_matter
+from app.funding.rulings.queries import build_subject
 from app.funding.rulings.queries.history import load_history
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -122,7 +122,7 @@ def _describe(session: Session, round_: Preparation, sentence: str) -> str:
     is_extension = application.kind is ApplicationKind.EXTENSION
     return render_text(
         "funding/preparation/email/_application.txt",
-        summary=describe_application(build_matter(application), application.applied_ore),
+        summary=describe_application(build_subject(application), application.applied_ore),
         granted_until=application.extends.ends_on if is_extension and application.extends else None,
         sentence=sentence,
         referral=load_history(session, application).last_referral,

@@ -313,7 +313,7 @@ def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
 
 
 @dataclass(frozen=True, slots=True)
-class Matter:
+class Subject:
     """What a ruling is about, as its sentences name it. The period is the one applied for."""
 
     organisation: str
@@ -340,7 +340,7 @@ class Matter:
         return self.new_end if self.change else self.ends_on
 
 
-def compute_grant_after(change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]) -> Grant:
+def compute_grant_after(change: Change, subject: Subject, ruling: Ruling, lines: Sequence[AppliedLine]) -> Grant:
     """Compute the grant that results when a ruling grants a change, fully or in part."""
     texts = {line.position: line.text for line in lines}
     # A proposal from before a completion may have lines that are no longer asked for.
@@ -348,15 +348,15 @@ def compute_grant_after(change: Change, matter: Matter, ruling: Ruling, lines: S
     moved = {(texts[position], year): ore for (year, position), ore in amounts.items() if position in texts}
     return replace(
         change.before.plus(moved),
-        owner=matter.organisation,
-        owner_number=matter.organisation_number,
-        starts_on=matter.starts_on or change.before.starts_on,
-        ends_on=ruling.ends_on or matter.ends_on or change.before.ends_on,
+        owner=subject.organisation,
+        owner_number=subject.organisation_number,
+        starts_on=subject.starts_on or change.before.starts_on,
+        ends_on=ruling.ends_on or subject.ends_on or change.before.ends_on,
     )
 
 
 def normalise_end_date(
-    ruling: Ruling, matter: Matter, *, attested: bool = False, agreed_end: date | None = None
+    ruling: Ruling, subject: Subject, *, attested: bool = False, agreed_end: date | None = None
 ) -> Ruling:
     """Validate a ruling's end date, and keep it only if it differs from the requested one.
 
@@ -366,19 +366,19 @@ def normalise_end_date(
     Raises:
         DomainError: on ``ends_on``.
     """
-    if matter.asked_end is None or ruling.kind not in GRANTING:
+    if subject.asked_end is None or ruling.kind not in GRANTING:
         return replace(ruling, ends_on=None)
-    if matter.change is None or matter.new_end is None:
-        return _normalise_shortened_end(ruling, matter.starts_on, matter.asked_end, agreed_end)
-    before, chosen = matter.change.before, ruling.ends_on or matter.new_end
-    earliest = max(min(before.ends_on, matter.new_end), matter.starts_on or date.min)
-    latest = max(before.ends_on, matter.new_end)
+    if subject.change is None or subject.new_end is None:
+        return _normalise_shortened_end(ruling, subject.starts_on, subject.asked_end, agreed_end)
+    before, chosen = subject.change.before, ruling.ends_on or subject.new_end
+    earliest = max(min(before.ends_on, subject.new_end), subject.starts_on or date.min)
+    latest = max(before.ends_on, subject.new_end)
     if not earliest <= chosen <= latest:
         raise DomainError("grant.end_outside", field="ends_on", first=earliest, last=latest)
     years_after_end = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
     if years_after_end and not attested:
         raise DomainError("grant.after_end", field="ends_on", year=years_after_end[0])
-    return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
+    return replace(ruling, ends_on=None if chosen == subject.new_end else chosen)
 
 
 def _normalise_shortened_end(
@@ -395,10 +395,10 @@ def _normalise_shortened_end(
     return ruling
 
 
-def describe_unfunded_end(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> str:
+def describe_unfunded_end(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> str:
     """Offer a shorter period if the last years that money is applied for get none; otherwise return ""."""
-    ends_on = ruling.ends_on or matter.ends_on
-    if matter.change or ends_on is None or ruling.kind is not DecisionKind.GRANT_IN_PART or not ruling.by_year:
+    ends_on = ruling.ends_on or subject.ends_on
+    if subject.change or ends_on is None or ruling.kind is not DecisionKind.GRANT_IN_PART or not ruling.by_year:
         return ""
     last_year = max(ruling.by_year)
     years = sorted({year for year, _ in get_full_amounts(lines) if last_year < year <= ends_on.year})
@@ -410,24 +410,26 @@ def describe_unfunded_end(ruling: Ruling, matter: Matter, lines: Sequence[Applie
     )
 
 
-def build_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
+def build_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
     """Word a ruling for the agenda and the minutes: its att-satser, then the paragraphs Skäl and Villkor."""
     has_reasons = ruling.reasons.strip() and ruling.kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
     reasons = [format_reasons_paragraph(ruling.reasons)] if has_reasons else []
     conditions = [format_labelled(CONDITION_LABEL, text) for text in ruling.conditions if ruling.kind in GRANTING]
-    matter = replace(
-        matter, organisation=ruling.organisation or matter.organisation, starts_on=ruling.starts_on or matter.starts_on
+    subject = replace(
+        subject,
+        organisation=ruling.organisation or subject.organisation,
+        starts_on=ruling.starts_on or subject.starts_on,
     )
     start = [f"insatsen ska börja den {format_day(ruling.starts_on)}"] if ruling.starts_on else []
-    return (*_build_att_clauses(ruling, matter, lines), *start, *reasons, *conditions)
+    return (*_build_att_clauses(ruling, subject, lines), *start, *reasons, *conditions)
 
 
-def _build_att_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> tuple[str, ...]:
-    if matter.change and ruling.kind in GRANTING:
-        after = compute_grant_after(matter.change, matter, ruling, lines)
+def _build_att_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> tuple[str, ...]:
+    if subject.change and ruling.kind in GRANTING:
+        after = compute_grant_after(subject.change, subject, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
         rejection = [PARTIAL_REJECTIONS[1]] if in_part else []
-        return (*_iter_change_clauses(matter.change, after, matter.name), *rejection)
+        return (*_iter_change_clauses(subject.change, after, subject.name), *rejection)
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
         DecisionKind.GRANT_IN_PART: _iter_grant_clauses,
@@ -435,7 +437,7 @@ def _build_att_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLi
         DecisionKind.REFER_BACK: _iter_refer_back_clauses,
         DecisionKind.TABLE: _iter_table_clauses,
     }
-    return tuple(writers[ruling.kind](ruling, matter, lines))
+    return tuple(writers[ruling.kind](ruling, subject, lines))
 
 
 def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str]:
@@ -487,50 +489,50 @@ def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iter
         yield f"avsluta {subject} i förtid, {days}"
 
 
-def _iter_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    granted = _with_granted_end(matter, ruling)
+def _iter_grant_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> Iterable[str]:
+    granted = _with_granted_end(subject, ruling)
     yield from _iter_extension_clauses(granted)
     if ruling.kind is DecisionKind.GRANT_IN_PART:
         yield (
-            f"{PARTIAL_GRANT_LEAD}{matter.organisation} om medfinansiering av insatsen {matter.name}, med högst "
+            f"{PARTIAL_GRANT_LEAD}{subject.organisation} om medfinansiering av insatsen {subject.name}, med högst "
             f"{format_kronor(ruling.total)}{_format_period(granted)}{_format_yearly_split(ruling)}"
             f"{_format_only_year(ruling, granted)}, {PARTIAL_REJECTIONS[0]}"
         )
     elif ruling.total:
         amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
         yield (
-            f"bevilja {matter.organisation} {amount} för insatsen {matter.name}"
+            f"bevilja {subject.organisation} {amount} för insatsen {subject.name}"
             f"{_format_period(granted)}{_format_yearly_split(ruling)}"
         )
-    yield from _iter_shortening_clauses(ruling, matter)
+    yield from _iter_shortening_clauses(ruling, subject)
     yield from _iter_allocation(ruling, lines)
 
 
-def _with_granted_end(matter: Matter, ruling: Ruling) -> Matter:
-    return replace(matter, ends_on=ruling.ends_on or matter.ends_on)
+def _with_granted_end(subject: Subject, ruling: Ruling) -> Subject:
+    return replace(subject, ends_on=ruling.ends_on or subject.ends_on)
 
 
-def _iter_shortening_clauses(ruling: Ruling, matter: Matter) -> Iterable[str]:
-    if ruling.ends_on and matter.ends_on and ruling.ends_on < matter.ends_on:
+def _iter_shortening_clauses(ruling: Ruling, subject: Subject) -> Iterable[str]:
+    if ruling.ends_on and subject.ends_on and ruling.ends_on < subject.ends_on:
         yield (
             f"insatsen ska pågå till och med den {format_day(ruling.ends_on)}, "
-            f"i stället för till och med den {format_day(matter.ends_on)} som ansökan gäller"
+            f"i stället för till och med den {format_day(subject.ends_on)} som ansökan gäller"
         )
 
 
-def _format_only_year(ruling: Ruling, matter: Matter) -> str:
+def _format_only_year(ruling: Ruling, subject: Subject) -> str:
     """Name the one year that gets money, unless the period has said it."""
     years = set(ruling.by_year)
-    period = {day.year for day in (matter.starts_on, matter.ends_on) if day}
-    is_said = matter.starts_on and matter.ends_on and years == period
+    period = {day.year for day in (subject.starts_on, subject.ends_on) if day}
+    is_said = subject.starts_on and subject.ends_on and years == period
     return f"{ONLY_YEAR_LEAD}{years.pop()}" if len(years) == 1 and not is_said else ""
 
 
-def _iter_extension_clauses(matter: Matter) -> Iterable[str]:
-    if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
-        yield f"förlänga insatsen {matter.name} till och med den {format_day(matter.ends_on)}"
-    elif matter.kind is ApplicationKind.CHANGE:
-        yield f"godkänna den sökta ändringen av insatsen {matter.name}"
+def _iter_extension_clauses(subject: Subject) -> Iterable[str]:
+    if subject.kind is ApplicationKind.EXTENSION and subject.ends_on:
+        yield f"förlänga insatsen {subject.name} till och med den {format_day(subject.ends_on)}"
+    elif subject.kind is ApplicationKind.CHANGE:
+        yield f"godkänna den sökta ändringen av insatsen {subject.name}"
 
 
 def _iter_allocation(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
@@ -541,12 +543,12 @@ def _iter_allocation(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[s
         yield f"fördela beloppet på {named}"
 
 
-def _iter_reject_clauses(_ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    subject_word = changes.get_subject_word(matter.change.topic if matter.change else None)
-    yield f"{REJECTION_LEAD} från {matter.applicant} om {subject_word} av insatsen {matter.name}"
+def _iter_reject_clauses(_ruling: Ruling, subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+    subject_word = changes.get_subject_word(subject.change.topic if subject.change else None)
+    yield f"{REJECTION_LEAD} från {subject.applicant} om {subject_word} av insatsen {subject.name}"
 
 
-def _iter_refer_back_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+def _iter_refer_back_clauses(ruling: Ruling, _subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     yield f"återremittera ärendet {format_referral_purpose(ruling.refer_to)}"
 
 
@@ -556,33 +558,33 @@ def format_referral_purpose(refer_to: str) -> str:
     return purpose if purpose.startswith(("till ", "för ")) else f"för att {purpose}"
 
 
-def _iter_table_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+def _iter_table_clauses(ruling: Ruling, _subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     when = f"sammanträdet den {format_day(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
     yield f"bordlägga ärendet till {when}"
 
 
-def describe_application(matter: Matter, applied_ore: int) -> str:
+def describe_application(subject: Subject, applied_ore: int) -> str:
     """Describe in one Swedish sentence who applies for what."""
-    if matter.change:
-        adds_time = bool(matter.ends_on and matter.ends_on > matter.change.before.ends_on)
-        topic_text = changes.get_topic_words(matter.change.topic, adds_time=adds_time).lower()
-        return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {topic_text}."
+    if subject.change:
+        adds_time = bool(subject.ends_on and subject.ends_on > subject.change.before.ends_on)
+        topic_text = changes.get_topic_words(subject.change.topic, adds_time=adds_time).lower()
+        return f"{subject.applicant}, huvudman för insatsen {subject.name}, ansöker om {topic_text}."
     amount = f"{format_kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
-    if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
+    if subject.kind is ApplicationKind.EXTENSION and subject.ends_on:
         amount_suffix = f" och om {amount}" if applied_ore else ""
         return (
-            f"{matter.organisation} ansöker om förlängning av insatsen {matter.name} till och med "
-            f"den {format_day(matter.ends_on)}{amount_suffix}."
+            f"{subject.organisation} ansöker om förlängning av insatsen {subject.name} till och med "
+            f"den {format_day(subject.ends_on)}{amount_suffix}."
         )
-    if matter.kind is ApplicationKind.CHANGE and not applied_ore:
-        return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
-    return f"{matter.organisation} ansöker om {amount} för insatsen {matter.name}{_format_period(matter)}."
+    if subject.kind is ApplicationKind.CHANGE and not applied_ore:
+        return f"{subject.organisation} ansöker om ändring av insatsen {subject.name}."
+    return f"{subject.organisation} ansöker om {amount} för insatsen {subject.name}{_format_period(subject)}."
 
 
-def _format_period(matter: Matter) -> str:
-    if matter.starts_on is None or matter.ends_on is None:
+def _format_period(subject: Subject) -> str:
+    if subject.starts_on is None or subject.ends_on is None:
         return ""
-    first_year, last_year = matter.starts_on.year, matter.ends_on.year
+    first_year, last_year = subject.starts_on.year, subject.ends_on.year
     return f" under {first_year}" if first_year == last_year else f" under perioden {first_year}–{last_year}"
 
 

@@ -8,7 +8,7 @@ from app.association.register.domain.rulings import MatterRuling, TermField, Ter
 from app.association.register.domain.wording import states_reasons, word_as_release_3
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings import domain
-from app.funding.rulings.domain import AppliedLine, Matter, Ruling
+from app.funding.rulings.domain import AppliedLine, Ruling, Subject
 from app.kernel.core.money import format_kronor
 
 _VERDICTS = {
@@ -26,7 +26,7 @@ def _get_partial_grant_cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, 
     return dict(sorted(domain.get_full_amounts(lines).items())) if domain.can_be_granted_in_part(lines) else {}
 
 
-def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
+def list_fields(subject: Subject, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
     """List a §'s input fields for a ruling: amounts, end date, conditions and reasons."""
     texts = {line.position: line.text if len(lines) > 1 else "Belopp" for line in lines}
     amounts = [
@@ -41,12 +41,12 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
         )
         for (year, position), ore in _get_partial_grant_cells(lines).items()
     ]
-    if matter.new_end:
-        label, default = "Slutdatum som beviljas", matter.new_end.isoformat()
+    if subject.new_end:
+        label, default = "Slutdatum som beviljas", subject.new_end.isoformat()
         amounts.append(TermField("ends_on", label, TermType.DATE, _GRANTS, default=default))
-    elif matter.asked_end:
+    elif subject.asked_end:
         # Empty for the period that is applied for, as in the rulings that earlier releases stored.
-        hint = f"Lämna tomt för hela den sökta perioden, till och med {matter.asked_end.isoformat()}."
+        hint = f"Lämna tomt för hela den sökta perioden, till och med {subject.asked_end.isoformat()}."
         amounts.append(TermField("ends_on", "Tidigare slutdatum", TermType.DATE, _GRANTS, hint))
     return (
         *amounts,
@@ -61,16 +61,16 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
     )
 
 
-def list_revision_fields(matter: Matter) -> tuple[TermField, ...]:
+def list_revision_fields(subject: Subject) -> tuple[TermField, ...]:
     """List the fields that only a rättelse or a new decision has. Before that, the application is corrected."""
-    verdicts, first_day = (Verdict.ADOPT, Verdict.REJECT), _format_day(matter.starts_on)
+    verdicts, first_day = (Verdict.ADOPT, Verdict.REJECT), _format_day(subject.starts_on)
     return (
-        TermField("organisation", "Sökande", TermType.TEXT, verdicts, default=matter.organisation, is_change=True),
+        TermField("organisation", "Sökande", TermType.TEXT, verdicts, default=subject.organisation, is_change=True),
         TermField("starts_on", "Startdatum", TermType.DATE, _GRANTS, default=first_day, is_change=True),
     )
 
 
-def from_terms(verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[AppliedLine]) -> Ruling:
+def from_terms(verdict: Verdict, terms: Terms, subject: Subject, lines: Sequence[AppliedLine]) -> Ruling:
     """Build a ruling from a §'s terms; amounts other than those applied for grant in part."""
     if verdict is Verdict.TABLE:
         return Ruling(DecisionKind.TABLE, table_to=_parse_day(terms.get("until")))
@@ -85,14 +85,14 @@ def from_terms(verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[A
         amounts,
         conditions=tuple(str(terms.get("conditions") or "").splitlines()),
         reasons=str(terms.get("reasons") or ""),
-        ends_on=None if ends_on == matter.asked_end else ends_on,
+        ends_on=None if ends_on == subject.asked_end else ends_on,
         organisation=" ".join(str(terms.get("organisation") or "").split()),
         starts_on=_parse_day(terms.get("starts_on")),
     )
     return domain.normalise_ruling(ruling, tuple(lines))
 
 
-def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> MatterRuling:
+def to_matter_ruling(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> MatterRuling:
     verdict = _VERDICTS[ruling.kind]
     terms: dict[str, int | str | None] = {"reasons": ruling.reasons}
     if verdict.postpones:
@@ -102,15 +102,15 @@ def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine
             domain.get_cell_field_name(*cell): ruling.amounts.get(cell, 0) for cell in _get_partial_grant_cells(lines)
         }
         terms |= {"conditions": "\n".join(ruling.conditions)}
-        terms |= {"ends_on": _format_day(ruling.ends_on or matter.new_end)}
+        terms |= {"ends_on": _format_day(ruling.ends_on or subject.new_end)}
     revised = {"organisation": ruling.organisation, "starts_on": _format_day(ruling.starts_on)}
     terms |= {name: value for name, value in revised.items() if value}
-    return MatterRuling(verdict, terms, domain.build_clauses(ruling, matter, lines))
+    return MatterRuling(verdict, terms, domain.build_clauses(ruling, subject, lines))
 
 
-def is_same(placed: MatterRuling, proposed: Ruling, matter: Matter) -> bool:
+def is_same(placed: MatterRuling, proposed: Ruling, subject: Subject) -> bool:
     """Return whether an agenda item's ruling is a proposal, without looking up what is applied for."""
-    own = to_matter_ruling(proposed, matter, ())
+    own = to_matter_ruling(proposed, subject, ())
     amounts = {name: ore for name, ore in placed.terms.items() if isinstance(ore, int)}
     words = {name: term for name, term in placed.terms.items() if name not in amounts}
     own_amounts = {domain.get_cell_field_name(*cell): ore for cell, ore in proposed.amounts.items() if ore}

@@ -191,7 +191,7 @@ def find_ground(session: Session, decision: ApplicationDecision) -> str:
     if entry is None or entry.sentence == _STATED_WITHOUT_GROUND:
         return ""
     clauses = domain.build_clauses(
-        read_ruling(decision), build_matter(decision.application), list_applied_lines(session, decision.application_id)
+        read_ruling(decision), build_subject(decision.application), list_applied_lines(session, decision.application_id)
     )
     is_this_one = entry.details.get("clauses") == list(word_as_release_2(clauses, decision.reasons))
     return f"{entry.actor_name} {entry.sentence}" if is_this_one else ""
@@ -223,10 +223,10 @@ def read_ruling(row: ApplicationDecision) -> domain.Ruling:
     )
 
 
-def build_matter(application: Application) -> domain.Matter:
+def build_subject(application: Application) -> domain.Subject:
     """Build the facts about an application that a ruling's wording names."""
-    matter = db.from_row(domain.Matter, application, change=application.form.change)
-    return matter if matter.change else replace(matter, ends_on=find_applied_end(application))
+    subject = db.from_row(domain.Subject, application, change=application.form.change)
+    return subject if subject.change else replace(subject, ends_on=find_applied_end(application))
 
 
 def find_applied_end(application: Application) -> date | None:
@@ -243,7 +243,7 @@ def find_applied_end(application: Application) -> date | None:
 
 def build_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
     """Convert a normalised ruling to the form that an agenda item or a § holds."""
-    return terms.to_matter_ruling(ruling, build_matter(application), list_applied_lines(session, application.id))
+    return terms.to_matter_ruling(ruling, build_subject(application), list_applied_lines(session, application.id))
 
 
 def list_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
@@ -268,7 +268,7 @@ def get_grant_after_change(session: Session, application: Application, change: C
     if decision_row is None:
         raise RuntimeError(f"The change {application.id} has no decision in effect")
     lines = list_applied_lines(session, application.id)
-    return domain.compute_grant_after(change, build_matter(application), read_ruling(decision_row), lines)
+    return domain.compute_grant_after(change, build_subject(application), read_ruling(decision_row), lines)
 
 
 def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
@@ -376,7 +376,7 @@ def build_comparison(
         ruling = read_ruling(row)
     if ruling and ruling.kind in GRANTING:
         lines = list_applied_lines(session, application.id)
-        after = compute_grant_after(change, build_matter(application), ruling, lines)
+        after = compute_grant_after(change, build_subject(application), ruling, lines)
     else:
         after = changes.compute_requested_grant(change, content or get_effective_answers(session, application.id))
     return changes.build_comparison_table(change, after)

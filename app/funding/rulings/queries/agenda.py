@@ -41,7 +41,7 @@ class Placement:
             return False
         if self.item.meeting.state in AGENDA_OPEN and terms.lacks_reasons(placed):
             return True
-        return not terms.is_same(placed, queries.read_ruling(self.proposal), queries.build_matter(self.application))
+        return not terms.is_same(placed, queries.read_ruling(self.proposal), queries.build_subject(self.application))
 
 
 def _is_up_for_decision() -> ColumnElement[bool]:
@@ -147,7 +147,7 @@ def read_placed_ruling(session: Session, placement: Placement) -> Ruling:
     placed = placement.item.ruling or {}
     application = placement.application
     lines = queries.list_applied_lines(session, application.id)
-    return terms.from_terms(Verdict(placed["verdict"]), placed["terms"], queries.build_matter(application), lines)
+    return terms.from_terms(Verdict(placed["verdict"]), placed["terms"], queries.build_subject(application), lines)
 
 
 @dataclass(frozen=True, slots=True)

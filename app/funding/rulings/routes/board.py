@@ -77,7 +77,7 @@ def _build_form(
         lines,
         ruling,
         proposal_row.version_id if proposal_row else 0,
-        queries.build_matter(application).asked_end,
+        queries.build_subject(application).asked_end,
         application_id=application.id,
     )
 

@@ -88,8 +88,8 @@ def validate_proposed_ruling(session: Session, application: Application, propose
             raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
     attested = bool(application.topic and queries.find_paragraph_awaiting_ruling(session, application))
     agreed_end = application.extends.ends_on if ruling.ends_on and application.extends else None
-    matter = queries.build_matter(application)
-    ruling = domain.normalise_end_date(ruling, matter, attested=attested, agreed_end=agreed_end)
+    subject = queries.build_subject(application)
+    ruling = domain.normalise_end_date(ruling, subject, attested=attested, agreed_end=agreed_end)
     require_no_personal_numbers(
         session,
         notifications.get_screening_place(application),
@@ -153,8 +153,8 @@ def build_grant_lines(session: Session, application: Application, ruling: Ruling
 
 def compose_clauses(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:
     """Return the att-satser of a ruling, without the word "att"."""
-    matter = queries.build_matter(application)
-    return domain.build_clauses(ruling, matter, queries.list_applied_lines(session, application.id))
+    subject = queries.build_subject(application)
+    return domain.build_clauses(ruling, subject, queries.list_applied_lines(session, application.id))
 
 
 def list_open_meetings(session: Session) -> tuple[MeetingAhead, ...]:

@@ -75,7 +75,7 @@ def revise(session, application, ruling, paragraph=None, *, violations=()):
         application,
         ruling,
         paragraph or queries.find_decision_with_paragraph(session, application.id)[1],
-        clauses=build_clauses(ruling, queries.build_matter(application), lines),
+        clauses=build_clauses(ruling, queries.build_subject(application), lines),
         cause=CAUSE,
     )
     assert [code for code, _ in list_money_violations(session, application)] == list(violations)

@@ -19,7 +19,7 @@ from app.funding.applications.domain import DecisionKind, changes
 from app.funding.applications.domain.changes import Change, Grant, Topic
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.casework.domain.registration import choose_topic
-from app.funding.rulings.domain import Matter, Ruling, build_change_lines, normalise_end_date, validate_ruling
+from app.funding.rulings.domain import Ruling, Subject, build_change_lines, normalise_end_date, validate_ruling
 from app.funding.rulings.domain.terms import list_fields
 from app.kernel.core.errors import DomainError
 
@@ -86,11 +86,11 @@ def test_less_than_is_reported_as_used_is_pointed_out():
 
 @pytest.mark.parametrize(("ends_on", "code"), [(date(2019, 7, 1), "end_outside"), (date(2018, 12, 31), "after_end")])
 def test_the_boards_own_end_has_to_fit(ends_on, code):
-    matter = Matter("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
+    subject = Subject("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
     ruling = Ruling(DecisionKind.GRANT, {(2019, 1): 100})
-    assert normalise_end_date(ruling, matter) == ruling
+    assert normalise_end_date(ruling, subject) == ruling
     with pytest.raises(DomainError, match=code):
-        normalise_end_date(replace(ruling, ends_on=ends_on), matter)
+        normalise_end_date(replace(ruling, ends_on=ends_on), subject)
 
 
 def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
@@ -150,9 +150,9 @@ def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
     [(Topic.TIME, date(2019, 6, 30), ["2019-06-30"]), (Topic.MONEY, BEFORE.ends_on, [])],
 )
 def test_the_ruling_has_an_end_date_only_if_the_change_moves_it(topic, ends_on, defaults):
-    matter = Matter("Älvby kommun", "Vägen ut", ends_on=ends_on, change=Change(topic, BEFORE))
+    subject = Subject("Älvby kommun", "Vägen ut", ends_on=ends_on, change=Change(topic, BEFORE))
 
-    assert [field.default for field in list_fields(matter, ()) if field.name == "ends_on"] == defaults
+    assert [field.default for field in list_fields(subject, ()) if field.name == "ends_on"] == defaults
 
 
 def test_a_change_that_carries_no_money_is_stored_without_a_carrying_year():

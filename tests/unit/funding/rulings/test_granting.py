@@ -17,8 +17,8 @@ from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudge
 from app.funding.rulings.domain import (
     SHARED,
     AppliedLine,
-    Matter,
     Ruling,
+    Subject,
     build_applied_lines,
     build_clauses,
     check_amounts,
@@ -31,7 +31,7 @@ from app.kernel.core.errors import DomainError
 
 WHOLE = (AppliedLine(0, "Medfinansiering", {2017: 10_000_000, 2018: 20_000_000}),)
 TWO = (AppliedLine(1, "Personal", {2017: 8_000_000, 2018: 8_000_000}), AppliedLine(2, "Lokaler", {2017: 2_000_000}))
-MATTER = Matter("Älvby kommun", "Vägen ut", starts_on=date(2017, 4, 1), ends_on=date(2018, 12, 31))
+SUBJECT = Subject("Älvby kommun", "Vägen ut", starts_on=date(2017, 4, 1), ends_on=date(2018, 12, 31))
 
 
 def test_without_costs_of_its_own_the_whole_amount_is_one_line():
@@ -132,11 +132,11 @@ def test_what_a_kind_has_no_use_for_is_left_out():
 
 
 @pytest.mark.parametrize(
-    ("ruling", "matter", "lines", "expected_clauses"),
+    ("ruling", "subject", "lines", "expected_clauses"),
     [
         (
             Ruling(DecisionKind.GRANT, get_full_amounts(WHOLE)),
-            MATTER,
+            SUBJECT,
             WHOLE,
             [
                 (
@@ -148,7 +148,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
         ),
         (
             Ruling(DecisionKind.GRANT, {(2017, 0): 100}, ("Att insatsen redovisar.",)),
-            Matter("A", "B", starts_on=date(2017, 1, 1), ends_on=date(2017, 2, 1)),
+            Subject("A", "B", starts_on=date(2017, 1, 1), ends_on=date(2017, 2, 1)),
             WHOLE,
             [
                 "bevilja A medfinansiering med högst 1\xa0kr för insatsen B under 2017",
@@ -157,7 +157,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
         ),
         (
             Ruling(DecisionKind.GRANT_IN_PART, {(2017, 1): 100, (2017, 2): 200}),
-            Matter("A", "B"),
+            Subject("A", "B"),
             TWO,
             [
                 (
@@ -169,45 +169,45 @@ def test_what_a_kind_has_no_use_for_is_left_out():
         ),
         (
             Ruling(DecisionKind.GRANT),
-            Matter("A", "B", ApplicationKind.EXTENSION, date(2017, 1, 1), date(2017, 5, 31)),
+            Subject("A", "B", ApplicationKind.EXTENSION, date(2017, 1, 1), date(2017, 5, 31)),
             (),
             ["förlänga insatsen B till och med den 31 maj 2017"],
         ),
         (
             Ruling(DecisionKind.GRANT),
-            Matter("A", "B", ApplicationKind.CHANGE),
+            Subject("A", "B", ApplicationKind.CHANGE),
             (),
             ["godkänna den sökta ändringen av insatsen B"],
         ),
         (
             Ruling(DecisionKind.REJECT, reasons="Insatsen ryms inte i ramen."),
-            Matter("A", "B"),
+            Subject("A", "B"),
             (),
             ["avslå ansökan från A om medfinansiering av insatsen B", "Skäl:\xa0Insatsen ryms inte i ramen."],
         ),
         (
             Ruling(DecisionKind.REFER_BACK, refer_to="att beskriva målgruppen."),
-            Matter("A", "B"),
+            Subject("A", "B"),
             (),
             ["återremittera ärendet för att beskriva målgruppen"],
         ),
         (
             Ruling(DecisionKind.REFER_BACK, refer_to="Till LSG för att beskriva målgruppen"),
-            Matter("A", "B"),
+            Subject("A", "B"),
             (),
             ["återremittera ärendet till LSG för att beskriva målgruppen"],
         ),
         (
             Ruling(DecisionKind.TABLE, table_to=date(2017, 4, 28)),
-            Matter("A", "B"),
+            Subject("A", "B"),
             (),
             ["bordlägga ärendet till sammanträdet den 28 april 2017"],
         ),
-        (Ruling(DecisionKind.TABLE), Matter("A", "B"), (), ["bordlägga ärendet till nästa sammanträde"]),
+        (Ruling(DecisionKind.TABLE), Subject("A", "B"), (), ["bordlägga ärendet till nästa sammanträde"]),
     ],
 )
-def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, expected_clauses):
-    assert list(build_clauses(ruling, matter, lines)) == expected_clauses
+def test_a_ruling_is_said_in_official_swedish(ruling, subject, lines, expected_clauses):
+    assert list(build_clauses(ruling, subject, lines)) == expected_clauses
 
 
 @pytest.mark.parametrize(
@@ -223,7 +223,7 @@ def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, expected_cl
 def test_rule_a5_reasons_are_quoted_and_the_former_wording_is_known(reasons, quoted, in_release_2):
     """Rule A5."""
     start = "avslå ansökan från A om medfinansiering av insatsen B"
-    generated = build_clauses(Ruling(DecisionKind.REJECT, reasons=reasons), Matter("A", "B"))
+    generated = build_clauses(Ruling(DecisionKind.REJECT, reasons=reasons), Subject("A", "B"))
 
     assert generated == (start, f"Skäl:\xa0{quoted}.")
     assert list_wordings(generated, reasons)[1] == (f"{start} med följande motivering: {quoted}",)
@@ -235,24 +235,24 @@ def test_parts_of_sentences():
 
 
 @pytest.mark.parametrize(
-    ("matter", "ore", "expected_text"),
+    ("subject", "ore", "expected_text"),
     [
-        (MATTER, 100, "ansöker om 1\xa0kr i medfinansiering för insatsen Vägen ut under perioden"),
-        (Matter("A", "B"), 0, "A ansöker om beslut för insatsen B."),
+        (SUBJECT, 100, "ansöker om 1\xa0kr i medfinansiering för insatsen Vägen ut under perioden"),
+        (Subject("A", "B"), 0, "A ansöker om beslut för insatsen B."),
         (
-            Matter("A", "B", ApplicationKind.EXTENSION, ends_on=date(2017, 5, 31)),
+            Subject("A", "B", ApplicationKind.EXTENSION, ends_on=date(2017, 5, 31)),
             100,
             "om förlängning av insatsen B till och med den 31 maj 2017 och om 1\xa0kr",
         ),
         (
-            Matter("A", "B", ApplicationKind.EXTENSION, ends_on=date(2017, 5, 31)),
+            Subject("A", "B", ApplicationKind.EXTENSION, ends_on=date(2017, 5, 31)),
             0,
             "om förlängning av insatsen B till och med den 31 maj 2017.",
         ),
     ],
 )
-def test_what_is_asked_for_is_said_above_the_proposal(matter, ore, expected_text):
-    assert expected_text in describe_application(matter, ore)
+def test_what_is_asked_for_is_said_above_the_proposal(subject, ore, expected_text):
+    assert expected_text in describe_application(subject, ore)
 
 
 def test_costs_that_nobody_else_pays_are_lines_of_their_own():
@@ -262,8 +262,8 @@ def test_costs_that_nobody_else_pays_are_lines_of_their_own():
 
 
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():
-    matter = Matter("Medlefors", "Bron", ApplicationKind.CHANGE)
-    assert describe_application(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."
+    subject = Subject("Medlefors", "Bron", ApplicationKind.CHANGE)
+    assert describe_application(subject, 0) == "Medlefors ansöker om ändring av insatsen Bron."
 
 
 def test_conditions_are_still_recognised_as_release_2_worded_them():
@@ -296,7 +296,7 @@ def test_a_list_of_reasons_becomes_a_sentence_and_its_signed_wording_is_still_kn
 
 def test_a_partial_grant_is_still_recognised_as_release_4_worded_it():
     ruling = Ruling(DecisionKind.GRANT_IN_PART, {(2017, 1): 100, (2017, 2): 200}, ("Projektet rapporterar",), "Dyrt.")
-    clauses = build_clauses(ruling, Matter("A", "B"), TWO)
+    clauses = build_clauses(ruling, Subject("A", "B"), TWO)
 
     assert clauses[2:] == ("Skäl:\xa0Dyrt.", "Villkor:\xa0Projektet rapporterar.")
     assert list_wordings(clauses, "Dyrt.")[1] == (
