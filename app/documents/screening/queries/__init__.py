@@ -23,7 +23,7 @@ from app.documents.secret_text.queries.files import list_files_to_extract, map_c
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.kernel.text.sensitive import SensitiveFinding
 
@@ -120,6 +120,10 @@ def screen_uploads_ahead(session: Session, uploads: Iterable[tuple[str, bytes]])
 
 
 def map_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, StoredFile]:
+    return memo.memoize(session, f"stored files {sorted(sha256s)}", lambda: _load_stored_files(session, sha256s))
+
+
+def _load_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, StoredFile]:
     statement = (
         select(FileVersion.sha256, FileVersion.media_type, FileVersion.size, FileScan.finds)
         .outerjoin(FileScan, _IS_CURRENT_SCAN)
