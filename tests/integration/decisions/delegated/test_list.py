@@ -23,7 +23,7 @@ def test_every_row_names_its_body_or_kind_and_the_unreported_come_first(office, 
 
     assert list_notes(page, "section") == ["Delegationsbeslut 1/2017"]
     assert list_notes(page, "details") == ["Styrelsen", "Styrelsen"]
-    assert "Beslut 2016 2" in page.words
+    assert "Övriga beslut 2016 2" in page.words
     assert page.tree.xpath("//section//*[@class='list-next']/a/text()")[0] == "Anmäl"
 
 

@@ -53,9 +53,9 @@ def test_rule_k19_notice_shows_all_required_facts(db_session, world, client):
             "Organ Styrelsen",
             "Sammanträdesdatum fredag 18 november 2016",
             "Paragrafer §§ 1–8",
-            "Anslaget sätts upp 21 november 2016",
-            "Sista dag för överklagande 12 december 2016",
-            "Anslaget tas ned 13 december 2016",
+            "Anslaget sätts upp måndag 21 november 2016",
+            "Sista dag för överklagande måndag 12 december 2016",
+            "Anslaget tas ned tisdag 13 december 2016",
             "Protokollet förvaras hos Förbundets kansli",
         ):
             assert expected in words, f"{address}: {expected}"
