@@ -76,7 +76,7 @@ def _list_idle_motions(
     proposed, standing = paragraph.proposed_ruling or paragraph.draft.ruling, counted.list_standing(RULING_KEY)
     standing_ids = {option.motion_id for option in standing}
     is_answered = not is_unasked and paragraph.draft.confirmation is not None
-    for motion in paragraph.deliberation.standing_motions:
+    for motion in paragraph.deliberation.active_motions:
         motion_name = f"Yrkandet ”{motion.text}”" if motion.text else "Ett ändringsyrkande"
         has_won = motion.id in standing_ids
         if has_won and motion.ruling and proposed and _changes_nothing(motion.ruling, proposed, is_unasked=is_unasked):

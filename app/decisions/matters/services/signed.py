@@ -44,12 +44,13 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
     matter.on_signed(signed, counts=is_decisive)
     if not is_decisive:
         return
+    authority = SignedParagraph()
     try:
-        gate.check_ruling(matter, ruling, SignedParagraph(), signed)
+        gate.check_ruling(matter, ruling, authority, signed)
     except DomainError as error:
         _leave_for_two_people(matter, signed, error)
     else:
-        gate.put_into_effect(matter, ruling, SignedParagraph(), signed, actor=None)  # no single signer did it
+        gate.put_into_effect(matter, ruling, authority, signed, actor=None)  # no single signer did it
 
 
 def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> bool:
@@ -61,8 +62,8 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
     if has_later_ruling(matter, signed):
         return False  # the minutes were signed out of order
     if ruling is None:
-        # Only a § that an earlier release locked as plain text can decide without a ruling. The gate then refuses
-        # the missing ruling, which leaves it for two people to enter.
+        # Only a § that an earlier release froze as plain text can decide without a ruling. ``SignedParagraph``
+        # then refuses the missing ruling, which leaves it for two people to enter.
         return signed.text_only and _waits_only_for(matter, signed)
     if ruling.verdict.postpones:
         is_about_current_version = ruling.version in {"", matter.version}  # "" if the matter has no versions
@@ -83,7 +84,7 @@ def _waits_only_for(matter: Matter, signed: DecisionRecorded) -> bool:
 
 
 def _match_legacy_ruling(matter: Matter, signed: DecisionRecorded) -> MatterRuling | None:
-    """Find the ruling of a § that an earlier release locked as plain text, if its att-satser match one exactly."""
+    """Find the ruling of a § that an earlier release froze as plain text, if its att-satser match one exactly."""
     if not signed.text_only or matter.stage not in PENDING:
         return None
     if signed.paragraph_id and minutes.has_deliberation(matter.session, signed.paragraph_id):

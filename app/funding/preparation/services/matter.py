@@ -58,7 +58,7 @@ def find_application_matter(session: Session, case_id: int) -> Matter | None:
 
 
 class ApplicationMatter(Matter):
-    needs_meeting = False
+    needs_meeting = False  # unlike a budget, it can be decided by a delegate or per capsulam
 
     def __init__(self, session: Session, application: Application) -> None:
         super().__init__(session, application_queries.get_case_id(application))
@@ -84,7 +84,7 @@ class ApplicationMatter(Matter):
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
         """Note the meeting's date, close the group's finished round, and mark the application as on the agenda.
 
-        The caller has checked that no request for completion is open.
+        No request for completion is open: it would have kept the application off the agenda, or has been withdrawn.
         """
         if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = held_on

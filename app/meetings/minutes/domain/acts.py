@@ -147,8 +147,8 @@ def _describe_favoured_motion(
     """Return " till förmån för … yrkande", or "" if the dissent backs neither the proposal nor a motion."""
     if dissent.is_for_proposal:
         return " till förmån för förslaget"
-    standing_motions = facts.at(place).deliberation.standing_motions
-    motion = next((motion for motion in standing_motions if motion.id == dissent.motion_id), None)
+    active_motions = facts.at(place).deliberation.active_motions
+    motion = next((motion for motion in active_motions if motion.id == dissent.motion_id), None)
     if motion is None:
         return ""
     if set(attendee_ids) <= set(motion.movers):
@@ -298,9 +298,9 @@ def warn_of_missing_propositions(facts: MinutesFacts, paragraph: ParagraphFacts)
 
 def _check_movers(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Yield a problem for each mover who is not entitled to move at the §."""
-    standing_motions = paragraph.deliberation.standing_motions
+    active_motions = paragraph.deliberation.active_motions
     allowed_ids = {person.id for person in motions.list_possible_movers(facts.table, paragraph.place)}
-    invalid_ids = {mover_id for motion in standing_motions for mover_id in motion.movers} - allowed_ids
+    invalid_ids = {mover_id for motion in active_motions for mover_id in motion.movers} - allowed_ids
     for name in facts.names(invalid_ids):
         sentence = f"{name} har ett yrkande men tjänstgör inte vid ärendet."
         yield paragraph.problem("mover_not_serving", f"{sentence} Rätta närvaron eller yrkandet.")

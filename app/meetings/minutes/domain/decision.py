@@ -1,7 +1,8 @@
 """Compute the decision of a §: its att-satser, and its ruling if the § decides an application or a document. Pure.
 
 The secretary's draft consists of *parts*: the ruling, if there is one, and each proposed att-sats. Every part has a
-key. A motion or a postponement names the keys that it is about; no keys means the whole matter.
+key. A motion or a postponement names the keys that it is about; no keys means the whole matter. Assignments, and
+att-satser that were typed beside a rejection or a postponement, are not parts: nothing replaces them.
 
 ``compute_decision`` starts from the draft, and changes it in this order:
 
@@ -11,6 +12,19 @@ key. A motion or a postponement names the keys that it is about; no keys means t
 4. Winning additions become conditions of the ruling, or att-satser of their own.
 5. A matter that is only noted loses its ruling.
 6. The closing att-satser follow: taking note, other typed ones, assignments and omedelbar justering.
+
+Example: the draft grants an application, and has the att-satser A and B. The board tables A and rejects the rest.
+
+    part      draft            after step 2     after step 3
+    ruling    "bevilja ..."    "bevilja ..."    "avslå ..."
+    A         A                "bordlägga A"    "bordlägga A"    (already replaced, so step 3 leaves it)
+    B         B                B                nothing          (one rejection stands for all that it replaces)
+
+Three terms come from other files:
+
+* ``Standing`` says which motions have won, from the chair's questions and the votes.
+* ``Outcome`` says what became of any §: decided, noted, tabled and so on. An ``Ending`` adds its day or reason.
+* ``Verdict`` belongs to a ruling only: adopt, reject, table or refer back.
 
 No other code puts att-satser and the ruling together (ADR 52).
 """
@@ -30,6 +44,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, Paragra
 from app.meetings.minutes.domain.questions import Standing
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 
+_WHOLE_MATTER = ()  # no keys
 _TAKES_NOTE = {Outcome.NOTED: ClauseSource.NOTED, Outcome.FILED: ClauseSource.FILED}
 _FREE_TEXT = {ClauseSource.FREE, ClauseSource.MOTION}
 _NEEDS_NO_QUORUM = {ClauseSource.TABLING, ClauseSource.NOTED}  # rule F13
@@ -61,7 +76,7 @@ class Decision:
     standing: Standing  # the winners of the questions that the chair has put
     replaces_all: bool  # the whole matter was rejected, postponed or withdrawn
     has_ruling_part: bool  # the draft has a ruling that an amendment could replace
-    worded_motions: tuple[MotionFacts, ...]  # winning motions whose own text is no att-sats, and so has no effect
+    unprinted_motions: tuple[MotionFacts, ...]  # winning motions whose own text is no att-sats, and so has no effect
     digest: str  # a hash of the texts and winners; a confirmation holds only while it is unchanged
 
     @property
@@ -80,19 +95,19 @@ class Decision:
 
     @property
     def has_free_text(self) -> bool:
-        """Whether any att-sats is free text or comes from a motion's text."""
+        """Whether any att-sats is free text: the secretary's or a motion's words rather than Klubba's."""
         return not self.sources.isdisjoint(_FREE_TEXT)
 
     @property
     def has_own_words(self) -> bool:
-        """Whether there is free text, or a winning motion's text, that may say more than the ruling does."""
-        return self.has_free_text or bool(self.worded_motions)
+        """Whether the § may say more than its ruling does, in free text or in an unprinted motion."""
+        return self.has_free_text or bool(self.unprinted_motions)
 
     @property
     def own_words(self) -> list[str]:
         """The texts that :attr:`has_own_words` is about."""
         texts = [clause.text for clause in self.clauses if clause.source in _FREE_TEXT]
-        return [*texts, *(motion.text for motion in self.worded_motions)]
+        return [*texts, *(motion.text for motion in self.unprinted_motions)]
 
     @property
     def second_verdicts(self) -> list[Clause]:
@@ -116,8 +131,9 @@ class Decision:
     @property
     def ruling_motion(self) -> MotionFacts | None:
         """The adopted motion that replaces or postpones the ruling."""
-        amendments = [motion for motion in self.standing.amendments if self.has_ruling_part or motion.ruling]
-        for motion in (*self.standing.postponing, *amendments):
+        # If the draft has no ruling, only a motion that brings one of its own concerns the ruling.
+        replacing = [motion for motion in self.standing.replacing if self.has_ruling_part or motion.ruling]
+        for motion in (*self.standing.postponing, *replacing):
             if motions.overlap(motion.keys, [RULING_KEY]):
                 return motion
         return None
@@ -133,7 +149,7 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
 
     is_withdrawn = draft.outcome in endings.UNDECIDED
     if is_withdrawn:
-        parts.replace_whole([], None)
+        parts.drop_all()
     for postponement in postponements:
         _postpone(parts, paragraph, postponement)
     is_wholly_postponed = any(not each.keys and not each.text_only for each in postponements)
@@ -144,10 +160,10 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     entered_ruling = parts.ruling
     additions = [] if is_set_aside else _apply_additions(parts, standing)
     if draft.outcome in _TAKES_NOTE:
-        parts.replace([RULING_KEY], [], None)  # a matter that is only noted gets no ruling
+        parts.drop_ruling()
 
     clauses = (*parts.list_clauses(), *additions, *_list_closing_clauses(paragraph))
-    worded_motions = _list_worded_motions(paragraph, standing, is_set_aside=is_set_aside)
+    unprinted_motions = _list_unprinted_motions(paragraph, standing, is_set_aside=is_set_aside)
     return Decision(
         clauses=clauses,
         ending=_find_ending(facts, paragraph, standing, postponements),
@@ -157,65 +173,54 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
         standing=standing,
         replaces_all=is_set_aside or standing.rejected,
         has_ruling_part=draft.ruling is not None,
-        worded_motions=worded_motions,
-        digest=_compute_digest(facts, paragraph, clauses, standing, worded_motions),
+        unprinted_motions=unprinted_motions,
+        digest=_compute_digest(facts, paragraph, clauses, standing, unprinted_motions),
     )
 
 
 class _Parts:
-    """A working copy of the draft's parts. Each part can be replaced once, so the earliest step wins.
-
-    Example: a draft has a ruling and the att-satser A and B. The board tables A, and then rejects the proposal. The
-    tabling replaces A, so the rejection replaces only the ruling and B.
-    """
+    """A working copy of the draft's parts. Each part can be replaced once, so the earliest step wins."""
 
     def __init__(self, draft: Draft) -> None:
         self.draft = draft
-        self.ruling = draft.ruling
+        self.ruling = draft.ruling  # what will take effect
         drafted = {clause.key: [_to_printed_clause(clause)] for clause in draft.clauses}
         drafted[RULING_KEY] = _ruling_clauses(draft.ruling)
-        self.clauses_by_key = {key: drafted[key] for key in draft.parts}
+        self.clauses_by_key = {key: drafted[key] for key in draft.parts}  # what will be printed
         self.remaining_keys = list(draft.parts)  # of the parts that nothing has replaced yet
         self.only_clauses: list[Clause] = []  # the replacement, when the draft has no parts at all
 
+    def drop_all(self) -> None:
+        self.replace(_WHOLE_MATTER, clauses=[], ruling=None)
+
+    def drop_ruling(self) -> None:
+        self.replace([RULING_KEY], clauses=[], ruling=None)
+
     def replace(self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None) -> None:
-        """Replace the remaining parts among ``keys``; without keys, the whole matter.
-
-        The clauses take the place of the first of them. ``ruling`` counts only if the ruling's part is among them.
-        """
-        if not keys:
-            self.replace_whole(clauses, ruling)
-            return
-        replaced_keys = [key for key in self.remaining_keys if key in keys]
+        """Replace the named parts, or the whole matter if none is named, with other att-satser and another ruling."""
+        is_whole_matter = not keys
+        replaced_keys = [key for key in self.remaining_keys if is_whole_matter or key in keys]
         for key in replaced_keys:
-            self.clauses_by_key[key] = clauses if key == replaced_keys[0] else []
             self.remaining_keys.remove(key)
-        if RULING_KEY in replaced_keys:
+            self.clauses_by_key[key] = []
+
+        # The new att-satser are printed once, where the first replaced part stood.
+        if replaced_keys:
+            self.clauses_by_key[replaced_keys[0]] = clauses
+        elif is_whole_matter and not self.draft.parts and not self.only_clauses:
+            self.only_clauses = clauses  # an item without a proposal is tabled, for example
+
+        # The new ruling counts if it replaces the draft's, or is the first on a matter that was drafted without one.
+        is_first_ruling = is_whole_matter and self.draft.ruling is None and self.ruling is None
+        if RULING_KEY in replaced_keys or is_first_ruling:
             self.ruling = ruling
 
-    def replace_whole(self, clauses: list[Clause], ruling: MatterRuling | None) -> None:
-        """Replace every remaining part. A draft without a ruling takes the first one that it is given."""
-        if self.remaining_keys:  # the usual case
-            self.replace(list(self.remaining_keys), clauses, ruling)
-        elif not self.clauses_by_key and not self.only_clauses:  # an item without a proposal is tabled, for example
-            self.only_clauses = clauses
-        if self.draft.ruling is None and self.ruling is None:
-            self.ruling = ruling
-
-    def add_conditions(self, addition: MatterRuling | None) -> bool:
-        """Add an addition's conditions to the ruling. Return False if it must be printed as text instead."""
-        if addition is None or self.ruling is None:
-            return False
-        if self.ruling.verdict is not Verdict.ADOPT:
-            return True  # nothing is granted, so the conditions lapse
-        if CONDITIONS not in self.ruling.terms:
-            return False  # this kind of matter has no conditions
-        earlier_clauses = _ruling_clauses(self.ruling)
-        self.ruling = self.ruling.with_conditions(addition)
+    def add_conditions(self, ruling: MatterRuling, addition: MatterRuling) -> None:
+        """Give the present ruling an addition's conditions, and print it again where it stands."""
+        self.ruling = ruling.with_conditions(addition)
         for part in (self.only_clauses, *self.clauses_by_key.values()):
-            if part == earlier_clauses:  # found by its text, since a motion's ruling may stand in any part's place
+            if part == _ruling_clauses(ruling):  # found by its text, since a motion's ruling may stand in any part
                 part[:] = _ruling_clauses(self.ruling)
-        return True
 
     def list_clauses(self) -> list[Clause]:
         return [*self.only_clauses, *(clause for part in self.clauses_by_key.values() for clause in part)]
@@ -266,8 +271,8 @@ def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing)
     if standing.rejected:
         ruling = None if is_ruling_postponed else parts.draft.ruling_if_rejected
         rejection = Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)
-        parts.replace_whole(_ruling_clauses(ruling) or [rejection], ruling)
-    for motion in standing.amendments:
+        parts.replace(_WHOLE_MATTER, _ruling_clauses(ruling) or [rejection], ruling)
+    for motion in standing.replacing:
         if motion.kind is MotionKind.AMENDMENT:
             ruling = None if is_ruling_postponed else motion.ruling
             parts.replace(motion.keys, _ruling_clauses(ruling) or _motion_clauses(motion), ruling)
@@ -281,7 +286,13 @@ def _apply_additions(parts: _Parts, standing: Standing) -> list[Clause]:
     """Add the winning additions to the ruling as conditions, and return the others as att-satser."""
     clauses = []
     for motion in standing.additions:
-        if not parts.add_conditions(motion.ruling):
+        if motion.ruling is None or parts.ruling is None:  # the motion is only text, or the § has no ruling
+            clauses += _motion_clauses(motion)
+        elif parts.ruling.verdict is not Verdict.ADOPT:  # nothing is granted, so the conditions lapse
+            continue
+        elif CONDITIONS in parts.ruling.terms:
+            parts.add_conditions(parts.ruling, motion.ruling)
+        else:  # this kind of matter has no conditions
             clauses += _motion_clauses(motion)
     return clauses
 
@@ -301,34 +312,40 @@ def _list_closing_clauses(paragraph: ParagraphFacts) -> list[Clause]:
     return clauses
 
 
-def _list_worded_motions(
+def _list_unprinted_motions(
     paragraph: ParagraphFacts, standing: Standing, *, is_set_aside: bool
 ) -> tuple[MotionFacts, ...]:
     """List the motions on the winning side whose text is not printed as an att-sats.
 
     "Bifall, om lokalen är klar" wins as a plain approval, so the secretary is asked about its words.
     """
-    worded = [motion for motion in paragraph.deliberation.standing_motions if motion.text]
+    worded = [motion for motion in paragraph.deliberation.active_motions if motion.text]
     if is_set_aside:
         worded = [motion for motion in worded if motion.kind in motions.POSTPONING]
     return tuple(motion for motion in worded if _has_won_unprinted(motion, standing))
 
 
 def _has_won_unprinted(motion: MotionFacts, standing: Standing) -> bool:
-    """Check whether a motion is on the winning side, while the decision is worded without its text."""
-    adopted_ids = {adopted.id for adopted in standing.adopted}
-    if motion.kind in motions.POSTPONING:
-        return motion.id in adopted_ids
+    """Check whether a motion has won, while the decision is worded without its text."""
     if motion.kind is MotionKind.ADDITION:
         return False  # its text is printed, as a condition or an att-sats
-    if motion.kind is MotionKind.AMENDMENT:
-        return motion.id in adopted_ids and motion.ruling is not None  # its ruling is printed instead
+    if motion.kind is MotionKind.AMENDMENT and motion.ruling is None:
+        return False  # its text is printed in the place of the parts that it amends
+    return _has_won(motion, standing)
+
+
+def _has_won(motion: MotionFacts, standing: Standing) -> bool:
+    """Check whether the board has done what a motion asked for."""
+    adopted_ids = {adopted.id for adopted in standing.adopted}
+    if motion.kind in motions.POSTPONING or motion.kind is MotionKind.AMENDMENT:
+        return motion.id in adopted_ids
     is_approval = motion.kind is MotionKind.APPROVAL
-    if motion.target_id is not None:  # it approves or rejects another motion
-        return motion.target_id in adopted_ids if is_approval else motion.target_id not in adopted_ids
-    if is_approval:
-        is_ruling_amended = any(motions.overlap(each.keys, [RULING_KEY]) for each in standing.amendments)
-        return not standing.rejected and not is_ruling_amended
+    if motion.target_id is not None:  # it approves or rejects another motion, and so shares or opposes its fate
+        is_target_adopted = motion.target_id in adopted_ids
+        return is_target_adopted if is_approval else not is_target_adopted
+    if is_approval:  # it approves the proposal, whose ruling must then be left as it was
+        is_ruling_replaced = any(motions.overlap(each.keys, [RULING_KEY]) for each in standing.replacing)
+        return not standing.rejected and not is_ruling_replaced
     return standing.rejected or motion.id in adopted_ids  # it rejects the proposal, or parts of it
 
 

@@ -78,9 +78,9 @@ def _find_query_on_words(
             "Det tidigare beslutet står fast",
             upholds=True,
         )
-    if matter and decision.worded_motions and decision.ruling:
-        words = join_words(f"”{motion.text}”" for motion in decision.worded_motions)
-        subject = "yrkandets egna ord" if len(decision.worded_motions) == 1 else "yrkandenas egna ord"
+    if matter and decision.unprinted_motions and decision.ruling:
+        words = join_words(f"”{motion.text}”" for motion in decision.unprinted_motions)
+        subject = "yrkandets egna ord" if len(decision.unprinted_motions) == 1 else "yrkandenas egna ord"
         also = " och de fritt skrivna att-satserna" if decision.has_free_text else ""
         return ConfirmationQuery(
             f"{_point_out_amounts(decision)}Säger {subject}, {words},{also} något annat än beslutet "
@@ -140,7 +140,7 @@ def _advise_on_words(paragraph: ParagraphFacts, decision: Decision) -> str:
         return f"{condition}Annat som ändras antecknar du som ett ändringsyrkande som vann, med ändringen i dess fält."
     if decision.ruling_motion:
         return "För i så fall in ändringen i fälten i det yrkande som vann."
-    if decision.standing.rejected or not (decision.worded_motions or has_proposal_won(paragraph, decision)):
+    if decision.standing.rejected or not (decision.unprinted_motions or has_proposal_won(paragraph, decision)):
         return "För i så fall in ändringen i beslutets fält."
     return "Anteckna den i så fall som ett ändringsyrkande som vann, med ändringen i yrkandets fält."
 
@@ -246,17 +246,17 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 
 def _motion_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
     """Report motions whose target is gone, and winning amendments whose fields change nothing."""
-    parts, standing = paragraph.draft.parts, paragraph.deliberation.standing_motions
+    parts, standing = paragraph.draft.parts, paragraph.deliberation.active_motions
     for motion in standing:
         name = motions.name_motion(facts, paragraph, motion)
         has_target = motion.target_id in {None, *(other.id for other in standing)}
         if not has_target or not set(motion.keys) <= parts.keys():
             sentence = f"{name} gäller något som inte finns kvar. Ange vad yrkandet gäller."
             yield _problem_at_act(paragraph, motion, "motion_without_parts", sentence)
-        elif motion in decision.standing.amendments and _lacks_ruling(paragraph, motion):
+        elif motion in decision.standing.replacing and _lacks_ruling(paragraph, motion):
             sentence = f"{name} vann, men anger inte belopp och utgång. Fyll i dem i yrkandet."
             yield _problem_at_act(paragraph, motion, "motion_without_ruling", sentence)
-        elif motion in decision.standing.amendments and _changes_nothing(paragraph, motion):
+        elif motion in decision.standing.replacing and _changes_nothing(paragraph, motion):
             sentence = (
                 f"{name} vann, men dess fält säger detsamma som förslaget. För in ändringen i fälten. "
                 f"Gäller den något som saknar fält, {_advise_on_change_without_field(motion)}"

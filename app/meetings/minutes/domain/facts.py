@@ -174,7 +174,7 @@ class Deliberation:
         return next((act for act in getattr(self, part) if act.id == row_id), None)
 
     @property
-    def standing_motions(self) -> tuple[MotionFacts, ...]:
+    def active_motions(self) -> tuple[MotionFacts, ...]:
         """Return the motions that were not withdrawn (rule K3)."""
         return tuple(motion for motion in self.motions if not motion.withdrawn)
 

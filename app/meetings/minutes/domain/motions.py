@@ -60,7 +60,7 @@ def list_part_texts(paragraph: ParagraphFacts, keys: Collection[int]) -> list[st
 def name_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts) -> str:
     """Return "Karin Wallmarks ändringsyrkande", or "… första …" if she has moved several."""
     name = f"{to_genitive(format_names(facts, motion.movers))} {_NOUNS.get(motion.kind, 'yrkande')}"
-    standing = paragraph.deliberation.standing_motions
+    standing = paragraph.deliberation.active_motions
     namesake_ids = [other.id for other in standing if (other.kind, other.movers) == (motion.kind, motion.movers)]
     if not set(namesake_ids) - {motion.id}:
         return name
@@ -79,7 +79,7 @@ def format_ordinal(index: int) -> str:
 
 def list_preferred(paragraph: ParagraphFacts, motion: MotionFacts) -> list[MotionFacts]:
     """List what the movers of a fallback motion want in the first place; nothing for other motions."""
-    standing = paragraph.deliberation.standing_motions if motion.is_fallback else ()
+    standing = paragraph.deliberation.active_motions if motion.is_fallback else ()
     return [other for other in standing if not other.is_fallback and set(motion.movers) <= set(other.movers)]
 
 
@@ -102,14 +102,14 @@ def list_possible_movers(table: PresenceTable, place: int) -> list[Attendee]:
 
 def motion_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the motions at a § that were not withdrawn, one sentence each (rule K3)."""
-    standing = facts.at(place).deliberation.standing_motions
+    standing = facts.at(place).deliberation.active_motions
     return [motion_sentence(facts, place, motion) for motion in standing]
 
 
 def motion_sentence(facts: MinutesFacts, place: int, motion: MotionFacts) -> str:
     """Return "Karin Wallmark och Göran Lidgren yrkar avslag."."""
     paragraph = facts.at(place)
-    is_preferred = any(motion in list_preferred(paragraph, other) for other in paragraph.deliberation.standing_motions)
+    is_preferred = any(motion in list_preferred(paragraph, other) for other in paragraph.deliberation.active_motions)
     rank = "i andra hand " if motion.is_fallback else "i första hand " if is_preferred else ""
     return f"{format_names(facts, motion.movers)} yrkar {rank}{_format_motion(facts, paragraph, motion)}."
 
@@ -160,7 +160,7 @@ def _format_side(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionF
     """Word a motion to approve or reject; its custom text is only added to that."""
     approves = motion.kind is MotionKind.APPROVAL
     lead = "bifall till" if approves else "avslag på"
-    standing = paragraph.deliberation.standing_motions
+    standing = paragraph.deliberation.active_motions
     target = next((other for other in standing if other.id == motion.target_id), None)
     if target is not None:
         is_own = set(motion.movers) <= set(target.movers)

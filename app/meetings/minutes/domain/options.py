@@ -46,13 +46,13 @@ def option_of(motion: MotionFacts) -> Option:
 
 def motion_of(paragraph: ParagraphFacts, option: Option) -> MotionFacts | None:
     """Return the standing motion behind an option; None for other options."""
-    standing = paragraph.deliberation.standing_motions
+    standing = paragraph.deliberation.active_motions
     return next((motion for motion in standing if motion.id == option.motion_id), None)
 
 
 def list_questions(paragraph: ParagraphFacts) -> list[Question]:
     """List every question that the standing motions allow, in the usual order of putting."""
-    standing = paragraph.deliberation.standing_motions
+    standing = paragraph.deliberation.active_motions
     postponing = [option_of(motion) for motion in standing if motion.kind in motions.POSTPONING]
     competing = [motion for motion in standing if motions.replaces_parts(motion)]
     return [
@@ -76,7 +76,7 @@ def find_question(paragraph: ParagraphFacts, side: Option | None, other: Option 
 
 def is_rejection_moved(paragraph: ParagraphFacts) -> bool:
     """Return whether a standing motion asks to reject the whole proposal."""
-    return any(map(rejects_proposal, paragraph.deliberation.standing_motions))
+    return any(map(rejects_proposal, paragraph.deliberation.active_motions))
 
 
 def rejects_proposal(motion: MotionFacts) -> bool:
@@ -131,7 +131,7 @@ def name_side(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question
 
 def _name_postponer(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question) -> str:
     """Return " enligt Karin Wallmarks yrkande" if several motions ask for this postponement."""
-    motion, standing = motion_of(paragraph, question.second), paragraph.deliberation.standing_motions
+    motion, standing = motion_of(paragraph, question.second), paragraph.deliberation.active_motions
     if motion is None or facts.keeps_old_wording(paragraph):
         return ""
     is_one_of_several = any(other != motion and other.kind is motion.kind for other in standing)

@@ -42,4 +42,4 @@ def may_be_reworded(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
 def _is_contested(paragraph: ParagraphFacts) -> bool:
     """Return whether motions, votes or reservations refer to the proposal, which must then be printed."""
     acts = paragraph.deliberation
-    return bool(acts.standing_motions or acts.ballots or any(dissent.is_for_proposal for dissent in acts.dissents))
+    return bool(acts.active_motions or acts.ballots or any(dissent.is_for_proposal for dissent in acts.dissents))

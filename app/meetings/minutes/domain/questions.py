@@ -49,8 +49,8 @@ class Standing:
         return [motion for motion in self.adopted if motion.kind in motions.POSTPONING]
 
     @property
-    def amendments(self) -> list[MotionFacts]:
-        """The adopted amendments and partial rejections."""
+    def replacing(self) -> list[MotionFacts]:
+        """The adopted motions that replace parts of the proposal: amendments and partial rejections."""
         return [motion for motion in self.adopted if motions.replaces_parts(motion)]
 
     @property
@@ -157,7 +157,7 @@ def _was_approved(
     """Return whether the main question is among the answers, and was about this amendment."""
     before = [answer.act for answer in takewhile(lambda answer: answer.question != MAIN_QUESTION, answers)]
     was_put = len(before) < len(answers)
-    return was_put and motion in find_standing(facts, paragraph, before).amendments
+    return was_put and motion in find_standing(facts, paragraph, before).replacing
 
 
 def _list_bearing(paragraph: ParagraphFacts, answers: Sequence[Answer], turn: int) -> list[Answer]:
@@ -217,7 +217,7 @@ def name_question(
     facts: MinutesFacts, paragraph: ParagraphFacts, question: Question | None, act: Act | None = None
 ) -> Question | None:
     """Return the main question with what stood when ``act`` put it, or stands now; others as they are."""
-    has_rivals = any(map(motions.replaces_parts, paragraph.deliberation.standing_motions))
+    has_rivals = any(map(motions.replaces_parts, paragraph.deliberation.active_motions))
     if question != MAIN_QUESTION or not has_rivals or facts.keeps_old_wording(paragraph):
         return question
     before = takewhile(
@@ -225,7 +225,7 @@ def name_question(
     )
     standing = find_standing(facts, paragraph, [other for other in before if question_of(paragraph, other) != question])
     is_renewed = standing.has_lapsed or standing.rejected
-    return replace(MAIN_QUESTION, amended_by=tuple(standing.amendments), is_renewed=is_renewed)
+    return replace(MAIN_QUESTION, amended_by=tuple(standing.replacing), is_renewed=is_renewed)
 
 
 def word_proposition(
@@ -280,7 +280,7 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
         return []
     moved = tuple(
         motion
-        for motion in paragraph.deliberation.standing_motions
+        for motion in paragraph.deliberation.active_motions
         if not any(preferred in standing.adopted for preferred in motions.list_preferred(paragraph, motion))
     )
     answered = {answer.question for answer in standing.answers}
@@ -291,7 +291,7 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
         motion for motion in moved if motion.id not in tried and not (motion.keys and set(motion.keys) <= postponed)
     ]
     is_disposed = MAIN_QUESTION in answered or _has_rejection_lost(paragraph, standing)
-    main_question = replace(MAIN_QUESTION, amended_by=tuple(standing.amendments), is_renewed=standing.has_lapsed)
+    main_question = replace(MAIN_QUESTION, amended_by=tuple(standing.replacing), is_renewed=standing.has_lapsed)
     main = [main_question] if standing.has_lapsed or not is_disposed else []
     contested = standing.has_lapsed or any(map(options.rejects_proposal, moved))
     amended = any(motions.replaces_parts(motion) and not motion.keys for motion in moved)
@@ -323,7 +323,7 @@ def map_unmet(facts: MinutesFacts, paragraph: ParagraphFacts, standing: Standing
         return {}
     answered, unmet = {answer.question for answer in standing.answers}, {}
     for motion in standing.put_out:
-        holder = next((other for other in standing.amendments if _are_competing(other, motion)), None)
+        holder = next((other for other in standing.replacing if _are_competing(other, motion)), None)
         against = options.option_of(holder) if holder else REJECTION
         question = options.find_question(paragraph, options.option_of(motion), against)
         if question and question not in answered and not (holder and _includes(holder, motion)):
@@ -341,10 +341,10 @@ def _includes(motion: MotionFacts, other: MotionFacts) -> bool:
 
 def _has_rejection_lost(paragraph: ParagraphFacts, standing: Standing) -> bool:
     """Return whether a motion to reject was put against an amendment, and lost to what now stands."""
-    holder = next((options.option_of(m) for m in standing.amendments if is_main_amendment(m)), PROPOSAL)
+    holder = next((options.option_of(m) for m in standing.replacing if is_main_amendment(m)), PROPOSAL)
     in_line = {holder, *_list_beaten(standing.answers, holder)}
-    standing_motions = paragraph.deliberation.standing_motions
-    opposed_ids = {motion.target_id for motion in standing_motions if motion.kind is MotionKind.REJECTION}
+    active_motions = paragraph.deliberation.active_motions
+    opposed_ids = {motion.target_id for motion in active_motions if motion.kind is MotionKind.REJECTION}
     winners = (answer.winner for answer in standing.answers if answer.loser == REJECTION and answer.winner in in_line)
     return options.is_rejection_moved(paragraph) and any(
         (motion := options.motion_of(paragraph, winner)) and is_main_amendment(motion) and motion.id not in opposed_ids
@@ -374,12 +374,12 @@ def _pending_amendments(
 ) -> Iterator[Question]:
     """Yield the amendment questions left, each against what currently holds for its parts."""
     for motion in filter(motions.replaces_parts, untried):
-        holder = next((other for other in standing.amendments if _are_competing(other, motion)), None)
+        holder = next((other for other in standing.replacing if _are_competing(other, motion)), None)
         against = options.option_of(holder) if holder else PROPOSAL
         yield from filter(None, [options.find_question(paragraph, against, options.option_of(motion))])
     is_approval_moved = any(
         motion.kind is MotionKind.APPROVAL and motion.target_id is None
-        for motion in paragraph.deliberation.standing_motions
+        for motion in paragraph.deliberation.active_motions
     )
     has_proposal_won = any(
         answer.winner == PROPOSAL and answer.question != MAIN_QUESTION for answer in standing.answers
@@ -387,7 +387,7 @@ def _pending_amendments(
     if is_approval_moved or has_proposal_won:
         # Avslag on an amendment stands for the proposal, unless somebody has moved avslag on that too.
         rivals = {PROPOSAL} if _has_rejection_lost(paragraph, standing) else {PROPOSAL, REJECTION}
-        for motion in standing.amendments:
+        for motion in standing.replacing:
             option = options.option_of(motion)
             if _list_beaten(standing.answers, option).isdisjoint(rivals):
                 yield Question(PROPOSAL, option)

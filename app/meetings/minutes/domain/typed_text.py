@@ -68,7 +68,7 @@ class UnrecordedEvent:
 def list_sentences(paragraph: ParagraphFacts) -> list[str]:
     deliberation = paragraph.deliberation
     texts = [paragraph.heading, paragraph.background, *paragraph.clauses, paragraph.notes, paragraph.dispatch_to]
-    texts += [act.text for act in deliberation.standing_motions]
+    texts += [act.text for act in deliberation.active_motions]
     texts += [act.text for act in deliberation.statements]
     texts += [act.motivation for act in deliberation.dissents]
     sentences = _SENTENCE_BREAK.split("\n".join(texts))

@@ -141,7 +141,7 @@ class MotionForm(ActForm):
         form.parts.choices = {str(key): f"att {text}" for key, text in parts.items()}
         form.target.choices = {str(NOBODY): "Förslaget"} | {
             str(other.id): motion_sentence(facts, paragraph.place, other)
-            for other in paragraph.deliberation.standing_motions
+            for other in paragraph.deliberation.active_motions
             if other != motion and other.kind not in TAKES_SIDES
         }
         return form
@@ -280,7 +280,7 @@ class DissentForm(ActForm):
         proposal = {str(_FOR_PROPOSAL): "Förslaget"} if has_proposal else {}
         form.motion.choices = {str(NOBODY): "Inget yrkande", **proposal} | {
             str(standing_motion.id): motion_sentence(facts, paragraph.place, standing_motion)
-            for standing_motion in paragraph.deliberation.standing_motions
+            for standing_motion in paragraph.deliberation.active_motions
         }
         return form
 

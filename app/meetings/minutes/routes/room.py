@@ -297,7 +297,7 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
         if paragraph.standing is StandingPart.ATTESTERS
         else [],
         "chair_prompt": build_chair_prompt(facts, paragraph.place)
-        if paragraph.draft.parts or paragraph.deliberation.standing_motions
+        if paragraph.draft.parts or paragraph.deliberation.active_motions
         else None,
         "notes": [note.text] if note and note.text else [],
         "others": [other for other in facts.paragraphs if other.id != paragraph.id],

@@ -1,4 +1,7 @@
-"""Signing frozen minutes, making extracts, and verifying signatures (ATT, K7)."""
+"""Signing frozen minutes, making extracts, and verifying signatures (ATT, K7).
+
+Begin with ``sign_version``, and follow the last signature to ``record_decision``. The rest can be read separately.
+"""
 
 from __future__ import annotations
 
@@ -186,7 +189,7 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
         return
     attested_minutes = build_attested_minutes(session, version)
     if version.paragraph_id is not None:
-        attested_immediately(session, actor, attested_minutes)
+        attested_immediately(session, actor, attested_minutes)  # a hook
         return
     facts = queries.load_minutes(session, version.meeting_id)
     agenda_services.transition_meeting(
@@ -197,7 +200,7 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
         sentence=f"justerade sist. Protokollet {facts.span} är justerat",
     )
     _register_minutes(session, actor, facts, version)
-    attested(session, actor, attested_minutes)
+    attested(session, actor, attested_minutes)  # a hook
 
 
 def build_attested_minutes(session: Session, version: MinutesVersion) -> AttestedMinutes:
@@ -248,7 +251,7 @@ def record_decision(
     session: Session, actor: Actor | None, facts: MinutesFacts, paragraph: ParagraphFacts, version: MinutesVersion
 ) -> None:
     """Let an attested § take effect in its case, and queue what it postponed (rule DEC)."""
-    # The ruling was stored with the § when the minutes were frozen. A § that an earlier release locked has only
+    # ``store_decision`` saved the ruling whenever the § was edited. A § that an earlier release froze has only
     # text, so its tabling or referral, if any, must be computed.
     text_only = paragraph.stored_draft is None
     ruling = compute_decision(facts, paragraph).ruling if text_only else paragraph.ruling

@@ -425,7 +425,7 @@ def _require_version_that_won(locked: LockedParagraph, motion: MotionFacts) -> N
     if motion.withdrawn or motion.ruling is None or motion.ruling.verdict is not Verdict.ADOPT:
         return
     standing = find_standing(locked.facts, locked.facts.at(locked.place))
-    won = next((each.ruling for each in (*standing.amendments, *standing.put_out) if each.id == motion.id), None)
+    won = next((each.ruling for each in (*standing.replacing, *standing.put_out) if each.id == motion.id), None)
     if won and motion.kind is MotionKind.AMENDMENT and won.version != motion.ruling.version:
         raise DomainError("motion.matter_changed", field="ruling_verdict")
 

@@ -1,4 +1,7 @@
-"""Freezing and unlocking the minutes, or one § by itself before them (NUM, K6, UNL, IMM)."""
+"""Freezing and unlocking the minutes, or one § by itself before them (NUM, K6, UNL, IMM).
+
+Begin with ``freeze_minutes``. Above it are the lists of problems that it checks, and below it unlocking.
+"""
 
 from __future__ import annotations
 

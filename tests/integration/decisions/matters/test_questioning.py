@@ -35,7 +35,7 @@ PLANTED = {
         (decision_checks, "_changes_nothing", do_nothing),
         [*HELD, ("move", {"percent": 100}), "find"],
     ),
-    "a proviso": ("I16", (decision, "_list_worded_motions", lambda *_, **__: ()), [*HELD, "approve_with_proviso"]),
+    "a proviso": ("I16", (decision, "_list_unprinted_motions", lambda *_, **__: ()), [*HELD, "approve_with_proviso"]),
     "a condition": (
         "I17",
         (decision._Parts, "add_conditions", do_nothing),

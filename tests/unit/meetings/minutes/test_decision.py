@@ -271,8 +271,8 @@ def test_the_words_of_a_motion_about_another_motion_count_when_its_side_wins():
     support = motion(2, MotionKind.APPROVAL, "det sker i maj", target_id=addition.id)
     against = motion(3, MotionKind.REJECTION, "det får vänta", target_id=addition.id)
 
-    assert decided(addition, support, against, finding(addition, REJECTION)).worded_motions == (support,)
-    assert decided(addition, support, against, finding(REJECTION, addition)).worded_motions == (against,)
+    assert decided(addition, support, against, finding(addition, REJECTION)).unprinted_motions == (support,)
+    assert decided(addition, support, against, finding(REJECTION, addition)).unprinted_motions == (against,)
 
 
 def test_a_fallen_reconsideration_that_is_worded_as_proposed_is_not_printed_again():

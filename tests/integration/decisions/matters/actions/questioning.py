@@ -84,7 +84,7 @@ def _leave_usual_order(office, paragraph):
     def read(_state):
         standing = questions.find_standing(*office.read_paragraph(paragraph))
         has_proposal_won = any(winner == PROPOSAL for winner, _ in paragraph.list_results())
-        holder = next((motion.id for motion in standing.amendments), PROPOSAL if has_proposal_won else None)
+        holder = next((motion.id for motion in standing.replacing), PROPOSAL if has_proposal_won else None)
         return REJECTION if standing.rejected else holder
 
     paragraph.read_holder = lambda: read(repr((paragraph.answers, paragraph.motions, paragraph.entered)))
