@@ -25,7 +25,7 @@ from app.kernel.core import clock
 from app.kernel.text.notes import digest_value
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.domain.decision import Decision
+from app.meetings.minutes.domain.decision_result import Decision
 from app.meetings.minutes.queries import list_open_treatments
 from app.meetings.minutes.services import set_ruling
 from app.meetings.minutes.services.duties import set_duties

@@ -10,7 +10,7 @@ att-satser that were typed beside a rejection or a postponement, are not parts: 
 2. Postponed parts are replaced with the att-sats that tables them or refers them back.
 3. A rejection and the winning amendments replace the parts that remain.
 4. Winning additions become conditions of the ruling, or att-satser of their own.
-5. A matter that is only noted loses its ruling.
+5. A matter that is only noted loses the drafted ruling, unless an earlier step has already replaced it.
 6. The closing att-satser follow: taking note, other typed ones, assignments and omedelbar justering.
 
 Example: the draft grants an application, and has the att-satser A and B. The board tables A and rejects the rest.
@@ -31,13 +31,11 @@ No other code puts att-satser and the ruling together (ADR 52).
 
 import hashlib
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
 
-from app.association.register.domain.funding_cases import states_verdict
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling, Verdict
-from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import split_att_clauses
-from app.meetings.minutes.domain import ballots, endings, motions, questions
+from app.meetings.minutes.domain import ballots, endings, motions, questions, unprinted
+from app.meetings.minutes.domain.decision_result import Clause, Decision
 from app.meetings.minutes.domain.drafts import RULING_KEY, Draft, DraftClause, Postponement
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, ParagraphFacts, cached_by_paragraph
@@ -46,97 +44,6 @@ from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 
 _WHOLE_MATTER = ()  # no keys
 _TAKES_NOTE = {Outcome.NOTED: ClauseSource.NOTED, Outcome.FILED: ClauseSource.FILED}
-_FREE_TEXT = {ClauseSource.FREE, ClauseSource.MOTION}
-_NEEDS_NO_QUORUM = {ClauseSource.TABLING, ClauseSource.NOTED}  # rule F13
-
-
-@dataclass(frozen=True, slots=True)
-class Clause:
-    """An att-sats as it is printed; ``key`` is that of the draft's clause, if it is one."""
-
-    text: str
-    source: ClauseSource
-    key: int | None = None
-
-    @property
-    def is_typed(self) -> bool:
-        """Whether it is edited as text: a clause of the draft that gives no assignment."""
-        return self.key is not None and self.source is not ClauseSource.ASSIGNMENT
-
-
-@dataclass(frozen=True, slots=True)
-class Decision:
-    """The result of a §, as the minutes print it and the signers sign it."""
-
-    clauses: tuple[Clause, ...]
-    ending: Ending  # decided, tabled, withdrawn and so on
-    ruling: MatterRuling | None
-    entered_ruling: MatterRuling | None  # the ruling without the conditions that additions brought
-    postponements: tuple[Postponement, ...]
-    standing: Standing  # the winners of the questions that the chair has put
-    replaces_all: bool  # the whole matter was rejected, postponed or withdrawn
-    has_ruling_part: bool  # the draft has a ruling that an amendment could replace
-    unprinted_motions: tuple[MotionFacts, ...]  # winning motions whose own text is no att-sats, and so has no effect
-    digest: str  # a hash of the texts and winners; a confirmation holds only while it is unchanged
-
-    @property
-    def texts(self) -> tuple[str, ...]:
-        """The texts of the att-satser in order, without duplicates."""
-        return tuple(dict.fromkeys(clause.text for clause in self.clauses))
-
-    @property
-    def typed(self) -> list[Clause]:
-        """The att-satser that are edited as text."""
-        return [clause for clause in self.clauses if clause.is_typed]
-
-    @property
-    def sources(self) -> set[ClauseSource]:
-        return {clause.source for clause in self.clauses}
-
-    @property
-    def has_free_text(self) -> bool:
-        """Whether any att-sats is free text: the secretary's or a motion's words rather than Klubba's."""
-        return not self.sources.isdisjoint(_FREE_TEXT)
-
-    @property
-    def has_own_words(self) -> bool:
-        """Whether the § may say more than its ruling does, in free text or in an unprinted motion."""
-        return self.has_free_text or bool(self.unprinted_motions)
-
-    @property
-    def own_words(self) -> list[str]:
-        """The texts that :attr:`has_own_words` is about."""
-        texts = [clause.text for clause in self.clauses if clause.source in _FREE_TEXT]
-        return [*texts, *(motion.text for motion in self.unprinted_motions)]
-
-    @property
-    def second_verdicts(self) -> list[Clause]:
-        """The typed att-satser that grant or refuse, beside a ruling that does."""
-        if self.ruling is None or self.ruling.verdict.postpones:
-            return []
-        return [clause for clause in self.typed if clause.source is ClauseSource.FREE and states_verdict(clause.text)]
-
-    @property
-    def needs_quorum(self) -> bool:
-        """Whether anything is decided besides tabling and taking note (rule F13)."""
-        return bool(self.sources - _NEEDS_NO_QUORUM)
-
-    @property
-    def takes_note(self) -> bool:
-        """Whether the body only takes note of the matter or files it; an empty decision counts as that."""
-        if self.postponements or self.ending.outcome in endings.UNDECIDED:
-            return False
-        return not self.clauses or not self.sources.isdisjoint(_TAKES_NOTE.values())
-
-    @property
-    def ruling_motion(self) -> MotionFacts | None:
-        """The adopted motion that replaces or postpones the ruling."""
-        # If the draft has no ruling, only a motion that brings one of its own concerns the ruling.
-        replacing = [motion for motion in self.standing.replacing if self.has_ruling_part or motion.ruling]
-        for motion in (*self.standing.postponing, *replacing):
-            if motions.overlap(motion.keys, [RULING_KEY]):
-                return motion
-        return None
 
 
 @cached_by_paragraph
@@ -147,23 +54,33 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     postponements = _list_postponements(draft, standing)
     parts = _Parts(draft)
 
+    # Step 1
     is_withdrawn = draft.outcome in endings.UNDECIDED
     if is_withdrawn:
         parts.drop_all()
+
+    # Step 2
     for postponement in postponements:
         _postpone(parts, paragraph, postponement)
-    is_wholly_postponed = any(not each.keys and not each.text_only for each in postponements)
+    is_ruling_postponed = draft.ruling is not None and RULING_KEY not in parts.remaining_keys
+    is_wholly_postponed = any(each.is_of_whole_matter and not each.text_only for each in postponements)
     is_set_aside = is_withdrawn or is_wholly_postponed  # then no motion on the substance counts
 
+    # Step 3
     if not is_set_aside:
-        _apply_motions(parts, paragraph, standing)
+        _apply_motions(parts, paragraph, standing, is_ruling_postponed=is_ruling_postponed)
     entered_ruling = parts.ruling
+
+    # Step 4
     additions = [] if is_set_aside else _apply_additions(parts, standing)
+
+    # Step 5
     if draft.outcome in _TAKES_NOTE:
         parts.drop_ruling()
 
+    # Step 6
     clauses = (*parts.list_clauses(), *additions, *_list_closing_clauses(paragraph))
-    unprinted_motions = _list_unprinted_motions(paragraph, standing, is_set_aside=is_set_aside)
+    unprinted_motions = unprinted.list_unprinted_motions(paragraph, standing, is_set_aside=is_set_aside)
     return Decision(
         clauses=clauses,
         ending=_find_ending(facts, paragraph, standing, postponements),
@@ -243,7 +160,7 @@ def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement,
     moved = [Postponement(motions.ending_of(motion), motion.keys) for motion in standing.postponing]
     postponements = (*moved, *draft.postponements)
     for postponement in postponements:
-        if not postponement.keys:
+        if postponement.is_of_whole_matter:
             return (postponement,)
     return postponements
 
@@ -252,9 +169,12 @@ def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponeme
     """Replace the postponed parts with the att-sats that tables or refers them back."""
     if postponement.text_only:
         return  # the §'s own text says what is postponed
-    keys = [key for key in postponement.keys if key in parts.remaining_keys]
-    if postponement.keys and not keys:
-        return  # an earlier step has replaced all its parts
+    if postponement.is_of_whole_matter:
+        keys: Sequence[int] = _WHOLE_MATTER
+    else:
+        keys = [key for key in postponement.keys if key in parts.remaining_keys]
+        if not keys:
+            return  # its parts are already postponed or withdrawn
     ending = postponement.ending
     source = ClauseSource.TABLING if ending.outcome is Outcome.TABLED else ClauseSource.REFERRAL
     text = endings.outcome_clause(ending, motions.list_part_texts(paragraph, keys))
@@ -262,12 +182,11 @@ def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponeme
     parts.replace(keys, [Clause(text, source)], ending.to_ruling(version))
 
 
-def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
+def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing, *, is_ruling_postponed: bool) -> None:
     """Replace parts according to a rejection of the proposal and the winning amendments.
 
     A motion that has a ruling is printed in that ruling's words. No motion brings back a postponed ruling.
     """
-    is_ruling_postponed = parts.draft.ruling is not None and RULING_KEY not in parts.remaining_keys
     if standing.rejected:
         ruling = None if is_ruling_postponed else parts.draft.ruling_if_rejected
         rejection = Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)
@@ -312,43 +231,6 @@ def _list_closing_clauses(paragraph: ParagraphFacts) -> list[Clause]:
     return clauses
 
 
-def _list_unprinted_motions(
-    paragraph: ParagraphFacts, standing: Standing, *, is_set_aside: bool
-) -> tuple[MotionFacts, ...]:
-    """List the motions on the winning side whose text is not printed as an att-sats.
-
-    "Bifall, om lokalen är klar" wins as a plain approval, so the secretary is asked about its words.
-    """
-    worded = [motion for motion in paragraph.deliberation.active_motions if motion.text]
-    if is_set_aside:
-        worded = [motion for motion in worded if motion.kind in motions.POSTPONING]
-    return tuple(motion for motion in worded if _has_won_unprinted(motion, standing))
-
-
-def _has_won_unprinted(motion: MotionFacts, standing: Standing) -> bool:
-    """Check whether a motion has won, while the decision is worded without its text."""
-    if motion.kind is MotionKind.ADDITION:
-        return False  # its text is printed, as a condition or an att-sats
-    if motion.kind is MotionKind.AMENDMENT and motion.ruling is None:
-        return False  # its text is printed in the place of the parts that it amends
-    return _has_won(motion, standing)
-
-
-def _has_won(motion: MotionFacts, standing: Standing) -> bool:
-    """Check whether the board has done what a motion asked for."""
-    adopted_ids = {adopted.id for adopted in standing.adopted}
-    if motion.kind in motions.POSTPONING or motion.kind is MotionKind.AMENDMENT:
-        return motion.id in adopted_ids
-    is_approval = motion.kind is MotionKind.APPROVAL
-    if motion.target_id is not None:  # it approves or rejects another motion, and so shares or opposes its fate
-        is_target_adopted = motion.target_id in adopted_ids
-        return is_target_adopted if is_approval else not is_target_adopted
-    if is_approval:  # it approves the proposal, whose ruling must then be left as it was
-        is_ruling_replaced = any(motions.overlap(each.keys, [RULING_KEY]) for each in standing.replacing)
-        return not standing.rejected and not is_ruling_replaced
-    return standing.rejected or motion.id in adopted_ids  # it rejects the proposal, or parts of it
-
-
 def _find_ending(
     facts: MinutesFacts, paragraph: ParagraphFacts, standing: Standing, postponements: Sequence[Postponement]
 ) -> Ending:
@@ -379,57 +261,3 @@ def _compute_digest(
         if ballot.candidates
     ]
     return hashlib.sha256(repr((texts, winners, elected)).encode()).hexdigest()[:16]
-
-
-def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    """Return whether a § has a stated outcome, or no question left for the chair to put."""
-    draft = paragraph.draft
-    is_stated = draft.outcome is not Outcome.NONE or bool(draft.postponements)
-    return is_stated or not questions.list_pending(facts, paragraph)
-
-
-@dataclass(frozen=True, slots=True)
-class ReturningMatter:
-    """A postponed matter that returns to a later meeting, with the proposals still open."""
-
-    ending: Ending
-    clauses: tuple[str, ...] = ()
-    partly: bool = False
-
-
-def list_returning(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[ReturningMatter]:
-    """List what was tabled or referred back. A whole referral needs a new proposal."""
-    returning = []
-    for postponement in compute_decision(facts, paragraph).postponements:
-        ending = postponement.ending
-        part_texts = tuple(motions.list_part_texts(paragraph, postponement.keys))
-        if part_texts:
-            returning.append(ReturningMatter(ending, part_texts, partly=True))
-        elif ending.outcome is Outcome.TABLED:
-            returning.append(ReturningMatter(ending, paragraph.proposal))
-        else:
-            returning.append(ReturningMatter(ending))
-    return returning
-
-
-def with_ruling(draft: Draft, decision: Decision, ruling: MatterRuling | None) -> Draft:
-    """Return the draft after the secretary has saved the ruling's fields. No other att-sats is touched.
-
-    Raises:
-        DomainError: ``decision.set_by_motion``, if a winning motion has replaced or postponed the ruling.
-    """
-    if decision.ruling_motion is not None:
-        raise DomainError("decision.set_by_motion")
-    if decision.standing.rejected:
-        return replace(draft, ruling_if_rejected=ruling)
-    if ruling and ruling.verdict.postpones and not ruling.has_same_effect(draft.ruling):
-        return draft.with_postponement(Ending.from_ruling(ruling))
-    generated = ruling.clauses if ruling else ()
-    return replace(
-        draft,
-        ruling=ruling,
-        outcome=draft.outcome if draft.outcome is Outcome.DECIDED else Outcome.NONE,
-        postponements=tuple(each for each in draft.postponements if not motions.overlap(each.keys, [RULING_KEY])),
-        # A § that was stored as text may hold the very sentences that the ruling generates.
-        clauses=tuple(clause for clause in draft.clauses if clause.text not in generated),
-    )

@@ -9,7 +9,8 @@ from app.kernel.text.sensitive import ERASED_TEXT
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import motions, options, questions
-from app.meetings.minutes.domain.decision import Decision, compute_decision
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision_result import Decision
 from app.meetings.minutes.domain.drafts import RULING_KEY, Postponement
 from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import (

@@ -42,6 +42,10 @@ class Postponement:
     keys: tuple[int, ...] = ()
     text_only: bool = False
 
+    @property
+    def is_of_whole_matter(self) -> bool:
+        return not self.keys
+
 
 @dataclass(frozen=True, slots=True)
 class Confirmation:

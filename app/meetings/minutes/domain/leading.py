@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 
 from app.meetings.minutes.domain import motions, options, questions
-from app.meetings.minutes.domain.decision import is_settled
 from app.meetings.minutes.domain.facts import MinutesFacts, Option, ParagraphFacts, PropositionFacts
 from app.meetings.minutes.domain.options import Question
+from app.meetings.minutes.domain.questions import is_settled
 from app.meetings.minutes.domain.terms import Outcome
 
 SIDES = ("yes", "no")

@@ -6,9 +6,9 @@ from datetime import timedelta
 
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain import Hours, StandingPart, minutes_between
-from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.endings import RETURNS, UNDECIDED, Ending, format_referral_purpose, format_until
 from app.meetings.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.returning import list_returning
 from app.meetings.minutes.domain.sittings import format_sittings
 from app.meetings.minutes.domain.terms import Outcome, Problem
 

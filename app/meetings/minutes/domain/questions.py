@@ -15,7 +15,7 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
 )
 from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, REJECTION, TODAY, Question
-from app.meetings.minutes.domain.terms import MotionKind
+from app.meetings.minutes.domain.terms import MotionKind, Outcome
 
 Act = PropositionFacts | BallotFacts
 
@@ -391,3 +391,10 @@ def _pending_amendments(
             option = options.option_of(motion)
             if _list_beaten(standing.answers, option).isdisjoint(rivals):
                 yield Question(PROPOSAL, option)
+
+
+def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    """Return whether a § has a stated outcome, or no question left for the chair to put."""
+    draft = paragraph.draft
+    is_stated = draft.outcome is not Outcome.NONE or bool(draft.postponements)
+    return is_stated or not list_pending(facts, paragraph)

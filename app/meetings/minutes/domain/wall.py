@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.acts import check_deliberation
 from app.meetings.minutes.domain.ballots import compute_result, describe_ballot_question
-from app.meetings.minutes.domain.decision import compute_decision, is_settled
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import (
     confirmation_problems,
     decision_problems,
@@ -20,6 +20,7 @@ from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.motions import motion_sentences
 from app.meetings.minutes.domain.presence import Quorum, is_recused_in_any_part
+from app.meetings.minutes.domain.questions import is_settled
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.terms import Outcome, Severity
 

@@ -17,7 +17,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import Decision, compute_decision
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision_result import Decision
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE, Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts

@@ -13,7 +13,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes.domain import leading, outcomes, questions
-from app.meetings.minutes.domain.decision import Decision, compute_decision
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision_result import Decision
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import RETURNS, Ending
 from app.meetings.minutes.domain.facts import ActKind, MinutesFacts, ParagraphFacts, PropositionFacts

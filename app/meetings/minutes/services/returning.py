@@ -15,9 +15,9 @@ from app.meetings.agenda.queries.agenda import list_item_entities, list_matters_
 from app.meetings.agenda.queries.earlier import ParagraphSummary
 from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
-from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.returning import list_returning
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.minutes.models import Paragraph
 

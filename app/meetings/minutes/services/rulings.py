@@ -20,10 +20,12 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import decision_checks, motions
-from app.meetings.minutes.domain.decision import Decision, compute_decision, with_ruling
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, PROPOSAL_FELL, VERDICT_FIELD, ConfirmationQuery
+from app.meetings.minutes.domain.decision_result import Decision
 from app.meetings.minutes.domain.drafts import Confirmation, Draft
 from app.meetings.minutes.domain.endings import UNDECIDED, Ending
+from app.meetings.minutes.domain.entering import with_ruling
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import filter_blocking
 from app.meetings.minutes.domain.terms import Outcome, Problem

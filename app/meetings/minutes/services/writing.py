@@ -21,7 +21,8 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import move_in_order, strip_heading_number
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import compute_decision, with_ruling
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.entering import with_ruling
 from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
 from app.meetings.minutes.models import Paragraph, QuotedParagraph, UnsavedText
 from app.meetings.minutes.queries import whole, writing

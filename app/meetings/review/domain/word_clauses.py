@@ -13,7 +13,7 @@ from app.kernel.text.clauses import CONDITION_LABEL, REASONS_LABEL
 from app.kernel.text.word_lines import Line
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import endings
-from app.meetings.minutes.domain.decision import Clause, Decision
+from app.meetings.minutes.domain.decision_result import Clause, Decision
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.elections import digest_clause
 from app.meetings.minutes.domain.facts import ParagraphFacts

@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from app.finance.budget.domain import amending
-from app.meetings.minutes.domain import decision, decision_checks, questions
+from app.meetings.minutes.domain import decision, decision_checks, questions, unprinted
 from app.meetings.minutes.services import ruling_annex
 from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.model import BrokenInvariant
@@ -35,7 +35,7 @@ PLANTED = {
         (decision_checks, "_changes_nothing", do_nothing),
         [*HELD, ("move", {"percent": 100}), "find"],
     ),
-    "a proviso": ("I16", (decision, "_list_unprinted_motions", lambda *_, **__: ()), [*HELD, "approve_with_proviso"]),
+    "a proviso": ("I16", (unprinted, "list_unprinted_motions", lambda *_, **__: ()), [*HELD, "approve_with_proviso"]),
     "a condition": (
         "I17",
         (decision._Parts, "add_conditions", do_nothing),

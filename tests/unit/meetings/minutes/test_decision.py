@@ -13,13 +13,15 @@ from app.association.register.domain.rulings import Verdict
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain import motions
 from app.meetings.minutes.domain.acts import build_deliberation_context
-from app.meetings.minutes.domain.decision import compute_decision, list_returning, with_ruling
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
 from app.meetings.minutes.domain.endings import FILED_CLAUSE, IMMEDIATE_CLAUSE, NOTED_CLAUSE, REJECTED_CLAUSE, Ending
+from app.meetings.minutes.domain.entering import with_ruling
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY, motion_of
 from app.meetings.minutes.domain.outcomes import describe_outcome
 from app.meetings.minutes.domain.questions import list_pending
+from app.meetings.minutes.domain.returning import list_returning
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 from tests.unit.meetings.minutes.matters import (
     BUDGET,

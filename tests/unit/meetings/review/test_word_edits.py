@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from app.kernel.text.word_lines import Line, Remark
-from app.meetings.minutes.domain.decision import Clause, compute_decision
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision_result import Clause
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import Ending, outcome_clause
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
