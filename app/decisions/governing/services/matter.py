@@ -194,7 +194,7 @@ class GoverningMatter(Matter):
                 wording_check=wording.add_check_if_needed(self.session, document, signed),
             )
             document.versions.append(version)
-        self.await_ruling(None)
+        self.stop_awaiting_ruling()
         document.proposed_file = document.proposed_from = None
         document.settled_record_id = signed.record_id
         verb = "fastställer" if ruling.verdict is Verdict.ADOPT else "inte fastställer"
@@ -203,7 +203,7 @@ class GoverningMatter(Matter):
         )
 
     def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
-        self.await_ruling(None)
+        self.stop_awaiting_ruling()
         verb = "bordlägger" if ruling.verdict is Verdict.TABLE else "återremitterar"
         sentence = f"tog emot {format_citation(signed)}, som {verb} förslaget"
         record_audit(self.session, actor, self.document, "put_off", sentence)

@@ -52,7 +52,7 @@ def put_into_effect(
         matter.on_registration_undone(actor)
     elif ruling is None:
         # Two people have found that the § decides nothing, so the matter stops waiting for it.
-        matter.await_ruling(None)
+        matter.stop_awaiting_ruling()
     elif is_new_between_meetings:
         # A delegate has decided, or the board per capsulam. No meeting needs the matter any more.
         agenda_services.take_case_off_agenda(matter.session, actor, matter.case_id)

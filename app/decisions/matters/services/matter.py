@@ -160,8 +160,8 @@ class Matter(ABC):
     def on_left(self, actor: Actor | None) -> None:
         """Handle the matter leaving the deciding body's agenda, so that it waits again."""
 
-    def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:  # noqa: B027
-        """Handle an attested § about the matter; ``counts`` if it is the deciding one.
+    def on_signed(self, signed: DecisionRecorded, *, is_decisive: bool) -> None:  # noqa: B027
+        """Handle an attested § about the matter; ``is_decisive`` if it is the deciding one.
 
         Such a § gets a ruling, now or from two people.
         """
@@ -223,6 +223,9 @@ class Matter(ABC):
     @abstractmethod
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
         """Keep an attested § whose ruling two people have to state; None forgets it."""
+
+    def stop_awaiting_ruling(self) -> None:
+        self.await_ruling(None)
 
     @abstractmethod
     def find_awaiting(self) -> DecisionRecorded | None: ...

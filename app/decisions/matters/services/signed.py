@@ -41,7 +41,7 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
         return
     ruling = signed.ruling or _match_legacy_ruling(matter, signed)
     is_decisive = _is_decisive(matter, signed, ruling)
-    matter.on_signed(signed, counts=is_decisive)
+    matter.on_signed(signed, is_decisive=is_decisive)
     if not is_decisive:
         return
     authority = SignedParagraph()
@@ -66,6 +66,7 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
         # then refuses the missing ruling, which leaves it for two people to enter.
         return signed.text_only and _waits_only_for(matter, signed)
     if ruling.verdict.postpones:
+        # A postponement must not send the matter back to wait if a later meeting has already taken it up.
         is_about_current_version = ruling.version in {"", matter.version}  # "" if the matter has no versions
         return is_about_current_version and _waits_only_for(matter, signed)
     # An adoption or a rejection counts, unless it rejects a version that has been changed since.

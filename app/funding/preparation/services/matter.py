@@ -1,12 +1,18 @@
 """An application as a matter before the board.
 
-Meetings know only a ``Matter`` and a general ``MatterRuling``. ``ApplicationMatter`` translates them to an
-application's states and its own ``Ruling``. In the usual case it is called in this order:
+Meetings treat applications, budgets and documents alike. ``ApplicationMatter`` translates between the two sides:
 
-1. ``on_placed``, when the application is put on an agenda;
-2. ``check_ruling``, whenever a ruling is entered, locked or signed;
-3. ``on_signed``, for every signed § about it, even one that only prepares it or has no ruling;
-4. ``on_adopted`` or ``on_returned``, when the ruling of the deciding § takes effect.
+    what meetings know                              what the application keeps
+    ``stage``: waiting, on the agenda, decided      ``state``, which has more steps
+    ``MatterRuling``: verdict, terms, att-satser    ``Ruling``, with amounts by year; once stored, its *decision*
+    ``DecisionRecorded``: the signed §              a copy of it, its *paragraph*
+
+In the usual case it is called in this order:
+
+1. ``on_placed``, when the application is put on an agenda. The state becomes "on the agenda".
+2. ``check_ruling``, whenever a ruling is entered, frozen or signed. Nothing changes.
+3. ``on_signed``, for every signed § about it, even one that only prepares it. The § is copied.
+4. ``on_adopted`` stores the decision, and the state becomes "decided". After ``on_returned`` it waits again instead.
 
 ``on_decided_between_meetings`` replaces steps 1, 3 and 4 for a delegate's decision. ``on_revised`` changes a decision.
 These events come first in the class. The rest answers questions about the application, in groups with a heading each.
@@ -108,18 +114,22 @@ class ApplicationMatter(Matter):
         log_text = "tog ärendet från dagordningen; det är åter klart för styrelsen"
         services.advance_application(self.session, actor, self.application, ApplicationEvent.TAKE_OFF_AGENDA, log_text)
 
-    def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:
-        """Record the §. If it is the deciding one (``counts``), the application then waits only for its ruling.
+    def on_signed(self, signed: DecisionRecorded, *, is_decisive: bool) -> None:
+        """Record the §. If it is the one that decides, the application then waits only for its ruling."""
+        settles_it = is_decisive and self.stage is not MatterStage.DECIDED  # or it is a revision, for ``on_revised``
+        decisions.record_paragraph(self.session, self.application, signed, settles_application=settles_it)
+        if settles_it:
+            self._advance_to_agenda(None, signed.meeting_on)
 
-        The board may take up an application at any stage, but only one that is on the agenda can be decided. So the
-        application is first advanced to that state.
+    def _advance_to_agenda(self, actor: Actor | None, held_on: date) -> None:
+        """Bring the state up to "on the agenda", the only one from which a meeting can decide an application.
+
+        Usually it is already there, and nothing changes. But the board may decide an application that the group is
+        still preparing. Its state then goes from "in preparation" through "ready for the board" to "on the agenda".
         """
-        is_pending = counts and self.stage is not MatterStage.DECIDED
-        decisions.record_paragraph(self.session, self.application, signed, counts=is_pending)
-        if is_pending:
-            if self.stage is MatterStage.PREPARING:
-                taking_up.end_preparation(self.session, None, self.application)
-            self.on_placed(None, signed.meeting_on)
+        if self.stage is MatterStage.PREPARING:
+            taking_up.end_preparation(self.session, actor, self.application)
+        self.on_placed(actor, held_on)
 
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Record the grant or the rejection on the application."""
@@ -130,22 +140,21 @@ class ApplicationMatter(Matter):
         self._apply(actor, ruling, signed)
 
     def _apply(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
-        """Advance the application to the agenda if it is not there, and then apply the ruling.
-
-        A ruling can also come later, from two people or a rättelse, for a § that did not count when it was signed. So
-        the steps of ``on_signed`` are taken here too; they change nothing the second time.
-        """
-        paragraph = decisions.record_paragraph(self.session, self.application, signed, counts=True)
-        if self.stage is MatterStage.PREPARING:
-            taking_up.end_preparation(self.session, actor, self.application)
-            if not ruling.verdict.postpones:
-                # That has discarded the applicant's unsent changes, so the amounts applied for may be others now.
-                self.check_ruling(ruling)
-        self.on_placed(actor, signed.meeting_on)
-
+        """Store the ruling, which makes the application decided, or lets it wait again if it is postponed."""
+        # This returns the copy that ``on_signed`` made, if there is one.
+        paragraph = decisions.record_paragraph(self.session, self.application, signed, settles_application=True)
+        self._catch_up_for_late_ruling(actor, ruling, signed.meeting_on)
         decisions.apply_ruling(self.session, actor, self.application, self._to_application_ruling(ruling), paragraph)
-        # A decision that lowers a grant overrules what the office has given back to the year's frame.
+        # The office may have released unused money from the grant. If the grant is now lower, that may no longer fit.
         adjusting.void_releases_after_decision(self.session, self.case_id)
+
+    def _catch_up_for_late_ruling(self, actor: Actor | None, ruling: MatterRuling, held_on: date) -> None:
+        """Advance the state if ``on_signed`` did not, because the § got its ruling later, by a rättelse for example."""
+        was_in_preparation = self.stage is MatterStage.PREPARING
+        self._advance_to_agenda(actor, held_on)
+        if was_in_preparation and not ruling.verdict.postpones:
+            # Ending the preparation discards the applicant's unsent changes, so the amounts may be others now.
+            self.check_ruling(ruling)
 
     def on_decided_between_meetings(
         self, actor: Actor | None, ruling: MatterRuling, decision: DecisionRecorded
@@ -154,8 +163,10 @@ class ApplicationMatter(Matter):
         session, application = self.session, self.application
         if self._has_group_position():
             rounds.close_round(session, actor=actor, application_id=application.id)
-        recorded = decisions.record_paragraph(session, application, decision, counts=True)
-        decisions.apply_ruling(session, actor, application, self._to_application_ruling(ruling), recorded, "beslutet")
+        recorded = decisions.record_paragraph(session, application, decision, settles_application=True)
+        decisions.apply_ruling(
+            session, actor, application, self._to_application_ruling(ruling), recorded, logged_as="beslutet"
+        )
         adjusting.void_releases_after_decision(session, self.case_id)
 
     def on_revised(
@@ -165,7 +176,7 @@ class ApplicationMatter(Matter):
         session, application = self.session, self.application
         new_ruling = self._to_application_ruling(ruling)
         revisions.check_revision(session, application, new_ruling)
-        paragraph = decisions.record_paragraph(session, application, signed, counts=False)
+        paragraph = decisions.record_paragraph(session, application, signed, settles_application=False)
         revisions.revise_decision(session, actor, application, new_ruling, paragraph, clauses=clauses, cause=cause)
 
     def lock(self) -> None:
@@ -274,12 +285,12 @@ class ApplicationMatter(Matter):
         The applicant and the start are left out if they are unchanged, unless the decision in effect states them.
         """
         in_effect = queries.find_decision_in_effect(self.session, self.application.id)
-        unchanged = {
-            field.name
-            for field in self._revision_fields
-            if terms.get(field.name) == field.default and not getattr(in_effect, field.name)
-        }
-        stated = {name: value for name, value in terms.items() if name not in unchanged}
+        stated = dict(terms)
+        for field in self._revision_fields:
+            is_as_applied_for = terms.get(field.name) == field.default
+            was_corrected_earlier = bool(getattr(in_effect, field.name))
+            if is_as_applied_for and not was_corrected_earlier:
+                stated.pop(field.name, None)
         return self._reword(MatterRuling(verdict, stated))
 
     def check_ruling(self, ruling: MatterRuling) -> None:
@@ -330,17 +341,18 @@ class ApplicationMatter(Matter):
             return None
         current, *former = self._list_wordings(queries.read_ruling(decision))
         # Choose the wording that the signed § has, since a rättelse quotes and protects its att-satser.
-        if former and (effect := queries.find_decision_with_paragraph(self.session, self.application.id)):
-            signed = set(queries.get_clauses(*effect))
+        if former and (found := queries.find_decision_with_paragraph(self.session, self.application.id)):
+            signed_decision, paragraph = found
+            signed = set(queries.get_clauses(signed_decision, paragraph))
             return max([current, *former], key=lambda wording: len(signed.intersection(wording.clauses)))
         return current
 
     def list_effects(self) -> list[Effect]:
         """Return the ruling in effect with its §, for the audit that compares them."""
-        effect = queries.find_decision_with_paragraph(self.session, self.application.id)
-        if effect is None:
+        found = queries.find_decision_with_paragraph(self.session, self.application.id)
+        if found is None:
             return []
-        decision, paragraph = effect
+        decision, paragraph = found
         if decision.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
             return []  # nothing rests on a postponement of an application that has ended
         ruling = self._to_matter_ruling(queries.read_ruling(decision))
@@ -350,7 +362,8 @@ class ApplicationMatter(Matter):
     def list_violations(self) -> list[tuple[str, str]]:
         return list_money_violations(self.session, self.application)
 
-    # A § without a usable ruling, such as one that an earlier release stored as plain text.
+    # A § without a usable ruling, such as one that an earlier release stored as plain text. Its ruling is found by
+    # comparing its att-satser with those of likely rulings, in each *wording* that a release has given them.
 
     def list_printed_rulings(self) -> list[MatterRuling]:
         """List each wording of the decision stored with the application. A signed text is compared with them."""

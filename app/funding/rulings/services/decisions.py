@@ -15,15 +15,15 @@ from app.kernel.core.actor import Actor
 
 
 def record_paragraph(
-    session: Session, application: Application, signed: DecisionRecorded, *, counts: bool
+    session: Session, application: Application, signed: DecisionRecorded, *, settles_application: bool
 ) -> RecordedDecision:
-    """Record an attested § about the case; one that ``counts`` belongs to this round."""
+    """Record an attested § about the case, once. Only one that settles the application belongs to the current round."""
     if existing := queries.find_recorded_decision(session, signed.record_id):
         return existing
     paragraph = RecordedDecision(
         case_id=signed.case_id,
         record_id=signed.record_id,
-        round=queries.get_current_round(session, application.id) if counts else None,
+        round=queries.get_current_round(session, application.id) if settles_application else None,
         meeting_on=signed.meeting_on,
         body_name=signed.body_name,
         paragraph_label=signed.paragraph_label,

@@ -69,7 +69,7 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     # Step 3
     if not is_set_aside:
         _apply_motions(parts, paragraph, standing, is_ruling_postponed=is_ruling_postponed)
-    entered_ruling = parts.ruling
+    entered_ruling = parts.ruling  # what the secretary's form shows, without the conditions of step 4
 
     # Step 4
     additions = [] if is_set_aside else _apply_additions(parts, standing)
@@ -80,6 +80,8 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
 
     # Step 6
     clauses = (*parts.list_clauses(), *additions, *_list_closing_clauses(paragraph))
+
+    # For the checks before freezing: words that won but are not printed, and a hash that a confirmation refers to.
     unprinted_motions = unprinted.list_unprinted_motions(paragraph, standing, is_set_aside=is_set_aside)
     return Decision(
         clauses=clauses,
@@ -248,12 +250,12 @@ def _compute_digest(
     paragraph: ParagraphFacts,
     clauses: Iterable[Clause],
     standing: Standing,
-    worded: Iterable[MotionFacts],
+    unprinted_motions: Iterable[MotionFacts],
 ) -> str:
     """Hash the decision's texts and winners, without motion ids, which change on import."""
     incidental = {ClauseSource.ASSIGNMENT, ClauseSource.IMMEDIATE}
     texts = [clause.text for clause in clauses if clause.source not in incidental]
-    texts += [motion.text for motion in worded]
+    texts += [motion.text for motion in unprinted_motions]
     winners = [str(answer.winner.kind) for answer in standing.answers]
     elected = [
         ballots.compute_result(facts, paragraph.place, ballot).winner

@@ -16,7 +16,7 @@ from app.association.organisation import domain
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import MatterStage
+from app.association.register.domain.rulings import MatterRuling, MatterStage
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.documents import kinds
@@ -255,13 +255,7 @@ def record_decision(
     # text, so its tabling or referral, if any, must be computed.
     text_only = paragraph.stored_draft is None
     ruling = compute_decision(facts, paragraph).ruling if text_only else paragraph.ruling
-    matter = rulings.find_matter(session, facts.body_id, paragraph.case_id)
-    is_pending = matter is not None and matter.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
-    # A postponed matter comes back by itself, with its proposal and papers; any other postponed § is queued below.
-    # Ask now, since the hook changes the matter's stage.
-    treats_matter = is_pending or paragraph.proposed_ruling is not None
-    may_postpone = text_only or (ruling is not None and ruling.verdict.postpones)
-    returns_itself = treats_matter and may_postpone
+    returns_itself = _returns_by_itself(session, facts, paragraph, ruling)  # asked before the hook changes the matter
     if paragraph.case_id is not None:
         record = register_records.register_decision(
             session,
@@ -290,8 +284,25 @@ def record_decision(
         returning.queue_postponed(session, facts, paragraph)
 
 
+def _returns_by_itself(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, ruling: MatterRuling | None
+) -> bool:
+    """Check whether the §'s matter takes care of a postponement, so that the § must not also be queued.
+
+    A tabled application returns to the next agenda by itself, with its proposal and papers. A tabled plain item, such
+    as a question about the premises, has no matter and must be queued.
+    """
+    matter = rulings.find_matter(session, facts.body_id, paragraph.case_id)
+    is_pending = matter is not None and matter.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
+    if not is_pending and paragraph.proposed_ruling is None:
+        return False  # the § is not about a matter that is up for decision
+    if paragraph.stored_draft is None:
+        return True  # an earlier release's plain text: the ruling that is found or entered for it settles this
+    return ruling is not None and ruling.verdict.postpones
+
+
 def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
-    """Return the att-satser of a frozen version by § number."""
+    """Return the att-satser of a frozen version by § number. Its keys are the fields in docs/reference/mallar.md."""
     return {row["tal"]: row["beslut"] for row in version.data["paragrafer"]}
 
 

@@ -193,7 +193,10 @@ def freeze_minutes(
     if not without_left_out and list_texts_missing_from_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
     _assign_numbers(session, locked_meeting)
-    _pin_wording(session, [paragraph for paragraph in facts.paragraphs if paragraph.immediate_version is None])
+    for paragraph in facts.paragraphs:
+        if paragraph.immediate_version is None:  # the others were frozen by themselves
+            _pin_wording(session, paragraph)
+            _note_no_ruling(session, paragraph)
     facts = queries.load_minutes(session, locked_meeting.id)
     new_version = _add_full_version(session, actor, facts)
     content = f"Protokoll {facts.span}, låst för justering"
@@ -254,27 +257,29 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
         session.refresh(row, ["series", "number"])
 
 
-def _pin_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None:
-    """Mark §§ as frozen with today's wording, so that they print the same later. Their versions are not bumped.
+def _pin_wording(session: Session, paragraph: ParagraphFacts) -> None:
+    """Mark a § as frozen with today's wording, so that it prints the same later. Its version is not bumped.
 
     ``names_sides`` selects today's sentences about motions. A § without it keeps those of the release that froze it.
     """
-    if ids := [paragraph.id for paragraph in paragraphs if paragraph.deliberation.motions]:
-        session.execute(update(Paragraph).where(Paragraph.id.in_(ids)).values(names_sides=True))
-    for paragraph in paragraphs:
-        _note_no_ruling(session, paragraph)
+    if paragraph.deliberation.motions:
+        session.execute(update(Paragraph).where(Paragraph.id == paragraph.id).values(names_sides=True))
 
 
 def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
     """Record that an untouched § decides nothing, if its document is not yet up for decision (rule DEC).
 
     Example: the board only hears about the budget. A § without a draft counts as an earlier release's plain text, so
-    two people could later enter it as the decision that adopts the finished budget.
+    two people could later enter it as the decision that adopts the finished budget. ``paragraph.draft`` is only
+    computed from the § until it is stored here.
     """
     if paragraph.stored_draft or paragraph.case_id is None:
         return
     matter = register_hooks.find_matter(session, paragraph.case_id)
-    if matter and not matter.accepts_ruling and register_hooks.find_funding_case(session, paragraph.case_id) is None:
+    if matter is None or matter.accepts_ruling:
+        return
+    is_document = register_hooks.find_funding_case(session, paragraph.case_id) is None  # and not an application
+    if is_document:
         session.execute(update(Paragraph).where(Paragraph.id == paragraph.id).values(draft=paragraph.draft.to_json()))
 
 
@@ -421,7 +426,8 @@ def freeze_immediate(
         context,
         label=paragraph_facts.label,
     )
-    _pin_wording(session, [paragraph_facts])
+    _pin_wording(session, paragraph_facts)
+    _note_no_ruling(session, paragraph_facts)
     new_version = _add_version(
         session,
         actor,

@@ -95,7 +95,7 @@ class DocumentMatter(Matter):
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Apply an attested ruling: adopt the document, or reopen it if rejected."""
         if ruling.verdict is Verdict.REJECT:
-            self.await_ruling(None)
+            self.stop_awaiting_ruling()
             effects.refer_back(self.session, actor, self.document, signed)
             return
         self.await_ruling(signed)
@@ -103,7 +103,7 @@ class DocumentMatter(Matter):
 
     def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Reopen the document if it was referred back; else audit the postponement."""
-        self.await_ruling(None)
+        self.stop_awaiting_ruling()
         if ruling.verdict is Verdict.REFER_BACK:
             effects.refer_back(self.session, actor, self.document, signed)
             return
