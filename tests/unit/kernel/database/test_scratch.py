@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import tempfile
 import time
+from contextlib import suppress
 from threading import Event, Thread
 
 import pytest
@@ -19,7 +20,8 @@ def test_a_program_that_still_writes_while_it_ends_leaves_nothing(tmp_path, monk
     def write(folder):
         until = time.monotonic() + 0.2
         while time.monotonic() < until and folder.exists():
-            (folder / f"{time.monotonic_ns()}").mkdir()
+            with suppress(FileNotFoundError):  # the folder can go between the check and the write
+                (folder / f"{time.monotonic_ns()}").mkdir()
             begun.set()
 
     with storage.temp_directory("pdf") as folder:
