@@ -10,6 +10,7 @@ from app.association.organisation.queries import get_hidden_features
 from app.association.organisation.queries.tasks import map_next_steps
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.days import date_slug
 from app.kernel.core.features import Feature, filter_shown
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -43,7 +44,10 @@ def render_list() -> ViewResponse:
     # A meeting that has a task for the reader is never folded.
     entries = [entry._replace(is_finished=False) if entry.href in steps else entry for entry in entries]
     rows = [row for row in list_meeting_rows(session) if actor.may(READ_MEETINGS, row)]
-    folded = {row.id: row.held_on.year for row in rows if row.state in domain.FINISHED and _build_url(row) not in steps}
+    list_url = url_for("meetings.index")
+    with_steps = {url.removeprefix(f"{list_url}/") for url in steps}  # quicker than building every meeting's URL
+    over = [row for row in rows if row.state in domain.FINISHED]
+    folded = {row.id: row.held_on.year for row in over if date_slug(row.held_on) not in with_steps}
     years = {*folded.values(), *(entry.day.year for entry in entries if entry.is_finished)}
     year = request.args.get("ar", min(max(years, default=today.year), today.year), type=int)
     entries += _list_entries(session, actor, [row for row in rows if folded.get(row.id, year) == year], folded)
@@ -61,10 +65,6 @@ def render_list() -> ViewResponse:
     )
 
 
-def _build_url(row: MeetingRow) -> str:
-    return url_for("meetings.workspace", day=row.held_on)
-
-
 def _list_entries(
     session: Session, actor: Actor, rows: list[MeetingRow], folded: Container[int]
 ) -> list[CalendarEntry]:
@@ -80,7 +80,7 @@ def _list_entries(
             day=(row.hours.get_resumption_day(today) if is_coming else None) or row.held_on,
             starts_at=hours.starts_at,
             name=row.body_name,
-            href=_build_url(row),
+            href=url_for("meetings.workspace", day=row.held_on),
             note=f"{hours.describe_next(today) if is_coming else hours.text}, {place}",
             tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
             is_coming=is_coming,
