@@ -61,7 +61,7 @@ def list_places(initiative, year):
         f"/aret/{year}/upplupet",
         f"/rapporter?ar={year}",
     )
-    by_year = (f"/insatser/{initiative.id}", f"/beviljade-insatser/{initiative.id}")
+    by_year = (f"/insatser/{initiative.id}/pengar", f"/beviljade-insatser/{initiative.id}")
     return dict.fromkeys(by_name, initiative.name) | dict.fromkeys(by_year, str(year))
 
 

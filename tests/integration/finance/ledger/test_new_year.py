@@ -192,7 +192,7 @@ def check_earlier_days(story):
     document = writing.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
     (page,) = build_draft(db_session, document).pages
     printed = {row.label: row.cells[0].value for row in page.amounts.rows}
-    assert printed == {"Beviljat": 150_000 * KR, "Förbrukat": 125_000 * KR}
+    assert printed == {"Beviljat": 150_000 * KR, "Avgår: inte förbrukat": -25_000 * KR, "Förbrukat": 125_000 * KR}
 
 
 def check_command(story, app):
