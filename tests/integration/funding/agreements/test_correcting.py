@@ -7,10 +7,12 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register.models import Record
-from app.funding.agreements import queries
+from app.funding.agreements import queries, services
+from tests.factories.changes import Story
 from tests.factories.economy import create_financed_initiative
 from tests.factories.meetings import PDF
 from tests.factories.people import create_world
+from tests.support.effects import record_effects, refused
 
 
 @pytest.fixture
@@ -56,3 +58,42 @@ def test_an_impossible_day_is_refused(db_session, world, as_user, initiative, da
 
     db_session.expire_all()
     assert (response.status_code, initiative.grant.signed_on) == (422, before)
+
+
+def test_the_scan_is_replaced_without_a_new_day(db_session, world, as_user, initiative):
+    agreement = queries.find_agreement(db_session, initiative.application_id)
+    day, office = agreement.signed_on, as_user(world.director)
+
+    with record_effects(db_session, "application.") as effects:
+        correct(office, initiative, file=(io.BytesIO(PDF), "rätt.pdf"))
+
+    db_session.expire_all()
+    assert (agreement.signed_on, agreement.signed_file.filename) == (day, "rätt.pdf")
+    assert [action for action, _ in effects.audit] == ["application.agreement_corrected"]
+
+
+def test_saving_without_a_change_logs_and_registers_nothing(db_session, world, as_user, initiative):
+    office = as_user(world.director)
+
+    with record_effects(db_session, "application.") as effects:
+        response = correct(office, initiative)
+
+    assert (response.status_code, effects.audit, effects.records) == (303, [], [])
+
+
+def test_the_day_of_a_signed_change_cannot_be_corrected(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    change = story.send(story.write("time", ends_on="2021-06-30"))
+    story.decide(change)
+    story.agree(change)
+    story.on("2017-06-01")
+
+    with refused(db_session, "agreement.day_of_change"):
+        services.correct_signing(
+            db_session,
+            actor=story.actor,
+            application_id=change.id,
+            signed_on=date(2017, 5, 2),
+            filename="",
+            content=b"",
+        )

@@ -6,6 +6,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.register.models import Record
+from app.documents.files.models import FileVersion
 from app.funding.agreements.queries.annex import cite_application
 from app.funding.applications.domain import ApplicationState, CompletionState, DecisionKind
 from app.funding.applications.models import Preparation
@@ -13,7 +14,7 @@ from app.funding.applications.queries import find_section_row
 from app.funding.applying.services import completions
 from app.funding.casework.domain.registration import Registration
 from app.funding.casework.services import amending
-from app.funding.casework.services.received import Received
+from app.funding.casework.services.received import Received, read_stored, store_uploads
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.queries import list_applied_lines
 from app.funding.rulings.queries.history import load_history
@@ -21,9 +22,12 @@ from app.funding.rulings.services.proposals import save_proposal
 from app.kernel.core.actor import Role
 from app.kernel.core.clock import now
 from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text.emails import Attachment
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
 from app.meetings.minutes.queries.writing import list_paragraphs
+from tests.factories import board
+from tests.factories.changes import Story
 from tests.factories.economy import create_financed_initiative
 from tests.factories.meetings import create_meeting, director
 from tests.factories.minutes import seed_minutes_opened
@@ -281,3 +285,36 @@ def test_amount_cannot_be_corrected_to_less_than_the_proposal_grants(office, db_
 
     assert "Förslaget till beslut stämmer inte med de nya uppgifterna" in page.words
     assert registered.applied_ore == 150_000_00
+
+
+def test_completion_is_refused_if_the_application_was_withdrawn_meanwhile(db_session, world, registered):
+    actor = director(world)
+    (file_id,) = store_uploads(db_session, actor=actor, uploads=[Attachment("Budget.pdf", BUDGET)])
+    received = read_stored(db_session, [db_session.get(FileVersion, file_id)])
+    facts = Registration({}, date(2017, 2, 15), (1,))
+    registered.state = ApplicationState.WITHDRAWN
+    db_session.commit()
+
+    with refused(db_session, "registering.closed"):
+        amending.amend(db_session, actor=actor, application_id=registered.id, version=1, received=received, facts=facts)
+
+
+def test_name_of_a_web_application_cannot_be_corrected_to_the_same(db_session, world):
+    application = board.create_ready_application(db_session, world)
+
+    with refused(db_session, "registering.unchanged"):
+        amending.correct_name(db_session, actor=director(world), application_id=application.id, name=application.name)
+
+
+def test_decided_extension_gets_another_day_of_arrival_but_no_other_end(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    url = drop(story.office, query=f"?insats={story.first.id}")
+    submit(story.office, url, {"received_on": "2017-02-24", "ends_on": "2021-06-30"}, do="agenda")
+    change = find_latest(db_session)
+    story.decide(change)
+
+    correct(story.office, change, 422, received_on="2017-02-23", ends_on="2021-08-31")
+    correct(story.office, change, received_on="2017-02-23")
+
+    assert (change.submitted_at.date(), change.ends_on) == (date(2017, 2, 23), date(2021, 6, 30))
+    assert len(change.submissions) == 1

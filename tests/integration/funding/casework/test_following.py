@@ -7,7 +7,9 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.accounts.models import User
+from app.association.register.domain import RecordFacts
 from app.association.register.queries import get_record
+from app.association.register.services.records import correct_record
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import SignedBy
@@ -18,6 +20,7 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Preparation
 from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries import list_attachments, list_collaborators
+from app.funding.applying.services import drafts
 from app.funding.applying.services.changes import begin_change
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.preparation.queries.group_meetings import find_report_item
@@ -27,12 +30,15 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
 from tests.factories import board, cycle
+from tests.factories.applications import full_answers
+from tests.factories.changes import Story
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_world
 from tests.integration.decisions.matters.sitting import Sitting, hold
 from tests.integration.decisions.matters.test_correcting import countersign_as_both, review, write_and_sign
 from tests.integration.funding.casework.test_amending import correct
 from tests.integration.funding.casework.test_registering import BUDGET, FILE, PAGE, drop, find_latest, read_all, submit
+from tests.support.effects import refused
 
 QUESTION = "Stämmer kansliets egen text"
 
@@ -365,3 +371,43 @@ def test_grant_that_came_as_a_file_gets_goals(office, initiative):
     goal = {"goals-0-goal": "Fler i arbete", "goals-0-indicator": "Antal", "goals-0-target": "10"}
     submit(office, f"/insatser/{initiative.id}/mal", goal, direction="structural")
     assert ([row["goal"] for row in initiative.goals], initiative.direction) == (["Fler i arbete"], "individual")
+
+
+def test_corrected_name_leaves_the_initiative_with_its_new_owner(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    change = story.write("owner")
+    about = {"actor": story.actor, "application_id": change.id, "version": 0}
+    organisation = full_answers()["organisation"] | {"name": "Älvby kommun", "organisation_number": "222000-1933"}
+    people = [{"role": role, "name": "Tove Lind", "email": "tove@alvby.example"} for role in ("contact", "signatory")]
+    drafts.save_section(db_session, key="organisation", content=organisation, **about)
+    drafts.save_section(db_session, key="contacts", content={"people": people}, **about)
+    story.decide(story.send(change))
+    story.agree(change)
+
+    correct(story.office, story.first, name="Nästa steg")
+
+    assert (story.initiative.name, story.initiative.owner) == ("Nästa steg", "Älvby kommun")
+
+
+def redate_first_record(session, world, application, day):
+    record = get_record(session, case_id=application.case_id, serial=1)
+    facts = RecordFacts(record.direction, day, record.counterpart, record.content)
+    correct_record(session, actor=cycle.office(world), case_id=application.case_id, serial=1, facts=facts)
+
+
+def test_web_application_keeps_the_day_it_was_sent(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    application = story.send(story.write("time", ends_on="2021-06-30"))
+
+    with refused(db_session, "registering.sent_in_klubba"):
+        redate_first_record(db_session, story.world, application, date(2017, 2, 23))
+
+
+def test_application_cannot_have_arrived_after_its_completion(office, db_session, world, placed):
+    submit(office, drop(office, BUDGET, query=f"?kompletterar={placed.id}"), {"received_on": "2017-02-10"})
+
+    with refused(db_session, "registering.arrived_later"):
+        redate_first_record(db_session, world, placed, date(2017, 2, 11))
+    redate_first_record(db_session, world, placed, date(2017, 2, 10))
+
+    assert placed.submitted_at.date() == date(2017, 2, 10)

@@ -294,3 +294,11 @@ def test_the_year_end_list_says_what_was_claimed_after_the_year(cashier):
 
     assert (accrual.claimed, accrual.claimed_later) == (10_000 * KR, 7_000 * KR)
     assert "7 000 kr av fordran återkrävdes efter årets slut." in " ".join(accrual.remark.split())
+
+
+def test_nothing_is_deducted_when_nothing_is_owed(db_session, clock):
+    cashier = Cashier(db_session, clock)
+    cashier.pay(staff=50_000)
+
+    with cashier.refused("payment.nothing_to_deduct"):
+        cashier.adjust(adjusting.deduct_debt)

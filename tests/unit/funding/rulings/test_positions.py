@@ -4,7 +4,7 @@ import pytest
 
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.rulings.domain import AppliedLine, Ruling
-from app.funding.rulings.domain.positions import Position, draft_proposal
+from app.funding.rulings.domain.positions import Position, draft_proposal, follow_position
 
 SINGLE = [AppliedLine(0, "Medfinansiering", {2027: 600})]
 YEARS = [AppliedLine(0, "Medfinansiering", {2027: 300, 2028: 300})]
@@ -65,3 +65,14 @@ def test_a_years_amount_is_placed_only_if_there_is_one_way(years, amounts):
 def test_an_earlier_versions_amount_is_placed_only_if_it_still_fits_its_cost(text, ore, amounts):
     position = Position("LSG", Stance.GRANT_IN_PART, ore, supported_lines=[AppliedLine(1, text, {2027: ore})])
     assert draft_proposal(position, LINES).amounts == amounts
+
+
+@pytest.mark.parametrize(
+    ("reasons", "must_check"), [("För dyr.", False), ("Hyran ingår inte.", True), ("Ramen räcker inte.", False)]
+)
+def test_edited_reasons_stay_and_are_checked_if_the_group_gives_other_new_ones(reasons, must_check):
+    own = Ruling(DecisionKind.GRANT_IN_PART, {(2027, 0): 400}, reasons="Ramen räcker inte.")
+    after = Position("LSG", Stance.GRANT_IN_PART, 300, reasons)
+
+    expected = Ruling(DecisionKind.GRANT_IN_PART, {(2027, 0): 300}, reasons="Ramen räcker inte.")
+    assert follow_position(own, IN_PART, after, tuple(SINGLE)) == (expected, must_check)
