@@ -299,6 +299,36 @@ def test_a_report_is_taken_back_and_given_again(scenario, set_clock, world, as_u
     assert (matter.waits, matter.background.splitlines()[-1]) == (True, "Planen är klar.")
 
 
+def test_taking_a_report_back_twice_is_logged_once(scenario, set_clock):
+    commission = scenario.give()
+    scenario.attest()
+    set_clock()
+    scenario.report(commission)
+
+    for _ in range(2):
+        services.undo_report(scenario.session, actor=scenario.actor, commission_id=commission.id)
+
+    actions = [event.action for event in audit_log.list_entries(scenario.session, commission)]
+    assert (commission.reported_on, actions.count("commission.report_undone")) == (None, 1)
+
+
+def test_taking_a_report_back_leaves_the_due_matter_on_its_agenda(scenario, set_clock, world):
+    commission = scenario.give()
+    scenario.attest()
+    set_clock()
+    services.queue_due_commissions(scenario.session)
+    [due] = list_waiting_matters(scenario.session)
+    meeting = cycle.create_summoned_meeting(scenario.session, world, date(2017, 2, 24))
+    item = waiting.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
+    scenario.report(commission)
+    assert len(list_waiting_matters(scenario.session)) == 2
+
+    services.undo_report(scenario.session, actor=scenario.actor, commission_id=commission.id)
+
+    assert list_waiting_matters(scenario.session) == [due]
+    assert (commission.reported_on, due.agenda_item_id) == (None, item.id)
+
+
 @pytest.mark.parametrize("is_registered", [False, True])
 def test_a_report_that_is_registered_or_on_an_agenda_stays(scenario, set_clock, is_registered):
     commission = scenario.give()

@@ -8,7 +8,9 @@ import pytest
 from sqlalchemy import select
 
 from app.decisions.assignments import queries, services
+from app.decisions.assignments.models import Commission
 from app.kernel.core import clock as kernel_clock
+from app.kernel.database import audit_log
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import agenda, waiting
 from app.meetings.minutes.services import freezing
@@ -144,3 +146,24 @@ def test_the_item_that_says_that_it_is_due_follows_where_nobody_has_edited_it(
 
     assert (item.heading, item.presenter) == ("Redovisning av uppdrag: Ta fram en rutin", "Bo Ek")
     assert item.background.words.startswith("Kansliet har i uppdrag att ta fram en rutin (")
+
+
+def test_a_due_matter_that_is_on_no_agenda_follows_the_correction(db_session, world, meeting, office, as_user):
+    commission_id = give(db_session, office, meeting, due_on=DUE)
+    attest(db_session, world, meeting)
+    services.queue_due_commissions(db_session)
+    rectify(db_session, world, meeting, as_user, "en plan", "en rutin")
+
+    save(office, f"/uppdrag/{commission_id}/ratta", what="ta fram en rutin")
+
+    matter = db_session.scalars(select(WaitingMatter).filter_by(commission_id=commission_id)).one()
+    assert (matter.heading, matter.agenda_item_id) == ("Redovisning av uppdrag: Ta fram en rutin", None)
+
+
+def test_saving_a_commission_unchanged_adds_nothing_to_its_history(db_session, meeting, office):
+    commission_id = give(db_session, office, meeting, due_on=DUE)
+
+    assert save(office, f"/uppdrag/{commission_id}/ratta").status_code == 303
+
+    entries = audit_log.list_entries(db_session, db_session.get_one(Commission, commission_id))
+    assert [entry.action for entry in entries] == ["commission.given"]

@@ -8,20 +8,23 @@ from unittest import mock
 import pytest
 
 from app.association.organisation.domain import BodyKind
+from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.register.services import hooks as register_hooks
-from app.decisions.matters.queries import list_unconfirmed
+from app.decisions.matters.queries import list_applied, list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit, stating, unruled
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.queries.doubts import list_doubts
-from app.funding.applying.services import completions
+from app.funding.applying.services import completions, submissions
 from app.funding.preparation import queries as preparation
 from app.funding.preparation.services import rounds
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
-from app.meetings.minutes.domain.terms import Severity
-from app.meetings.minutes.services import cases, decisions, freezing, rulings, writing
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.services import agenda
+from app.meetings.minutes.domain.terms import Outcome, Severity
+from app.meetings.minutes.services import cases, decisions, freezing, outcomes, rulings, shortcuts, writing
 from app.meetings.minutes.services.session import close_meeting
 from tests.factories import board, cycle, immediately
 from tests.factories.meetings import create_meeting
@@ -275,3 +278,35 @@ def test_a_paragraph_that_names_an_imported_grant_is_found_once_and_cannot_be_li
     assert [(row.id, row.case_id) for row in list_open(db_session)] == [(finding.id, case_id)]
     with pytest.raises(DomainError, match=r"matter\.findings_changed"):
         unruled.link_paragraph(db_session, actor=actor, key=finding.key)
+
+
+def test_a_tabling_takes_effect_though_a_later_agenda_has_the_case_in_words(db_session, world, application, sitting):
+    actor, later = cycle.office(world), create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    at = {"meeting": sitting.meeting, "paragraph_id": sitting.paragraph.id}
+    outcomes.set_outcome(db_session, actor=actor, outcome=Outcome.TABLED, **at)
+    in_words = {"heading": "Besök", "clauses": ["bjuda in sökanden"], "case_id": application.case_id}
+    agenda.add_item(db_session, actor=actor, meeting=later, **in_words)
+
+    sitting.attest()
+
+    [applied] = list_applied(db_session, application.case_id)
+    assert MatterRuling.from_json(applied.content).verdict is Verdict.TABLE
+
+
+def test_an_untouched_paragraph_about_a_withdrawn_application_is_signed_without_a_draft(db_session, world):
+    application, actor = create_registered(db_session, world), cycle.office(world)
+    submissions.withdraw_application(db_session, actor=actor, application_id=application.id)
+    meeting = create_meeting(db_session, world)
+    about = {"heading": "Återtagen ansökan", "background": "Sökanden avstår.", "case_id": application.case_id}
+    agenda.add_item(db_session, actor=actor, meeting=meeting, kind=ItemKind.INFORMATION, **about)
+    board.summon_and_open(db_session, world, meeting)
+    at = {"actor": actor, "meeting": meeting}
+    ids = {paragraph.id for paragraph in cycle.load_minutes_facts(db_session, meeting).paragraphs}
+    shortcuts.apply_shortcuts(db_session, paragraph_ids=ids, **at)
+    close_meeting(db_session, closed_at=time(14), **at)
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    [paragraph] = (p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id == about["case_id"])
+    assert (paragraph.stored_draft, application.state) == (None, ApplicationState.WITHDRAWN)
+    assert audit.list_findings(db_session) == []

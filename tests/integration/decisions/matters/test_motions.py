@@ -11,6 +11,7 @@ from app.documents.files import services as files
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.applications.domain import ApplicationOutcome
+from app.funding.casework.services import amending
 from app.meetings.minutes.domain.acts import build_deliberation_context, reservation_sentences
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.leading import build_chair_prompt
@@ -186,6 +187,20 @@ def test_a_condition_follows_the_amendment_that_wins_and_goes_if_it_loses(sittin
     sitting.vote(addition, REJECTION, "jjnnn")
 
     assert (sitting.paragraph.ruling.terms["conditions"], sitting.list_problems()) == ("", [])
+
+
+def test_a_corrected_name_reaches_an_amendment_and_leaves_a_condition_as_it_was(
+    db_session, world, application, sitting
+):
+    sitting.move("addition", CONDITION, is_condition="y")
+    sitting.amend(100_000)
+    condition = sitting.paragraph.deliberation.motions[0].ruling
+
+    amending.correct_name(db_session, actor=cycle.office(world), application_id=application.id, name="Nya vägar")
+
+    addition, amendment = sitting.paragraph.deliberation.motions
+    assert addition.ruling == condition
+    assert "Nya vägar" in amendment.ruling.clauses[0]
 
 
 def test_a_condition_falls_with_the_grant(application, sitting):

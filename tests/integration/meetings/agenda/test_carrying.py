@@ -167,6 +167,21 @@ def test_a_groups_report_brings_its_annex_to_the_prepared_item_and_overwrites_no
     assert [row.title for row in item_queries.list_item_annexes(db_session, prepared)] == ["Tal"]
 
 
+@pytest.mark.parametrize(("clauses", "kind"), [([], ItemKind.GROUP_REPORT), (["godkänna den"], ItemKind.DECISION)])
+def test_a_prepared_item_becomes_a_groups_report_unless_it_proposes_a_decision(
+    db_session, director, meeting, clauses, kind
+):
+    report = {"actor": director, "heading": "Rapport från gruppen"}
+    prepared = agenda.add_item(db_session, meeting=meeting, kind=ItemKind.DECISION, clauses=clauses, **report)
+    waiting.enqueue_matter(
+        db_session, body_id=meeting.body_id, reason=WaitingReason.WISHED, kind=ItemKind.GROUP_REPORT, **report
+    )
+
+    assert take_up(db_session, director, meeting) is prepared
+
+    assert (prepared.kind, list(prepared.free_texts)) == (kind, clauses)
+
+
 def test_reinstating_leaves_a_list_of_decisions_that_the_office_has_reworded(db_session, director, meeting, march):
     values = {"body_id": meeting.body_id, "reason": WaitingReason.NOTIFICATION, "kind": ItemKind.NOTIFICATION}
     matters = []

@@ -96,6 +96,16 @@ def test_information_is_noted_with_one_click(opened):
     assert report.texts == (NOTED_CLAUSE,)
 
 
+def test_a_paragraph_that_is_finished_as_written_keeps_its_text_and_decides_nothing(opened):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    report = writing.add_paragraph(opened.session, heading="Hyran", kind=ItemKind.INFORMATION, **about)
+    report.from_proposal, report.background = True, "Hyran höjs i mars."
+
+    shortcuts.apply_shortcut(opened.session, paragraph_id=report.id, shortcut=Shortcut.AS_WRITTEN, **about)
+
+    assert (report.background, report.clauses, report.from_proposal) == ("Hyran höjs i mars.", [], False)
+
+
 def test_a_refused_lock_leaves_the_times_of_a_meeting_that_another_has_closed(db_session, held_meeting):
     correct_opening(db_session, actor=held_meeting.actor, meeting=held_meeting.meeting, opened_at=time(8))
 

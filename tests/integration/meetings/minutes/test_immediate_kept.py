@@ -13,13 +13,17 @@ from app.association.accounts import services as accounts
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.services import agenda, annexes
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.domain.facts import ActKind
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome, RecusalGround
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import changes, deliberating, freezing, outcomes, writing
 from app.meetings.minutes.services.adjournments import adjourn
-from tests.factories import cycle, immediately
+from app.meetings.minutes.services.sub_items import separate_sub_item
+from tests.factories import board, cycle, immediately
+from tests.factories.meetings import create_meeting
 
 
 def map_attendance_ids_by_person(session, meeting):
@@ -293,3 +297,27 @@ def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed
     assert minutes_data["paragrafer"][paragraph.place - 1]["jav"] == version.data["paragrafer"][0]["jav"]
     assert former_name in version.data["paragrafer"][0]["jav"][0]
     assert person.name in [participant["namn"] for participant in minutes_data["beslutande"]]
+
+
+def test_rule_imm_an_annex_that_returns_to_a_frozen_paragraph_stops_the_lock(db_session, world):
+    meeting = create_meeting(db_session, world)
+    at = {"actor": cycle.office(world), "meeting": meeting}
+    item = agenda.add_item(db_session, **at, heading="Hyran", kind=ItemKind.INFORMATION, subordinate=True)
+    annexes.add_annex(db_session, **at, item_id=item.id, filename="Hyra.txt", content=b"12")
+    board.summon_and_open(db_session, world, meeting)
+    shared = next(each for each in cycle.load_minutes_facts(db_session, meeting).paragraphs if each.sub_items)
+    own = separate_sub_item(db_session, **at, paragraph_id=shared.id, item_id=item.id)
+    services.add_clause(db_session, **at, paragraph_id=shared.id, clause="säga upp avtalet")
+    cycle.read_every_decision(db_session, world, meeting)
+    freezing.declare_immediate(db_session, **at, paragraph_id=shared.id)
+    freezing.freeze_immediate(db_session, **at, paragraph_id=shared.id)
+
+    def is_told_to_differ():
+        problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
+        return "freeze.immediate_differs" in {problem.code for problem in problems}
+
+    assert not is_told_to_differ()
+
+    writing.remove_paragraph(db_session, **at, paragraph_id=own.id)  # its sub-item is part of the shared § again
+
+    assert is_told_to_differ()

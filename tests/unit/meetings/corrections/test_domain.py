@@ -106,6 +106,13 @@ def test_an_imported_change_of_the_first_page_needs_known_fields_real_times_and_
     assert is_valid_json(FirstPageChange().to_json() | values, attendee_count=5) is is_valid
 
 
+@pytest.mark.parametrize(("capacity", "is_valid"), [("regular", True), ("guest", False), ("kassör", False)])
+def test_an_imported_change_gives_a_person_only_a_capacity_on_the_board(capacity, is_valid):
+    stored = FirstPageChange(people=(PersonChange(0, capacity=capacity),)).to_json()
+
+    assert is_valid_json(stored, attendee_count=5) is is_valid
+
+
 def test_a_correction_spells_out_that_a_guest_was_absent():
     facts = minutes(board(person(MAX)))
     absent = PersonChange(index=5, is_present=False, first=1, last=14)

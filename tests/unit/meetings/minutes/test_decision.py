@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.association.register.domain.rulings import Verdict
+from app.association.register.domain.rulings import CONDITIONS, Verdict
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain import motions
 from app.meetings.minutes.domain.acts import build_deliberation_context
@@ -64,6 +64,15 @@ def test_an_amendment_replaces_only_the_parts_that_it_names():
 
     assert decision.texts == (*GRANT.clauses, PLAN, "vänta ett år")
     assert (decision.ruling, decision.ruling_motion) == (GRANT, None)
+
+
+def test_a_condition_on_a_ruling_that_takes_none_becomes_a_clause_of_its_own():
+    condition = replace(GRANT, terms={CONDITIONS: "Rapport lämnas"}, clauses=("ställa villkoret att rapport lämnas",))
+    addition = motion(1, MotionKind.ADDITION, "begära en rapport", ruling=condition)
+
+    decision = decided(addition, finding(addition, REJECTION), ruling=GRANT)
+
+    assert (decision.ruling, decision.texts) == (GRANT, (*GRANT.clauses, *POINTS, addition.text))
 
 
 def test_an_amendment_of_the_ruling_brings_its_own():
