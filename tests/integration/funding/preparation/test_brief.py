@@ -7,20 +7,25 @@ from io import BytesIO
 
 import docx
 import pytest
+from sqlalchemy import select
 
-from app.association.organisation.models import Body
+from app.association.organisation.models import Body, Seat
+from app.association.register.domain import MatterPaper
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import Application, Preparation
 from app.funding.preparation.documents import build_brief_context, format_position_clause
 from app.funding.preparation.queries import for_board as board_queries
-from app.funding.preparation.services import briefs
+from app.funding.preparation.services import agenda, briefs
+from app.funding.rulings.documents import UNNAMED_SIGNATORY
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision, FundFrame
+from app.kernel.core.actor import Role
 from app.kernel.core.clock import now as clock_now
 from app.kernel.core.errors import DomainError
 from tests.factories import board
 from tests.factories.applications import create_application
+from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (
     create_application_in_preparation,
@@ -70,6 +75,25 @@ def test_brief_is_frozen_after_decision(db_session, world):
 
     assert briefs.make_brief(db_session, **kwargs) is version
     assert briefs.build_brief(db_session, application) == version.data
+
+
+def test_the_summons_brief_is_made_anew_without_the_name_of_a_director_who_has_left(db_session, world):
+    application = board.create_ready_application(db_session, world)
+    board.propose(db_session, world, application)
+    meeting = create_meeting(db_session, world)
+    about = {"actor": director_actor(world), "application_id": application.id}
+    signed = briefs.make_brief(db_session, **about)
+    agenda.put_on_agenda(
+        db_session, meeting_id=meeting.id, papers=[MatterPaper("Beredningsunderlag", signed.id)], **about
+    )
+    assert briefs.list_outdated_briefs(db_session, meeting) == []
+    db_session.scalars(select(Seat).filter_by(role=Role.DIRECTOR)).one().valid_to = DAY
+    db_session.commit()
+
+    send_summons(db_session, world, meeting)
+
+    assert signed.data["underskrift"]["namn"] == world.director.person.name
+    assert briefs.find_sent_brief(db_session, application).data == signed.data | {"underskrift": UNNAMED_SIGNATORY}
 
 
 def test_the_brief_of_what_was_never_prepared_says_so(db_session, world):

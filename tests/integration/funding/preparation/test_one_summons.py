@@ -14,6 +14,7 @@ from app.association.reminders.services import send_due_reminders
 from app.association.reminders.services.arrivals import send_arrival_digest
 from app.funding.applications.domain import DecisionKind, OpinionState, Stance
 from app.funding.applications.models import GroupMeeting, Opinion
+from app.funding.casework.services import intake
 from app.funding.preparation.notifications import send_receipts
 from app.funding.preparation.services import handover, rounds
 from app.funding.rulings.services.frame import set_frame
@@ -165,6 +166,18 @@ def test_an_application_that_leaves_a_summoned_meeting_asks_by_itself(register, 
     office.post(f"{PAGE}/{path}", data=data)
 
     assert sum(mail.heading.startswith("Att yttra sig om: Bron") for mail in outbox()) == 5
+
+
+def test_an_application_dismissed_before_the_summons_asks_by_itself_when_resumed(register, outbox, db_session, world):
+    application = register("Bron")
+    about = {"actor": director_actor(world), "application_id": application.id}
+    intake.dismiss_application(db_session, reason="Dubblett.", **about)
+    assert (get_latest_round(db_session, application).awaits_summons, outbox()) == (True, [])
+
+    intake.resume_application(db_session, **about)
+
+    assert not get_latest_round(db_session, application).awaits_summons
+    assert sorted(mail.recipient for mail in outbox()) == sorted(user.person.email for user in world.group_users)
 
 
 def test_a_member_without_an_account_gets_a_link_that_creates_one(register, office, outbox, db_session, world):

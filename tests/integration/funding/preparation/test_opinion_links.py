@@ -22,7 +22,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import SensitiveKind
-from tests.factories.people import create_person, create_seat, create_world
+from tests.factories.people import create_member, create_person, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     create_application_in_preparation,
     director_actor,
@@ -145,6 +145,15 @@ def test_link_is_invalidated_by_change(client, db_session, world, application, c
     assert client.get(f"{url}/bilaga/1").status_code == 410
     assert client.post(url, data={"stance": "Tillstyrker"}).status_code == 410
     assert snapshot_opinion(db_session, application, 0).state is OpinionState.OPEN
+
+
+def test_the_link_ends_when_its_holder_speaks_for_a_member_that_was_not_asked(client, db_session, world, application):
+    (url,) = list_links(db_session)
+    end_seat(db_session, world, application)
+    seat = {"body": world.group, "member": create_member(db_session, "Norrby kommun"), "valid_from": clock.today()}
+    create_seat(db_session, world.group_users[0].person, Role.MEMBER, **seat)
+
+    assert client.get(url).status_code == 410
 
 
 def test_a_marked_application_gets_no_new_link(db_session, world, application):

@@ -21,6 +21,7 @@ from app.funding.preparation.services.rounds import list_own_recusal_hints
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.mail.outbox import OutboxMessage
+from tests.factories import board
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import create_body, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
@@ -148,6 +149,17 @@ def test_the_application_goes_to_the_board_with_the_groups_position(db_session, 
         opinion_id=opinion.id,
         version=opinion.version_id,
     )
+
+
+def test_a_position_cannot_be_corrected_once_the_boards_meeting_has_begun(db_session, world, application):
+    set_position(db_session, world, application)
+    rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
+    board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+
+    correction = {"stance": Stance.REJECT, "text": "Ordinarie uppdrag.", "is_correction": True}
+    assert_refused("preparation.position_final", set_position, db_session, world, application, **correction)
+
+    assert get_latest_round(db_session, application).position is Stance.GRANT
 
 
 def test_notes_alone_are_no_position_and_position_can_be_cleared(db_session, world, application):

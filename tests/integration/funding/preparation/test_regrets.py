@@ -103,6 +103,17 @@ def test_a_calendars_regret_is_preselected_only_for_the_present_time(summons, me
     assert register(build_answer(summons, "Jag kommer ändå."), "accepted") == []
 
 
+def test_only_a_members_email_is_offered_as_a_reply_to_the_summons(summons, office, outbox, db_session):
+    def list_answers(mail):
+        path, _ = open_message(office, db_session, build_answer(mail, "Jag kan inte komma."))
+        keys = office.get(path).tree.xpath("//input[@name='deed'][starts-with(@value, 'group:')]/@value")
+        return [key.rpartition(":")[2] for key in keys]
+
+    guests = next(mail for mail in outbox() if mail.recipient == GUEST)
+
+    assert (list_answers(summons), list_answers(guests)) == (["declined", "accepted"], [])
+
+
 def test_a_successor_with_the_same_given_name_has_not_declined(summons, member, office, new_client, db_session):
     new_client().post(f"{find_link(summons)}/svar", data=DECLINE)
     seat = db_session.scalars(select(Seat).filter_by(person_id=member.person_id)).first()

@@ -14,6 +14,8 @@ from lxml import etree
 from sqlalchemy import delete
 
 from app.association.register.models import Case
+from app.decisions.notice_board.queries import list_version_postings
+from app.decisions.notice_board.services import mark_broken, repost_notice
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import check_seal, request_pdf
 from app.kernel.core.errors import DomainError
@@ -141,6 +143,21 @@ def test_metadata_has_signers_signing_dates_and_appeal_period(ready, year, tmp_p
     period = {element.get("dateType"): element.text for element in proof.iter(f"{E}actionDate")}
     assert period == {"start": "2016-11-21T00:00:00", "end": "2016-12-12T00:00:00"}
     assert any("Val av" in note.text for note in minutes.iter(f"{E}note"))
+
+
+def test_a_broken_notice_keeps_its_own_last_day_when_the_others_stay_up_longer(db_session, year, clock):
+    meeting, version = year
+    broken = list_version_postings(db_session, version.id)[-1]  # on a member's board
+    about = {"actor": None, "meeting_id": meeting.id, "posting_id": broken.id}
+    clock.stop("2016-11-24T10:00")
+    mark_broken(db_session, **about)
+    repost_notice(db_session, posted_on=date(2016, 11, 24), **about)
+    db_session.commit()
+
+    papers = (paper for bundle in list_bundles(db_session, 2016) for paper in bundle.papers)
+    acts = [act for paper in papers for act in paper.acts if act.kind == "anslag"]
+
+    assert [dict(act.days)["end"].day for act in acts] == [15, 15, 15, 12, 15]  # the last replaces the broken one
 
 
 def test_confidentiality_mark_is_in_metadata_and_index(ready, year, tmp_path):
