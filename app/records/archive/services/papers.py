@@ -397,10 +397,12 @@ def _list_posting_proof_papers(session: Session, version: MinutesVersion) -> Ite
 def _build_posting_act(posting: Posting, last_day: date | None) -> domain.ActFacts:
     if last_day is None or posting.broken_at:
         last_day = posting.last_day
+    remarks = ["Anslaget visades inte hela tiden."] if posting.broken_at else []
+    if not posting.reachable:
+        remarks.append("Allmänheten nådde inte anslaget, så det räknas inte.")
+    heading = f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
     return domain.ActFacts(
-        text=f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
-        + (". Anslaget visades inte hela tiden." if posting.broken_at else "")
-        + ("" if posting.reachable else ". Allmänheten nådde inte anslaget, så det räknas inte."),
+        text=f"{heading}. {' '.join(remarks)}" if remarks else heading,
         kind="anslag",
         days=(("start", posting.posted_on), ("end", last_day)),
     )
