@@ -42,8 +42,8 @@ from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, Paragra
 from app.meetings.minutes.domain.questions import Standing
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 
-_WHOLE_MATTER = ()  # no keys
 _TAKES_NOTE = {Outcome.NOTED: ClauseSource.NOTED, Outcome.FILED: ClauseSource.FILED}
+_NO_PART_KEY = -1  # where att-satser are printed when the draft has no part to replace
 
 
 @cached_by_paragraph
@@ -52,36 +52,33 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     draft = paragraph.draft
     standing = questions.find_standing(facts, paragraph)
     postponements = _list_postponements(draft, standing)
+    is_set_aside = _is_set_aside(draft, postponements)
     parts = _Parts(draft)
 
-    # Step 1
-    is_withdrawn = draft.outcome in endings.UNDECIDED
-    if is_withdrawn:
-        parts.drop_all()
+    # Step 1: withdrawn or untreated.
+    if draft.outcome in endings.UNDECIDED:
+        parts.replace_all(clauses=[], ruling=None)
 
-    # Step 2
+    # Step 2: postponements.
     for postponement in postponements:
         _postpone(parts, paragraph, postponement)
-    is_ruling_postponed = draft.ruling is not None and RULING_KEY not in parts.remaining_keys
-    is_wholly_postponed = any(each.is_of_whole_matter and not each.text_only for each in postponements)
-    is_set_aside = is_withdrawn or is_wholly_postponed  # then no motion on the substance counts
 
-    # Step 3
+    # Step 3: a rejection and amendments.
     if not is_set_aside:
-        _apply_motions(parts, paragraph, standing, is_ruling_postponed=is_ruling_postponed)
+        _apply_motions(parts, paragraph, standing)
     entered_ruling = parts.ruling  # what the secretary's form shows, without the conditions of step 4
 
-    # Step 4
+    # Step 4: additions.
     additions = [] if is_set_aside else _apply_additions(parts, standing)
 
-    # Step 5
+    # Step 5: only noted.
     if draft.outcome in _TAKES_NOTE:
-        parts.drop_ruling()
+        parts.replace_named([RULING_KEY], clauses=[], ruling=None)
 
-    # Step 6
+    # Step 6: closing att-satser.
     clauses = (*parts.list_clauses(), *additions, *_list_closing_clauses(paragraph))
 
-    # For the checks before freezing: words that won but are not printed, and a hash that a confirmation refers to.
+    # "Bifall, om lokalen är klar" wins as a plain approval. The secretary is later asked about such lost words.
     unprinted_motions = unprinted.list_unprinted_motions(paragraph, standing, is_set_aside=is_set_aside)
     return Decision(
         clauses=clauses,
@@ -107,42 +104,38 @@ class _Parts:
         drafted[RULING_KEY] = _ruling_clauses(draft.ruling)
         self.clauses_by_key = {key: drafted[key] for key in draft.parts}  # what will be printed
         self.remaining_keys = list(draft.parts)  # of the parts that nothing has replaced yet
-        self.only_clauses: list[Clause] = []  # the replacement, when the draft has no parts at all
 
-    def drop_all(self) -> None:
-        self.replace(_WHOLE_MATTER, clauses=[], ruling=None)
-
-    def drop_ruling(self) -> None:
-        self.replace([RULING_KEY], clauses=[], ruling=None)
-
-    def replace(self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None) -> None:
-        """Replace the named parts, or the whole matter if none is named, with other att-satser and another ruling."""
-        is_whole_matter = not keys
-        replaced_keys = [key for key in self.remaining_keys if is_whole_matter or key in keys]
+    def replace_named(self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None) -> None:
+        """Replace those of the named parts that remain. The new ruling counts only if the drafted one is among them."""
+        replaced_keys = [key for key in self.remaining_keys if key in keys]
+        if not replaced_keys:
+            return
         for key in replaced_keys:
             self.remaining_keys.remove(key)
             self.clauses_by_key[key] = []
+        self.clauses_by_key[replaced_keys[0]] = clauses  # printed once, where the first replaced part stood
+        if RULING_KEY in replaced_keys:
+            self.ruling = ruling
 
-        # The new att-satser are printed once, where the first replaced part stood.
-        if replaced_keys:
-            self.clauses_by_key[replaced_keys[0]] = clauses
-        elif is_whole_matter and not self.draft.parts and not self.only_clauses:
-            self.only_clauses = clauses  # an item without a proposal is tabled, for example
-
-        # The new ruling counts if it replaces the draft's, or is the first on a matter that was drafted without one.
-        is_first_ruling = is_whole_matter and self.draft.ruling is None and self.ruling is None
-        if RULING_KEY in replaced_keys or is_first_ruling:
+    def replace_all(self, clauses: list[Clause], ruling: MatterRuling | None) -> None:
+        """Replace every part that remains. A draft without parts or without a ruling gains them instead."""
+        self.replace_named(self.remaining_keys, clauses, ruling)
+        # An item without a proposal can also be tabled, for example. It has nothing to replace, so the text is added.
+        if not self.draft.parts and not self.list_clauses():
+            self.clauses_by_key[_NO_PART_KEY] = clauses
+        # Likewise, a matter that was drafted without a ruling takes the first one that it is given.
+        if self.draft.ruling is None and self.ruling is None:
             self.ruling = ruling
 
     def add_conditions(self, ruling: MatterRuling, addition: MatterRuling) -> None:
-        """Give the present ruling an addition's conditions, and print it again where it stands."""
+        """Give the present ruling an addition's conditions, and print it again in the part where it stands."""
         self.ruling = ruling.with_conditions(addition)
-        for part in (self.only_clauses, *self.clauses_by_key.values()):
-            if part == _ruling_clauses(ruling):  # found by its text, since a motion's ruling may stand in any part
-                part[:] = _ruling_clauses(self.ruling)
+        for key, clauses in self.clauses_by_key.items():
+            if clauses == _ruling_clauses(ruling):
+                self.clauses_by_key[key] = _ruling_clauses(self.ruling)
 
     def list_clauses(self) -> list[Clause]:
-        return [*self.only_clauses, *(clause for part in self.clauses_by_key.values() for clause in part)]
+        return [clause for clauses in self.clauses_by_key.values() for clause in clauses]
 
 
 def _to_printed_clause(clause: DraftClause) -> Clause:
@@ -167,40 +160,50 @@ def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement,
     return postponements
 
 
+def _is_set_aside(draft: Draft, postponements: Sequence[Postponement]) -> bool:
+    """Check whether the whole matter is withdrawn, untreated or postponed. No motion on its substance then counts."""
+    if draft.outcome in endings.UNDECIDED:
+        return True
+    return any(each.is_of_whole_matter and not each.text_only for each in postponements)
+
+
 def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponement) -> None:
     """Replace the postponed parts with the att-sats that tables or refers them back."""
     if postponement.text_only:
-        return  # the §'s own text says what is postponed
-    if postponement.is_of_whole_matter:
-        keys: Sequence[int] = _WHOLE_MATTER
-    else:
-        keys = [key for key in postponement.keys if key in parts.remaining_keys]
-        if not keys:
-            return  # its parts are already postponed or withdrawn
+        return  # an earlier release stored the §, and its own text says what is postponed
     ending = postponement.ending
     source = ClauseSource.TABLING if ending.outcome is Outcome.TABLED else ClauseSource.REFERRAL
-    text = endings.outcome_clause(ending, motions.list_part_texts(paragraph, keys))
-    version = parts.draft.ruling.version if parts.draft.ruling else ""
-    parts.replace(keys, [Clause(text, source)], ending.to_ruling(version))
+    ruling = ending.to_ruling(parts.draft.ruling.version if parts.draft.ruling else "")
+    keys = [key for key in postponement.keys if key in parts.remaining_keys]
+    if postponement.is_of_whole_matter:
+        parts.replace_all([Clause(endings.outcome_clause(ending), source)], ruling)
+    elif keys:
+        text = endings.outcome_clause(ending, motions.list_part_texts(paragraph, keys))
+        parts.replace_named(keys, [Clause(text, source)], ruling)
 
 
-def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing, *, is_ruling_postponed: bool) -> None:
-    """Replace parts according to a rejection of the proposal and the winning amendments.
+def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
+    """Replace parts according to a rejection of the proposal and the winning motions."""
+    # If step 2 has postponed the ruling, a motion's ruling is neither used nor printed.
+    is_ruling_postponed = parts.draft.ruling is not None and RULING_KEY not in parts.remaining_keys
 
-    A motion that has a ruling is printed in that ruling's words. No motion brings back a postponed ruling.
-    """
     if standing.rejected:
         ruling = None if is_ruling_postponed else parts.draft.ruling_if_rejected
         rejection = Clause(endings.REJECTED_CLAUSE, ClauseSource.REJECTION)
-        parts.replace(_WHOLE_MATTER, _ruling_clauses(ruling) or [rejection], ruling)
+        parts.replace_all(_ruling_clauses(ruling) or [rejection], ruling)
+
     for motion in standing.replacing:
-        if motion.kind is MotionKind.AMENDMENT:
+        if motion.kind is MotionKind.AMENDMENT:  # printed in its ruling's words if it has one, or else in its own
             ruling = None if is_ruling_postponed else motion.ruling
-            parts.replace(motion.keys, _ruling_clauses(ruling) or _motion_clauses(motion), ruling)
+            clauses = _ruling_clauses(ruling) or _motion_clauses(motion)
         else:  # a motion to reject some of the parts
+            ruling = None
             rejected_parts = endings.format_parts(motions.list_part_texts(paragraph, motion.keys))
-            rejection = Clause(endings.REJECTED_CLAUSE + rejected_parts, ClauseSource.REJECTION)
-            parts.replace(motion.keys, [rejection], None)
+            clauses = [Clause(endings.REJECTED_CLAUSE + rejected_parts, ClauseSource.REJECTION)]
+        if motion.keys:
+            parts.replace_named(motion.keys, clauses, ruling)
+        else:
+            parts.replace_all(clauses, ruling)
 
 
 def _apply_additions(parts: _Parts, standing: Standing) -> list[Clause]:
@@ -252,7 +255,10 @@ def _compute_digest(
     standing: Standing,
     unprinted_motions: Iterable[MotionFacts],
 ) -> str:
-    """Hash the decision's texts and winners, without motion ids, which change on import."""
+    """Hash the decision's texts and winners, without motion ids, which change on import.
+
+    When the secretary confirms a doubtful decision, the hash is stored. If it later differs, Klubba asks again.
+    """
     incidental = {ClauseSource.ASSIGNMENT, ClauseSource.IMMEDIATE}
     texts = [clause.text for clause in clauses if clause.source not in incidental]
     texts += [motion.text for motion in unprinted_motions]

@@ -1,4 +1,4 @@
-"""What a § has decided, as ``compute_decision`` returns it, and what the checks and pages ask about it. Pure."""
+"""The decision of a §, as ``compute_decision`` returns it, with the properties that checks and pages read. Pure."""
 
 from dataclasses import dataclass
 

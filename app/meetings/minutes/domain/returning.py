@@ -1,4 +1,4 @@
-"""What a § has postponed, and a later meeting must therefore take up. Pure."""
+"""The matters that a § has postponed, and that a later meeting must therefore take up. Pure."""
 
 from dataclasses import dataclass
 
@@ -19,7 +19,7 @@ class ReturningMatter:
 
 
 def list_returning(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[ReturningMatter]:
-    """List what was tabled or referred back. A whole referral needs a new proposal."""
+    """List the matters that were tabled or referred back. A whole referral needs a new proposal."""
     returning = []
     for postponement in compute_decision(facts, paragraph).postponements:
         ending = postponement.ending

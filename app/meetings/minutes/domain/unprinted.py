@@ -30,7 +30,7 @@ def _has_won_unprinted(motion: MotionFacts, standing: Standing) -> bool:
 
 
 def _has_won(motion: MotionFacts, standing: Standing) -> bool:
-    """Check whether the board has done what a motion asked for."""
+    """Check whether the board has decided as a motion asked."""
     adopted_ids = {adopted.id for adopted in standing.adopted}
     if motion.kind in motions.POSTPONING or motion.kind is MotionKind.AMENDMENT:
         return motion.id in adopted_ids
