@@ -9,10 +9,12 @@ Meetings treat applications, budgets and documents alike. ``ApplicationMatter`` 
 
 In the usual case it is called in this order:
 
-1. ``on_placed``, when the application is put on an agenda. The state becomes "on the agenda".
-2. ``check_ruling``, whenever a ruling is entered, frozen or signed. Nothing changes.
-3. ``on_signed``, for every signed § about it, even one that only prepares it. The § is copied.
-4. ``on_adopted`` stores the decision, and the state becomes "decided". After ``on_returned`` it waits again instead.
+       method           when                                          the state afterwards
+    1. ``on_placed``    the application is put on an agenda           on the agenda
+    2. ``check_ruling`` a ruling is entered, frozen or signed         unchanged
+    3. ``on_signed``    any § about it is signed, and is copied       on the agenda, if this § decides it
+    4. ``on_adopted``   the § grants or rejects it                    decided
+       ``on_returned``  or the § tables it, or refers it back         ready for the board, or registered
 
 ``on_decided_between_meetings`` replaces steps 1, 3 and 4 for a delegate's decision. ``on_revised`` changes a decision.
 These events come first in the class. The rest answers questions about the application, in groups with a heading each.
@@ -37,7 +39,9 @@ from app.funding.payments.services import adjusting
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import agenda, rounds, taking_up
 from app.funding.rulings import queries
-from app.funding.rulings.domain import OUTCOMES, Ruling, Subject, terms
+from app.funding.rulings.domain import OUTCOMES, Ruling, Subject
+from app.funding.rulings.domain import terms as ruling_terms
+from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.frame import list_frame_uses
@@ -141,20 +145,26 @@ class ApplicationMatter(Matter):
 
     def _apply(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Store the ruling, which makes the application decided, or lets it wait again if it is postponed."""
-        # This returns the copy that ``on_signed`` made, if there is one.
-        paragraph = decisions.record_paragraph(self.session, self.application, signed, settles_application=True)
-        self._catch_up_for_late_ruling(actor, ruling, signed.meeting_on)
+        paragraph = self._ensure_ready_for_ruling(actor, ruling, signed)
         decisions.apply_ruling(self.session, actor, self.application, self._to_application_ruling(ruling), paragraph)
         # The office may have released unused money from the grant. If the grant is now lower, that may no longer fit.
         adjusting.void_releases_after_decision(self.session, self.case_id)
 
-    def _catch_up_for_late_ruling(self, actor: Actor | None, ruling: MatterRuling, held_on: date) -> None:
-        """Advance the state if ``on_signed`` did not, because the § got its ruling later, by a rättelse for example."""
+    def _ensure_ready_for_ruling(
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
+    ) -> RecordedDecision:
+        """Make sure that the § is copied and the state is "on the agenda", and return the copy.
+
+        Usually ``on_signed`` has just done both, and this changes nothing. It is needed when a § decided nothing at
+        its signing and got its ruling later, by a rättelse for example.
+        """
+        paragraph = decisions.record_paragraph(self.session, self.application, signed, settles_application=True)
         was_in_preparation = self.stage is MatterStage.PREPARING
-        self._advance_to_agenda(actor, held_on)
+        self._advance_to_agenda(actor, signed.meeting_on)
         if was_in_preparation and not ruling.verdict.postpones:
             # Ending the preparation discards the applicant's unsent changes, so the amounts may be others now.
             self.check_ruling(ruling)
+        return paragraph
 
     def on_decided_between_meetings(
         self, actor: Actor | None, ruling: MatterRuling, decision: DecisionRecorded
@@ -268,7 +278,7 @@ class ApplicationMatter(Matter):
     def fields(self) -> tuple[TermField, ...]:
         """The fields in which the secretary enters the terms: amounts, conditions, reasons and so on."""
         lines = queries.list_applied_lines(self.session, self.application.id)
-        return (*terms.list_fields(self._subject, lines), *self._revision_fields)
+        return (*ruling_terms.list_fields(self._subject, lines), *self._revision_fields)
 
     @property
     def _revision_fields(self) -> tuple[TermField, ...]:
@@ -277,10 +287,10 @@ class ApplicationMatter(Matter):
         An extension or a change has neither field, since it inherits both from its initiative.
         """
         is_revisable = self.stage is MatterStage.DECIDED and self.application.extends_id is None
-        return terms.list_revision_fields(self._subject) if is_revisable else ()
+        return ruling_terms.list_revision_fields(self._subject) if is_revisable else ()
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
-        """Build a ruling, with its att-satser, from what was entered in ``fields``.
+        """Build a ruling, with its att-satser, from the values of ``fields``.
 
         The applicant and the start are left out if they are unchanged, unless the decision in effect states them.
         """
@@ -297,7 +307,7 @@ class ApplicationMatter(Matter):
         """Raise if the ruling is outdated, invalid or not allowed as a revision."""
         # If the application has changed since the ruling was entered, the same terms may now grant other amounts.
         reworded = self._reword(ruling)
-        if not (reworded.has_same_effect(ruling) and terms.shows_amounts(ruling, reworded)):
+        if not (reworded.has_same_effect(ruling) and ruling_terms.shows_amounts(ruling, reworded)):
             raise DomainError("matter.outdated")
         application_ruling = self._to_application_ruling(ruling)
         try:
@@ -312,7 +322,7 @@ class ApplicationMatter(Matter):
     def summarize(self, ruling: MatterRuling) -> str:
         """Compare the total granted with the total applied for, in a sentence."""
         lines = queries.list_applied_lines(self.session, self.application.id)
-        return terms.summarize(self._to_application_ruling(ruling), lines)
+        return ruling_terms.summarize(self._to_application_ruling(ruling), lines)
 
     def list_cautions(self, ruling: MatterRuling) -> list[str]:
         lines = queries.list_applied_lines(self.session, self.application.id)
@@ -322,7 +332,7 @@ class ApplicationMatter(Matter):
         return cautions
 
     def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
-        """List what the ruling would take from each year's funds for applications."""
+        """List the amounts that the ruling would take from each year's funds for applications."""
         return list_frame_uses(self.session, self.application, self._to_application_ruling(ruling))
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
@@ -341,18 +351,18 @@ class ApplicationMatter(Matter):
             return None
         current, *former = self._list_wordings(queries.read_ruling(decision))
         # Choose the wording that the signed § has, since a rättelse quotes and protects its att-satser.
-        if former and (found := queries.find_decision_with_paragraph(self.session, self.application.id)):
-            signed_decision, paragraph = found
-            signed = set(queries.get_clauses(signed_decision, paragraph))
-            return max([current, *former], key=lambda wording: len(signed.intersection(wording.clauses)))
+        if former and (recorded := queries.find_decision_with_paragraph(self.session, self.application.id)):
+            signed_decision, paragraph = recorded
+            signed_clauses = set(queries.get_clauses(signed_decision, paragraph))
+            return max([current, *former], key=lambda wording: len(signed_clauses.intersection(wording.clauses)))
         return current
 
     def list_effects(self) -> list[Effect]:
         """Return the ruling in effect with its §, for the audit that compares them."""
-        found = queries.find_decision_with_paragraph(self.session, self.application.id)
-        if found is None:
+        recorded = queries.find_decision_with_paragraph(self.session, self.application.id)
+        if recorded is None:
             return []
-        decision, paragraph = found
+        decision, paragraph = recorded
         if decision.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
             return []  # nothing rests on a postponement of an application that has ended
         ruling = self._to_matter_ruling(queries.read_ruling(decision))
@@ -371,7 +381,7 @@ class ApplicationMatter(Matter):
         return self._list_wordings(queries.read_ruling(stated)) if stated else []
 
     def list_worded_rulings(self) -> list[MatterRuling]:
-        """Add each wording of the office's proposal, since a text that is not yet signed may still be that."""
+        """List those wordings, and then those of the office's proposal. A text not yet signed may be either."""
         proposal = queries.find_proposal(self.session, self.application.id)
         proposed = self._list_wordings(queries.read_ruling(proposal)) if proposal else []
         return [*self.list_printed_rulings(), *proposed]
@@ -407,7 +417,7 @@ class ApplicationMatter(Matter):
 
     def _to_application_ruling(self, ruling: MatterRuling) -> Ruling:
         lines = queries.list_applied_lines(self.session, self.application.id)
-        return terms.from_terms(ruling.verdict, ruling.terms, self._subject, lines)
+        return ruling_terms.from_terms(ruling.verdict, ruling.terms, self._subject, lines)
 
     def _to_matter_ruling(self, ruling: Ruling) -> MatterRuling:
         return proposals.to_matter_ruling(self.session, self.application, ruling)
