@@ -47,7 +47,7 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
     authority = SignedParagraph()
     try:
         gate.check_ruling(matter, ruling, authority, signed)
-    except DomainError as error:
+    except DomainError as error:  # the ruling no longer fits the matter, or an earlier release stored none
         _leave_for_two_people(matter, signed, error)
     else:
         gate.put_into_effect(matter, ruling, authority, signed, actor=None)  # no single signer did it

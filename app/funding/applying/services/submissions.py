@@ -1,6 +1,7 @@
 """Submit an application: check, freeze, register and acknowledge it in one transaction.
 
 Begin with ``submit_application``. Above it are the check of the answers, and the schedule that the receipt states.
+``is_received_file`` means that the applicant sent a file of their own, which the office has registered.
 """
 
 import hashlib
@@ -178,23 +179,23 @@ def _check_change(
     session: Session, application: Application, content: form.Content, first_page: str
 ) -> Iterable[FormProblem]:
     """Yield the problems of an application that changes or extends a grant, compared with that grant's terms."""
-    current = find_in_force_in_chain(session, application)  # the terms that apply now, after any earlier changes
-    if obstacle := check_change_submittable(session, application, current):
+    in_force = find_in_force_in_chain(session, application)  # the terms that apply now, after any earlier changes
+    if obstacle := check_change_submittable(session, application, in_force):
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:  # the short form, for other dates, amounts or another owner
-        after = changes.compute_requested_grant(change, content)
-        minimums = current.compute_minimum_amounts(change, after) if current else {}
+        requested = changes.compute_requested_grant(change, content)
+        minimums = in_force.compute_minimum_amounts(change, requested) if in_force else {}
         yield from changes.check_change(change, content, minimums)
-        yield from changes.list_change_warnings(change, content, current.used if current else {})
-        if current and (sentence := describe_change_leaving_money(session, current, change, after)):
+        yield from changes.list_change_warnings(change, content, in_force.used if in_force else {})
+        if in_force and (sentence := describe_change_leaving_money(session, in_force, change, requested)):
             yield build_warning(changes.AMOUNTS, "", "change.left_behind", capfirst(sentence))
-        if current and change.topic is changes.Topic.OWNER:
-            initiative = db.require(find_initiative_for_application(session, current.applications[0].id))
+        if in_force and change.topic is changes.Topic.OWNER:
+            initiative = db.require(find_initiative_for_application(session, in_force.applications[0].id))
             if (balance := read_balance(session, initiative)).ore:
                 yield build_warning(changes.CHANGE, "", "change.balance", balance.handover_sentence)
-    elif current:  # the full form, which can only add time and money
-        inherited_starts_on = current.applications[-1].starts_on
-        yield from changes.check_full_form_change(current.grant, content, inherited_starts_on=inherited_starts_on)
+    elif in_force:  # the full form, which can only add time and money
+        inherited_starts_on = in_force.applications[-1].starts_on
+        yield from changes.check_full_form_change(in_force.grant, content, inherited_starts_on=inherited_starts_on)
 
 
 _PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})

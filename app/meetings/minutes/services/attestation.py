@@ -255,7 +255,8 @@ def record_decision(
     # text, so its tabling or referral, if any, must be computed.
     text_only = paragraph.stored_draft is None
     ruling = compute_decision(facts, paragraph).ruling if text_only else paragraph.ruling
-    returns_itself = _returns_by_itself(session, facts, paragraph, ruling)  # asked before the hook changes the matter
+    # Asked here, before the hook changes the matter.
+    matter_handles_postponement = _matter_handles_postponement(session, facts, paragraph, ruling)
     if paragraph.case_id is not None:
         record = register_records.register_decision(
             session,
@@ -280,11 +281,11 @@ def record_decision(
             text_only=text_only,
         )
         register_hooks.decision_recorded(session, actor, event)
-    if not returns_itself:
+    if not matter_handles_postponement:
         returning.queue_postponed(session, facts, paragraph)
 
 
-def _returns_by_itself(
+def _matter_handles_postponement(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, ruling: MatterRuling | None
 ) -> bool:
     """Check whether the §'s matter takes care of a postponement, so that the § must not also be queued.

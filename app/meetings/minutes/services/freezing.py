@@ -270,8 +270,8 @@ def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
     """Record that an untouched § decides nothing, if its document is not yet up for decision (rule DEC).
 
     Example: the board only hears about the budget. A § without a draft counts as an earlier release's plain text, so
-    two people could later enter it as the decision that adopts the finished budget. ``paragraph.draft`` is only
-    computed from the § until it is stored here.
+    two people could later enter it as the decision that adopts the finished budget. Storing its draft, which has no
+    ruling, prevents that.
     """
     if paragraph.stored_draft or paragraph.case_id is None:
         return
