@@ -262,7 +262,7 @@ def _build_floor_client(app: Flask, client: FlaskClient, statements: list[tuple[
 
 
 def measure_medians(calls: Sequence[Call], rounds: int = ROUNDS) -> list[float]:
-    """Return each call's median milliseconds of CPU, scaled to the reference machine.
+    """Return each call's median milliseconds of CPU, scaled down if the machine is slow.
 
     A shared machine changes speed from one second to the next. So the calls take short turns, each warm from itself
     rather than cold from the others, and each turn is scaled by the reference workload just before and after it.
@@ -278,6 +278,6 @@ def measure_medians(calls: Sequence[Call], rounds: int = ROUNDS) -> list[float]:
     for _ in range(rounds * _TURNS_PER_ROUND):
         for durations, call in zip(times, calls, strict=True):
             duration, after = measure_turn(call), measure_turn(workload)
-            durations.append(duration * reference.REFERENCE_MS / statistics.mean((before, after)))
+            durations.append(reference.scale(duration, statistics.mean((before, after)) / reference.REFERENCE_MS))
             before = after
     return [statistics.median(durations) for durations in times]

@@ -56,7 +56,15 @@ def measure_ms(call: Callable[[], object]) -> float:
 def measure_scaled(work: Callable[[], float]) -> float:
     """Run work that returns its own duration, and scale that by the machine's speed before and after."""
     slowness_before, duration = measure_slowness(_ROUNDS_AROUND), work()
-    return duration / statistics.mean((slowness_before, measure_slowness(_ROUNDS_AROUND)))
+    return scale(duration, statistics.mean((slowness_before, measure_slowness(_ROUNDS_AROUND))))
+
+
+def scale(duration: float, slowness: float) -> float:
+    """Scale a slow machine's time down to the reference machine. A faster machine's time stands as measured.
+
+    The small workload gains more from a fast processor than a page does, so scaling up would overstate the page.
+    """
+    return duration / max(slowness, 1)
 
 
 def measure_slowness(rounds: int = 5) -> float:

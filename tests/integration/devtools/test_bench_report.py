@@ -3,7 +3,7 @@
 import click
 import pytest
 
-from app.devtools.bench import BenchRow, report
+from app.devtools.bench import BenchRow, reference, report
 
 FAST = BenchRow("list", 1.0, 7.0, 7)
 
@@ -39,6 +39,11 @@ def test_a_miss_fails_the_command_after_the_figures_are_written(log, rows, slowe
         report.write_report(log, rows, slowest_pages, faults)
 
     assert "culprit" in log.read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize(("slowness", "expected"), [(2.0, 30.0), (1.0, 60.0), (0.5, 60.0)])
+def test_only_a_slow_machines_time_is_scaled(slowness, expected):
+    assert reference.scale(60.0, slowness) == expected
 
 
 def test_an_unknown_part_is_refused_with_the_names_of_the_others():
