@@ -5,6 +5,7 @@ from sqlalchemy.orm import Session
 from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.services import cases as register_cases
+from app.association.register.services import hooks as register_hooks
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
@@ -18,6 +19,7 @@ from app.funding.rulings.queries import find_decision_in_effect
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.templating import render_email
+from app.meetings.minutes.queries import list_open_treatments
 from app.meetings.minutes.services import leaving_out
 
 
@@ -106,7 +108,18 @@ def resume_application(session: Session, *, actor: Actor, application_id: int) -
     is_referred_back = decision is not None and decision.kind is domain.DecisionKind.REFER_BACK
     resume_preparation(session, actor, application, is_referred_back=is_referred_back)
     leaving_out.record_resumption(session, actor=actor, case_id=application.case.id)
+    _return_to_begun_meeting(session, actor, application, application.case.id)
     return application
+
+
+def _return_to_begun_meeting(session: Session, actor: Actor, application: Application, case_id: int) -> None:
+    """Count a resumed application as on the agenda again, if an unsigned § still has its proposal."""
+    if not any(treatment.is_proposed for treatment in list_open_treatments(session, case_id)):
+        return
+    if application.state is domain.ApplicationState.REGISTERED:
+        log_text = "lämnade ansökan till styrelsen igen"
+        advance_application(session, actor, application, domain.ApplicationEvent.MAKE_READY, log_text)
+    register_hooks.treatment_changed(session, actor, case_id)
 
 
 def _require_reason(reason: str) -> str:

@@ -22,6 +22,8 @@ SCRIPTS = {
     "left untreated": [*TWO_OF_FIVE, "leave_untreated_and_lock", "sign", "place", "send", "hold"],
     "opened by mistake": [*HELD, "move", "take_back_opening", "hold", "correct_day"],
     "withdrawn at the table": [*HELD, "withdraw_application", *SIGNED, "resume_application", *HELD],
+    "resumed at the table": [*HELD, "withdraw_application", "resume_application", "undo", "enter_ruling"],
+    "resumed after the lock": [*HELD, "withdraw_application", "lock", "resume_application", "sign", *HELD[1:]],
     "never resumed": [*HELD, "adjourn", "call_off_resumption", *SIGNED, "place", "send", "hold"],
     "adjourned": [*HELD, "adjourn", "lock", "replace_attester", "unlock"],
 }

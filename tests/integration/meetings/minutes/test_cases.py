@@ -81,3 +81,4 @@ def test_the_note_follows_withdrawals_until_the_secretary_rewords_it(db_session,
     sitting.row(heading).notes = "Sökanden ringde."
     resume_application(db_session, **about)
     assert sitting.about(heading).notes == "Sökanden ringde."
+    assert application.state is ApplicationState.ON_AGENDA
