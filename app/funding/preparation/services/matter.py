@@ -20,9 +20,12 @@ In the usual case it is called in this order:
 These events come first in the class. The rest answers questions about the application, in groups with a heading each.
 """
 
+from __future__ import annotations
+
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -41,7 +44,6 @@ from app.funding.preparation.services import agenda, rounds, taking_up
 from app.funding.rulings import queries
 from app.funding.rulings.domain import OUTCOMES, Ruling, Subject
 from app.funding.rulings.domain import terms as ruling_terms
-from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.frame import list_frame_uses
@@ -51,6 +53,9 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries import find_item_about_case
+
+if TYPE_CHECKING:
+    from app.funding.rulings.models import RecordedDecision
 
 _STAGES = {
     ApplicationState.READY_FOR_BOARD: MatterStage.WAITING,
