@@ -1,4 +1,4 @@
-"""What each page may cost, in milliseconds of CPU on the machine of ``reference`` or a faster one."""
+"""The time budgets of pages, in milliseconds of CPU on the machine of ``reference`` or a faster one."""
 
 PAGE = 50  # any page that is not named below
 YEAR_DOCUMENT = 200  # a page that computes a whole document for the year
