@@ -106,7 +106,7 @@ def _measure(kind: str, answers: int) -> bool:
         counts, seconds = crowd(app, answers, concurrency=32)
         used = _processor_seconds() - before
         app.extensions["engine"].dispose()
-    scaled_seconds = seconds / statistics.mean((slowness_before, reference.measure_slowness(600)))
+    scaled_seconds = reference.scale(seconds, statistics.mean((slowness_before, reference.measure_slowness(600))))
     is_correct = counts == compute_expected_counts(answers)
     click.echo(
         f"{kind}: {answers} answers in {seconds:.1f} s ({used:.1f} s of processor time in "
