@@ -109,6 +109,21 @@ def test_a_prepared_one_is_ready_for_the_board_when_resumed(db_session, round_, 
     assert intake.resume_application(db_session, actor=office_actor, **ids).state is S.READY_FOR_BOARD
 
 
+def test_a_prepared_one_that_is_resumed_during_the_meeting_is_on_its_agenda(db_session, clock):
+    world = create_world(db_session)
+    application = create_application_in_preparation(db_session, world)
+    about = {"actor": world.actor(world.director, Role.DIRECTOR), "application_id": application.id}
+    version = get_latest_round(db_session, application).version_id
+    rounds.set_position(db_session, version=version, stance=Stance.GRANT, **about)
+    rounds.close_round(db_session, **about)
+    board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    submissions.withdraw_application(db_session, **about)
+
+    intake.resume_application(db_session, **about)
+
+    assert application.state is S.ON_AGENDA
+
+
 def test_one_dismissed_by_mistake_is_resumed_as_it_was_sent(db_session, make, ask, change, office_actor):
     application = make()
     as_sent = queries.find_section_row(db_session, application.id, "target_group").content
