@@ -12,6 +12,11 @@ from app.funding.applications.domain.shares import Share
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation.services import rounds
 from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import WaitingMatter
+from app.meetings.agenda.queries.agenda import list_annexes, load_agenda
+from app.meetings.agenda.services.agenda import add_item
+from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import director_actor, get_latest_round, snapshot_opinion
 from tests.integration.funding.preparation.test_meeting_page import URL, create_round_of_three, post, read_proposal
@@ -243,3 +248,19 @@ def test_notes_alone_keep_the_amounts_and_amounts_need_their_version(client, db_
     assert client.post(URL, data=versions | {"round1-notes": "Anteckning"}).status_code == 303
 
     assert read_position(db_session, applications[0]) == (stance, ore, "Skäl.", "Anteckning")
+
+
+def test_linking_an_item_to_a_report_on_the_agenda_makes_one_item_of_two(client, db_session, world, applications):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    post(client, {"round2-ore_2017": "380 000", "do": f"agenda:{meeting.id}"})
+    report = db_session.query(WaitingMatter).filter_by(kind=ItemKind.GROUP_REPORT).one()
+    generated_id = report.agenda_item_id
+    typed = add_item(db_session, actor=director_actor(world), meeting=meeting, heading="Gruppen")
+    assert generated_id is not None
+
+    linked = client.post(f"/sammantraden/2017-03-24/dagordning/{typed.id}/koppla?rapport={report.id}")
+
+    items = {item.id: item for item in load_agenda(db_session, meeting.id, list_annexes(db_session, meeting.id))}
+    assert (linked.status_code, report.agenda_item_id) == (303, typed.id)
+    assert (items[typed.id].heading, len(items[typed.id].annexes)) == ("Gruppen", 1)
+    assert generated_id not in items

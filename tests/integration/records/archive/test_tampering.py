@@ -5,6 +5,7 @@ The triggers are bypassed here: the point is what is detected although nothing r
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -77,6 +78,14 @@ def change_posting_id(session: Session) -> str:
     return "posting 999"
 
 
+def misdate_single_proof(session: Session) -> str:
+    """Give a notice the kind of proof that earlier releases made for each board, with another day on it."""
+    posting = session.scalars(select(Posting).order_by(Posting.id)).first()
+    data = json.dumps({"anslaget_satts_upp": "2016-11-20", "anslaget_tas_ned": "2016-12-13"})
+    tampering.execute(session, "UPDATE file_version SET data = :data WHERE id = :id", data=data, id=posting.proof_id)
+    return f"posting {posting.id}"
+
+
 def replace_signed_bytes(session: Session) -> str:
     """Put other bytes in place of the signed ones, on disk and in every row but the log."""
     version = session.scalars(select(MinutesVersion)).one()
@@ -143,6 +152,9 @@ ATTACKS = {
     "a last day to appeal": Attack(
         sql("posting", "UPDATE posting SET last_day = '2016-12-11'", Posting),
         "beviset om anslag anger 2016-12-12 i stället för 2016-12-11",
+    ),
+    "the day on an earlier release's proof": Attack(
+        misdate_single_proof, "beviset om anslag anger 2016-11-20 i stället för 2016-11-21"
     ),
     "a notice taken down too early": Attack(
         sql("posting", "UPDATE posting SET taken_down_at = '2016-12-01 12:00:00'", Posting),

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.domain.lines import INDIVIDUAL, STATE
+from app.finance.books.domain.lines import INDIVIDUAL, OTHER_INCOME, STATE
 from app.finance.books.domain.outcome import KeyFigures
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain.history import build_history_chart
@@ -100,6 +100,21 @@ def test_equity_that_falls_much_is_given_in_kronor():
     year = build_year({FEES: {"budget": 1_000_000}, TEAM: {"budget": 1_130_000}}, None)
 
     assert plain(build_standing(year, 150_000).sentence).endswith("blir då 20 000 kr (150 000 kr vid årets början).")
+
+
+def test_equity_without_a_limit_is_given_in_kronor():
+    """The limit is a share of the members' contributions, and this budget has none."""
+    year = build_year({BudgetItem(OTHER_INCOME): {"budget": 1_000_000}, TEAM: {"budget": 990_000}}, None)
+
+    assert plain(build_standing(year, 150_000).sentence).endswith("det egna kapitalet blir då 160 000 kr.")
+
+
+def test_only_a_year_with_a_budget_is_said_to_have_no_deviations():
+    budgeted = Pace(build_even_year(666_000, 600_000, 66_000), {})
+    unbudgeted = Pace(build_year({FEES: {"booked": 600_000}}), {})
+
+    assert (budgeted.deviations, budgeted.reassurance) == ([], "Inga större avvikelser.")
+    assert (unbudgeted.reassurance, unbudgeted.rule) == ("", "Året saknar budget att jämföra med.")
 
 
 def test_late_income_and_early_own_costs_are_deviations():

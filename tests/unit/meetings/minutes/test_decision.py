@@ -75,6 +75,17 @@ def test_a_condition_on_a_ruling_that_takes_none_becomes_a_clause_of_its_own():
     assert (decision.ruling, decision.texts) == (GRANT, (*GRANT.clauses, *POINTS, addition.text))
 
 
+def test_a_condition_joins_the_ruling_and_leaves_the_other_clauses():
+    ruling = replace(GRANT, terms={**GRANT.terms, CONDITIONS: ""})
+    condition = replace(GRANT, terms={CONDITIONS: "Rapport lämnas"}, clauses=("ställa villkoret att rapport lämnas",))
+    addition = motion(1, MotionKind.ADDITION, "begära en rapport", ruling=condition)
+
+    decision = decided(addition, finding(addition, REJECTION), ruling=ruling)
+
+    assert decision.ruling.terms == {"ore": 600_00, CONDITIONS: "Rapport lämnas"}
+    assert decision.texts == ("bevilja 600 kr", "ställa villkoret att rapport lämnas", *POINTS)
+
+
 def test_an_amendment_of_the_ruling_brings_its_own():
     decision = decided(LESS, finding(LESS, PROPOSAL), ruling=GRANT)
 
