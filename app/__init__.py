@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from app.factory import PACKAGES, create_app
 
 __all__ = ["PACKAGES", "__version__", "create_app"]
-__version__ = "1.2.0"
+__version__ = "1.3.0"
 
 # pyHanko imports cryptography's deprecated DSA classes. An operator can do nothing about that.
 warnings.filterwarnings("ignore", "DSA is deprecated")
