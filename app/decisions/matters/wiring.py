@@ -23,7 +23,7 @@ from app.meetings.minutes.services import attested, attested_immediately
 
 
 def _audit_signed_minutes(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
-    audit.store_caseless_findings(session, minutes.meeting_id)
+    audit.store_meeting_findings(session, minutes.meeting_id)
 
 
 def init_app(app: Flask) -> None:

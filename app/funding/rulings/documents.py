@@ -21,6 +21,7 @@ from app.funding.applications.domain.sentences import format_years, stress_amoun
 from app.funding.applications.models import Application
 from app.funding.rulings import models, queries
 from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
+from app.funding.rulings.queries.cases import list_own_clauses
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
 from app.kernel.database import memo
@@ -112,7 +113,7 @@ def build_letter_context(
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
     delegate = queries.find_delegate(session, paragraph.record_id)
     heading = f"Beslut om er ansökan, {application.name}"
-    clauses = queries.get_clauses(row, paragraph)
+    clauses = list_own_clauses(session, row, paragraph)
     reasons = "" if states_reasons(clauses, ruling.reasons) else ruling.reasons
     return {
         **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),

@@ -4,7 +4,7 @@ They are used only to ask a person to review a §, never to put a decision into 
 """
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -16,6 +16,12 @@ _DECIDING_VERB = re.compile(
     r"\b(bevilja|bifalla|avslå|återkalla|återkräva|upphäva|förlänga|avbryta|avsluta|utöka|minska|höja|sänka|anslå"
     r"|avsätta|medfinansiera|finansiera|omfördela|dra in|ställa in|godkänna ansökan"
     r"|stoppa|pausa|frysa|hålla inne|betala|utbetala|tilldela)\b",
+    re.IGNORECASE,
+)
+_GRANT_TERMS = re.compile(  # the beginnings of words about a grant's money or period
+    r"\b(medel|medlen|belopp|bidrag|anslag|finansiering|utbetal|återbetal|återkr|bevilj|projekttid|slutdatum|avslut"
+    r"|avbr|avveckl|upphör|förläng|förkort|senarel|paus|stopp|ändra|fortsätt|pågå|löp|lägg\w* ne[dr]|säg\w* upp)"
+    r"|\d\s?(kr|tkr|mnkr)",
     re.IGNORECASE,
 )
 _VERDICT = re.compile(r"((delvis )?bevilja|bifalla|avslå|godkänna ansökan)\b", re.IGNORECASE)
@@ -35,6 +41,7 @@ class FundingCase:
     name: str
     submitted_on: date | None
     decided_on: date | None
+    ends_on: date | None
     is_granted: bool
     is_waiting: bool  # for a decision
     is_imported: bool
@@ -50,22 +57,48 @@ class FundingCase:
         return all(known_day <= day for known_day in (self.submitted_on, self.decided_on) if known_day)
 
 
-def list_named_cases(cases: Iterable[FundingCase], texts: Iterable[str]) -> list[FundingCase]:
-    """List the waiting applications and the grants that the texts mention, by exact name or by case number.
+def list_mentioned_cases(cases: Collection[FundingCase], texts: Iterable[str]) -> list[FundingCase]:
+    """List the cases that the texts mention, by case number or by an exact name that is not part of a longer one."""
+    words = " ".join(" ".join(texts).split())
+    phrases = {phrase for case in cases for phrase in (case.name, case.number) if phrase and phrase in words}
+    longest_first = "|".join(re.escape(phrase) for phrase in sorted(phrases, key=len, reverse=True))
+    found = phrases.intersection(re.findall(rf"(?<!\w)(?:{longest_first})(?!\w)", words))
+    return [case for case in cases if case.name in found or case.number in found]
+
+
+def list_named_cases(cases: Collection[FundingCase], texts: Iterable[str]) -> list[FundingCase]:
+    """List the waiting applications and the grants that the texts mention.
 
     A grant and the applications to change it share a name. Only the last of them is returned.
     """
-    words = " ".join(" ".join(texts).split())
-    named = {
-        case.name: case
-        for case in cases
-        if (case.is_waiting or case.is_granted) and (_has_phrase(words, case.name) or _has_phrase(words, case.number))
-    }
+    named = {case.name: case for case in list_mentioned_cases(cases, texts) if case.is_waiting or case.is_granted}
     return list(named.values())
 
 
-def _has_phrase(words: str, phrase: str) -> bool:
-    return bool(phrase) and phrase in words and bool(re.search(rf"(?<!\w){re.escape(phrase)}(?!\w)", words))
+def list_affected_cases(
+    cases: Collection[FundingCase], heading: str, clauses: Sequence[str], day: date
+) -> list[FundingCase]:
+    """List the waiting applications and running grants whose money or period the typed att-satser seem to change.
+
+    This is for a § that has a case of its own, where a mere mention of another is ordinary.
+    """
+    affected = {}
+    for clause in clauses:
+        for case in list_named_cases(cases, [heading, clause]):
+            has_ended = not case.is_waiting and case.ends_on is not None and case.ends_on < day
+            words = clause.replace(case.name, "insatsen")
+            is_about_terms = may_decide_on_money([words]) or _GRANT_TERMS.search(words)
+            if is_about_terms and not has_ended and not only_takes_note([clause], case.name):
+                affected[case.name] = case
+    return list(affected.values())
+
+
+def omit_own_grant(
+    named: Iterable[FundingCase], cases: Iterable[FundingCase], own_ids: Collection[int | None]
+) -> list[FundingCase]:
+    """Leave out the cases with these ids, and all that share a name with one of them."""
+    own_names = {case.name for case in cases if case.case_id in own_ids}
+    return [case for case in named if case.name not in own_names]
 
 
 def may_decide_on_money(clauses: Iterable[str]) -> bool:

@@ -14,19 +14,24 @@ from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import Paragraph
 
 
-def list_caseless(session: Session, body_id: int, meeting_id: int | None) -> Sequence[tuple[Paragraph, Meeting]]:
-    """List a body's signed §§ that have no case, from one meeting or from all. Imported meetings are left out."""
+def list_paragraphs(session: Session, body_id: int, meeting_id: int | None) -> Sequence[tuple[Paragraph, Meeting]]:
+    """List a body's signed §§, from one meeting or from all. Imported meetings are left out."""
     statement = (
         select(Paragraph, Meeting)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .where(Meeting.body_id == body_id, Meeting.state.in_(sorted(ATTESTED)) | minutes.is_attested_immediately())
-        .where(Paragraph.case_id.is_(None), Paragraph.standing.in_(OPEN_PARTS))  # not the opening and the like
+        .where(Paragraph.standing.in_(OPEN_PARTS))  # not the opening and the like
         .options(selectinload(Paragraph.clauses))
         .order_by(Paragraph.id)
     )
     if meeting_id is not None:
         statement = statement.where(Meeting.id == meeting_id)
     return [(paragraph, meeting) for paragraph, meeting in session.execute(statement) if not meeting.is_imported]
+
+
+def list_typed_clauses(session: Session, paragraph: Paragraph) -> list[str]:
+    facts = minutes.load_minutes(session, paragraph.meeting_id)
+    return compute_decision(facts, facts.by_id(paragraph.id)).own_words
 
 
 def list_unconfirmed_clauses(session: Session, paragraph_id: int) -> list[str]:

@@ -110,7 +110,7 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         stated=stated,
         obstacle=stating.describe_obstacle(matter, signed),
         may_state=actor.may(STATE_RULING),
-        may_confirm=unconfirmed and actor.may(CONFIRM_RULING) and unconfirmed.stated_by_id != actor.person_id,
+        may_confirm=unconfirmed and stating.may_confirm(session, actor, unconfirmed),
     )
 
 
@@ -161,5 +161,5 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             url_for("matters.ruling", case_id=row.case_id, record_id=row.record_id),
         )
         for row in queries.list_unconfirmed(session)
-        if row.stated_by_id != actor.person_id and (matter := find_matter(session, row.case_id))
+        if stating.may_confirm(session, actor, row) and (matter := find_matter(session, row.case_id))
     ]

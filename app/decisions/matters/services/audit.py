@@ -19,7 +19,7 @@ from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import FindingCandidate, list_legacy_candidates
 from app.decisions.matters.services.quorum import ONLY_PROPOSED
 from app.decisions.matters.services.rereading import list_unsettled
-from app.decisions.matters.services.unruled import list_caseless_of_meeting, list_unruled
+from app.decisions.matters.services.unruled import list_named_at_meeting, list_unruled
 from app.decisions.notice_board.queries import count_broken_postings
 from app.decisions.notice_board.services import last_day
 from app.kernel.core import clock
@@ -140,9 +140,9 @@ def _store_finding(session: Session, finding: Finding, stored: DecisionFinding |
     session.add(row)
 
 
-def store_caseless_findings(session: Session, meeting_id: int) -> None:
-    """Store the findings on §§ without a case at the last signature, so that nothing is paid before the next check."""
-    candidates = {_compute_key(candidate): candidate for candidate in list_caseless_of_meeting(session, meeting_id)}
+def store_meeting_findings(session: Session, meeting_id: int) -> None:
+    """Store the findings on named grants at the last signature, so that nothing is paid before the next check."""
+    candidates = {_compute_key(candidate): candidate for candidate in list_named_at_meeting(session, meeting_id)}
     if not candidates:
         return
     known_keys = {row.key for row in queries.list_open(session, locked=True)} | queries.list_closed_keys(session)

@@ -7,9 +7,12 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import Origin, Statement
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
+from app.decisions.matters.domain import CONFIRM_RULING
 from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.queries.recusals import list_recusals
 from app.decisions.matters.services import gate, lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
+from app.decisions.matters.services.recusals import require_impartial
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
@@ -39,8 +42,9 @@ def describe_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
     return ""
 
 
-def _check_stated_ruling(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> None:
-    """Refuse a ruling that is invalid, changes nothing, or is for a § that is not open."""
+def _check_stated_ruling(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None, actor: Actor) -> None:
+    """Refuse a recused person, and a ruling that is invalid, changes nothing, or is for a § that is not open."""
+    require_impartial(matter.session, [matter.case_id], actor.person_id)
     gate.check_open(matter, Statement(), signed)
     in_effect = matter.find_ruling_in_effect(signed.record_id)
     if ruling is None:
@@ -64,7 +68,7 @@ def state_ruling(
     """
     matter, signed = load_signed(session, case_id, record_id)
     matter.lock()
-    _check_stated_ruling(matter, signed, ruling)
+    _check_stated_ruling(matter, signed, ruling, actor)
     # The signed att-satser may go against a vote or a rättelse, so letters quote the ruling.
     clauses = ruling.clauses if ruling else signed.clauses
     earlier = queries.list_unconfirmed(session, record_id)
@@ -78,6 +82,13 @@ def state_ruling(
     case = register_queries.get_case(session, case_id)
     lifecycle.record_audit(session, actor, case, "stated", sentence, ruling=row.content)
     return row
+
+
+def may_confirm(session: Session, actor: Actor, row: SignedRuling) -> bool:
+    """Return whether the person may confirm a stated ruling: she has not stated it, and is not recused."""
+    if not actor.may(CONFIRM_RULING) or row.stated_by_id == actor.person_id:
+        return False
+    return all(recusal.person_id != actor.person_id for recusal in list_recusals(session, [row.case_id]))
 
 
 def confirm_ruling(session: Session, *, actor: Actor, case_id: int, record_id: int, ruling_id: int) -> None:
@@ -94,7 +105,7 @@ def confirm_ruling(session: Session, *, actor: Actor, case_id: int, record_id: i
     if row is None:
         raise DomainError("matter.changed")
     ruling, authority = MatterRuling.from_json(row.content), Statement(row.stated_by_id, actor.person_id)
-    _check_stated_ruling(matter, signed, ruling)
+    _check_stated_ruling(matter, signed, ruling, actor)
     row.confirmed_by_id, row.confirmed_by = actor.person_id, actor.name
     cause = f"Rättad registrering av {lifecycle.format_citation(signed)}"
     gate.put_into_effect(matter, ruling, authority, signed, actor=actor, cause=cause, row=row)

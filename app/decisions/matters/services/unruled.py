@@ -3,25 +3,27 @@
 Only a ruling, the structured form of a decision, changes an application. A § that decides in free text has no effect,
 so the office is asked to review it. If the § lacks a case, the office can link it to one and then enter its ruling.
 
-The check has two parts: the §§ in each application's case, and the board's §§ that have no case but name an
-application. Each hit is a ``FindingCandidate``, which the audit stores as a ``DecisionFinding``. A ``Matter`` is the
+The check has two parts: the §§ in each application's case, and the board's §§ that name an application outside
+their case. Each hit is a ``FindingCandidate``, which the audit stores as a ``DecisionFinding``. A ``Matter`` is the
 thing that a case's rulings decide, here the application.
 """
 
 from collections.abc import Iterator, Sequence
+from datetime import date
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
-from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.funding_cases import FundingCase, list_named_cases, only_takes_note
+from app.association.register.domain import DecisionRecorded, funding_cases
+from app.association.register.domain.funding_cases import FundingCase
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import evidence, findings, unruled
+from app.decisions.matters.queries.recusals import map_related_cases
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.legacy import FindingCandidate
 from app.decisions.matters.services.matter import Matter, find_matter
@@ -30,6 +32,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.models import Paragraph
 
 _INVARIANT = "I3"  # the rule at stake: the ruling in effect comes from the deciding body's latest § on the matter
 
@@ -43,14 +46,14 @@ def list_unruled(session: Session) -> list[FindingCandidate]:
     candidates: list[FindingCandidate] = []
     for case in cases:
         candidates += _check_case(session, case, board_id)
-    candidates += _check_caseless(session, cases, board_id)
+    candidates += _check_named(session, cases, board_id)
     return candidates
 
 
-def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[FindingCandidate]:
-    """Run the check on one meeting only, and only on its §§ without a case."""
+def list_named_at_meeting(session: Session, meeting_id: int) -> list[FindingCandidate]:
+    """Run the check on one meeting only, and only on the grants that its §§ name outside their cases."""
     cases = register_hooks.list_funding_cases(session)
-    return list(_check_caseless(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
+    return list(_check_named(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
 
 
 def _build_candidate(case: FundingCase, paragraph_id: int, sentence: str) -> FindingCandidate:
@@ -94,21 +97,39 @@ def _is_handled_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
     return False
 
 
-def _check_caseless(
+def _check_named(
     session: Session, cases: Sequence[FundingCase], board_id: int, meeting_id: int | None = None
 ) -> Iterator[FindingCandidate]:
-    """Yield the §§ without a case that mention an application or a grant, and do more than take note of it."""
-    for paragraph, meeting in unruled.list_caseless(session, board_id, meeting_id):
-        if not paragraph.texts:
-            continue
-        open_cases = [case for case in cases if case.was_open_on(meeting.held_on)]
-        for case in list_named_cases(open_cases, [paragraph.heading, *paragraph.texts]):
-            if not only_takes_note(unruled.list_unconfirmed_clauses(session, paragraph.id), case.name):
-                sentence = (
-                    f"Paragrafen nämner {case.title}, men hör inte till något ärende och har inte fått verkan. "
-                    "Kontrollera om den avgör eller ändrar något."
-                )
-                yield _build_candidate(case, paragraph.id, sentence)
+    """Yield a candidate for each application or grant that a § may decide on outside its own case."""
+    for paragraph, meeting in unruled.list_paragraphs(session, board_id, meeting_id):
+        for case in _list_other_cases(session, cases, paragraph, meeting.held_on):
+            sentence = (
+                f"Paragrafen nämner {case.title}, men hör inte till det ärendet och har inte fått verkan där. "
+                "Kontrollera om den avgör eller ändrar något."
+            )
+            yield _build_candidate(case, paragraph.id, sentence)
+
+
+def _list_other_cases(
+    session: Session, cases: Sequence[FundingCase], paragraph: Paragraph, day: date
+) -> list[FundingCase]:
+    """List what a § may decide on, except the grant of its own case.
+
+    If it was signed without a case, that is all that it does more than take note of. Linking it to one of those cases
+    afterwards must not change what is asked about the others.
+    """
+    open_cases = [case for case in cases if case.was_open_on(day)]
+    named = funding_cases.list_named_cases(open_cases, [paragraph.heading, *paragraph.texts])
+    others = funding_cases.omit_own_grant(named, cases, [paragraph.case_id])
+    if not others or not paragraph.texts:
+        return []
+    clauses = unruled.list_typed_clauses(session, paragraph)
+    if paragraph.case_id is None or _was_signed_without_case(session, paragraph):
+        others = [case for case in others if not funding_cases.only_takes_note(clauses, case.name)]
+    else:
+        others = funding_cases.list_affected_cases(open_cases, paragraph.heading, clauses, day)
+    own_ids = map_related_cases(session, [paragraph.case_id])[paragraph.case_id] if paragraph.case_id else set()
+    return funding_cases.omit_own_grant(others, cases, own_ids)
 
 
 def can_link(session: Session, finding: DecisionFinding) -> bool:
@@ -124,10 +145,12 @@ def can_unlink(session: Session, finding: DecisionFinding) -> bool:
     paragraph = findings.find_paragraph(session, finding)
     if paragraph is None or paragraph.record_id is None or paragraph.case_id != finding.case_id:
         return False
+    return _was_signed_without_case(session, paragraph) and not unruled.has_applied_ruling(session, paragraph.record_id)
+
+
+def _was_signed_without_case(session: Session, paragraph: Paragraph) -> bool:
     as_signed = findings.find_frozen_row(session, paragraph.id)
-    if as_signed is None or as_signed["dnr"]:  # "dnr" is the case number in the signed minutes
-        return False
-    return not unruled.has_applied_ruling(session, paragraph.record_id)
+    return as_signed is not None and not as_signed["dnr"]  # "dnr" is the case number in the signed minutes
 
 
 def _lock_finding(session: Session, key: str) -> DecisionFinding:

@@ -44,6 +44,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATI
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.queries.cases import list_own_clauses
 from app.funding.rulings.services import letters
 from app.kernel.core import settings
 from app.kernel.core.actor import Actor
@@ -253,7 +254,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         is_ready=not (open_points or form.parts),
         conditions=drafts.get_conditions(session, application).blocks,
         decision=effect[0] if effect else None,
-        clauses=ruling_queries.get_clauses(*effect) if effect else (),
+        clauses=list_own_clauses(session, *effect) if effect else (),
         inside=unapproved_findings,
         recipients=recipients,
         send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),

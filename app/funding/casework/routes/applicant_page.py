@@ -33,6 +33,7 @@ from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import OUTCOME_SENTENCES
+from app.funding.rulings.queries.cases import list_own_clauses
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -116,7 +117,7 @@ def render_applicant_page(session: Session, application: Application, access: do
         body_name=body_name,
         body_in_text=format_mid_sentence(body_name),
         decision=decision,
-        clauses=ruling_queries.get_clauses(*effect) if effect else (),
+        clauses=list_own_clauses(session, *effect) if effect else (),
         comparison=ruling_queries.build_comparison(session, application),
         put_off=effect if application.state in domain.UNDECIDED and facts.last_decision else None,
         may_decline=can_submit and application.awaits_agreement and may_decline(session, actor, application),

@@ -3,10 +3,14 @@
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from app.association.register.domain.funding_cases import FundingCase
+from app.association.register.domain.funding_cases import FundingCase, list_mentioned_cases, omit_own_grant
 from app.association.register.models import Case
+from app.decisions.matters.queries import list_applied
+from app.decisions.matters.queries.recusals import map_related_cases
 from app.funding.applications.domain import GRANTED, UNDECIDED
 from app.funding.applications.models import Application
+from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.funding.rulings.queries import get_clauses
 from app.kernel.core import clock
 
 
@@ -23,6 +27,7 @@ def _list_cases(session: Session, *conditions: ColumnElement[bool]) -> list[Fund
     statement = (
         select(Application.case_id, Case.number, Application.name, Application.state, Application.outcome)
         .add_columns(Application.submitted_at, Application.decided_on, Application.declined_on, Application.moved_in)
+        .add_columns(Application.ends_on)
         .join(Case, Case.id == Application.case_id)
         .where(Case.struck_at.is_(None), *conditions)  # not voided
         .order_by(Application.id)
@@ -34,9 +39,26 @@ def _list_cases(session: Session, *conditions: ColumnElement[bool]) -> list[Fund
             name=row.name,
             submitted_on=clock.local_date(row.submitted_at) if row.submitted_at else None,
             decided_on=row.decided_on,
+            ends_on=row.ends_on,
             is_granted=row.outcome in GRANTED and row.declined_on is None,
             is_waiting=row.state in UNDECIDED,
             is_imported=row.moved_in,
         )
         for row in session.execute(statement)
     ]
+
+
+def list_own_clauses(session: Session, decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
+    """List the att-satser to quote to the applicant: the whole §, or only the ruling if the § names another grant."""
+    clauses = get_clauses(decision, paragraph)
+    applied = list_applied(session, paragraph.case_id, paragraph.record_id)
+    ruled = next((row.content["clauses"] for row in reversed(applied) if row.content), [])
+    typed = [clause for clause in clauses if clause not in ruled]
+    if not typed:
+        return clauses
+    cases = list_funding_cases(session)
+    own_ids = map_related_cases(session, [paragraph.case_id])[paragraph.case_id]
+    own = [clause for clause in typed if not omit_own_grant(list_mentioned_cases(cases, [clause]), cases, own_ids)]
+    if own == typed:
+        return clauses
+    return list(ruled or own)  # 0.1.0 and 0.2.0 stored no ruling

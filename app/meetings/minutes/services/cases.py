@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
-from app.association.register.domain.funding_cases import list_named_cases, may_decide_on_money, only_takes_note
+from app.association.register.domain import funding_cases
 from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
@@ -69,30 +69,36 @@ def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: Paragr
     There are two warnings. One is for text about money in a § that has a case, when the secretary has confirmed that
     the § does not decide that case. The other is for text that names a case which the § is not linked to.
     """
-    # Skip standing items such as the opening, a § that is already locked by itself, and one that has a ruling.
-    if paragraph.standing not in OPEN_PARTS or paragraph.immediate_version or paragraph.ruling:
+    # Skip standing items such as the opening, and a § that is already locked by itself.
+    if paragraph.standing not in OPEN_PARTS or paragraph.immediate_version:
         return
     typed_clauses = compute_decision(facts, paragraph).own_words
     if not typed_clauses:
         return
     cases = register_hooks.list_funding_cases(session)
-    if linked_case := next((case for case in cases if case.case_id == paragraph.case_id), None):
+    linked_case = next((case for case in cases if case.case_id == paragraph.case_id), None)
+    if linked_case and not paragraph.ruling:
         confirmation = paragraph.draft.confirmation
         # ``upholds`` is the other kind of confirmation: that an earlier decision stands.
-        if confirmation and not confirmation.upholds and may_decide_on_money(typed_clauses):
+        if confirmation and not confirmation.upholds and funding_cases.may_decide_on_money(typed_clauses):
             sentence = (
                 f"texten ser ut att besluta om {linked_case.title}, men det är bekräftat att paragrafen inte avgör "
                 "ärendet. Texten får ingen verkan."
             )
             yield replace(paragraph.warning("words_without_effect", sentence), field=CONFIRM_FIELD)
-        return
-    for case in list_named_cases(cases, [paragraph.heading, *paragraph.clauses]):
-        if only_takes_note(typed_clauses, case.name):
-            continue
+    if paragraph.case_id is None:
+        named = funding_cases.list_named_cases(cases, [paragraph.heading, *paragraph.clauses])
+        others = [case for case in named if not funding_cases.only_takes_note(typed_clauses, case.name)]
+    else:
+        day = facts.day_of(paragraph.place)
+        affected = funding_cases.list_affected_cases(cases, paragraph.heading, typed_clauses, day)
+        others = funding_cases.omit_own_grant(affected, cases, [paragraph.case_id])
+    for case in others:
+        which = "en egen paragraf" if linked_case or paragraph.ruling else "paragrafen"
         sentence = (
             f"paragrafen nämner {case.title}, men hör inte till det ärendet och får ingen verkan på det. "
-            f"Koppla paragrafen till ärende {case.number} om den beslutar något där."
+            f"Koppla {which} till ärende {case.number} om något beslutas där."
         )
-        if paragraph.case_id is None and facts.body_id == organisation.get_board(session).id:
-            sentence += " Utan ärende stoppar den brev och utbetalningar där tills kansliet har kontrollerat den."
+        if facts.body_id == organisation.get_board(session).id:
+            sentence += " Annars stoppas brev och utbetalningar där tills kansliet har kontrollerat paragrafen."
         yield replace(paragraph.warning("names_other_case", sentence), field=CASE_FIELD)

@@ -43,7 +43,7 @@ def test_naming_another_case_is_a_warning_unless_the_paragraph_only_takes_note(d
 
     assert list_warnings(f"tacka för besöket från {application.name}") == []
     (warning,) = list_warnings(f"förlänga {application.name}")
-    assert warning.sentence.endswith(f"till ärende {application.case.number} om den beslutar något där.")
+    assert f"Koppla paragrafen till ärende {application.case.number} om något beslutas där." in warning.sentence
 
 
 def test_an_att_sats_beside_the_ruling_is_dropped_only_as_it_was_read(db_session, held_meeting, application):

@@ -9,7 +9,7 @@ from tests.unit.meetings.minutes.matters import grant
 
 def test_only_an_application_that_waits_for_a_decision_is_suggested():
     waiting = FundingCase(
-        1, "2017/0001", "Tidig kontakt", None, None, is_granted=False, is_waiting=True, is_imported=False
+        1, "2017/0001", "Tidig kontakt", None, None, None, is_granted=False, is_waiting=True, is_imported=False
     )
     granted = replace(waiting, case_id=2, number="2016/0007", is_granted=True, is_waiting=False)
 
