@@ -35,6 +35,7 @@ def find_contact(session: Session, application_id: int) -> Context:
     """Return the answers about the first contact person who has not left, or {}.
 
     If she has no part in the application, somebody who was made its submitter after it was sent takes her place.
+    In a short change, the initiative's contact otherwise does.
     """
     people = queries.get_answers(session, application_id).get("contacts", {}).get("people") or ()
     contacts = (person for person in people if person.get("role") == "contact" and person.get("name"))
@@ -46,7 +47,10 @@ def find_contact(session: Session, application_id: int) -> Context:
         return named
     sent = queries.find_last_submission(session, application_id)
     successors = [row for row in writers if row.part is WriterPart.SUBMIT and sent and row.added_at > sent.submitted_at]
-    return {"name": successors[-1].person.name, "email": successors[-1].person.email} if successors else named
+    if successors:
+        return {"name": successors[-1].person.name, "email": successors[-1].person.email}
+    source = queries.get_people_source(session, queries.get_application(session, application_id))
+    return named if source.id == application_id else find_contact(session, source.id) or named
 
 
 def build_labelled_rows(rows: Iterable[tuple[str, str]]) -> list[dict[str, str]]:

@@ -299,6 +299,11 @@ class Application(Base):
         return DecisionCited(self.decision_record_id or 0, self.paragraph_label, earlier_on)
 
     @property
+    def borrows_people(self) -> bool:
+        """Whether it is a short change, whose contacts and collaborators are copies of the initiative's."""
+        return self.topic not in {None, changes.Topic.OWNER}
+
+    @property
     def awaits_agreement(self) -> bool:
         """Say whether it is granted, and neither signed for nor declined."""
         return self.state is domain.ApplicationState.DECIDED and self.outcome in domain.GRANTED

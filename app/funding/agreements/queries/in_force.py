@@ -5,6 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import domain
@@ -193,21 +194,24 @@ def describe_change_leaving_money(session: Session, current: InForce, change: Ch
 
 
 def list_sharing_contacts(session: Session, application: Application) -> list[Application]:
-    """List the other applications that have the same contacts as this one.
+    """List the other applications in which a replacement of this one's contact is also made.
 
-    The owner's people belong to one application, and a short change under way has a copy of them. A change of owner
-    is left out, since its people become the new owner's.
+    The initiative's people are those of the current owner's signed applications and of a short change under way. A
+    replacement in one of them holds for all that owner's applications for the initiative, also the unsigned ones.
     """
     current = find_in_force_in_chain(session, application)
     if current is None:
         return []
     initiative = db.require(initiatives.find_initiative_for_application(session, current.applications[0].id))
-    under_way = list_changes_under_way(session, initiative.application_ids)
-    borrowing = [change for change in under_way if change.topic not in {None, Topic.OWNER}]
-    group = [initiatives.get_current_owner_application(initiative), *borrowing]
-    if application not in group:
+    since_id = initiatives.get_current_owner_application(initiative).id
+    signed = [other for other in current.applications if other.id >= since_id]
+    signed_ids = [other.id for other in signed]
+    borrowing = [change for change in list_changes_under_way(session, signed_ids) if change.borrows_people]
+    if application not in (*signed, *borrowing):
         return []
-    return [other for other in group if other is not application]
+    is_owners = Application.id.in_(signed_ids) | Application.extends_id.in_(signed_ids)
+    statement = select(Application).where(is_owners, Application.id != application.id)
+    return list(session.scalars(statement.order_by(Application.id)))
 
 
 def find_replacing_change(session: Session, application: Application) -> Application | None:

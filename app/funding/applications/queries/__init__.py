@@ -302,9 +302,17 @@ def list_application_chain(session: Session, application: Application) -> list[A
     return applications
 
 
+def get_people_source(session: Session, application: Application) -> Application:
+    """Return the application itself or, for a short change, the earlier one that its people are copied from."""
+    return next(each for each in list_application_chain(session, application) if not each.borrows_people)
+
+
 def get_inherited_answers(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
-    """Return the answers inherited from a granted application, with its granted period."""
+    """Return the answers inherited from a granted application, with its granted period and the present contacts."""
     earlier_answers = get_answers(session, earlier.id)
+    contacts = get_answers(session, get_people_source(session, earlier).id).get("contacts", {})
+    if contacts.get("people"):
+        earlier_answers["contacts"] = contacts
     if earlier.topic:
         period = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
         earlier_answers["initiative"] = earlier_answers["initiative"] | period

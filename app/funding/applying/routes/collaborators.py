@@ -4,6 +4,7 @@ from typing import Any
 
 from flask import flash, request
 
+from app.funding.agreements.queries import list_changes_under_way
 from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import policies
 from app.funding.applications import queries as application_queries
@@ -122,8 +123,9 @@ def change_contact(application_id: int) -> ViewResponse:
     session = db.session()
     application = application_queries.get_application(session, application_id)
     names = {row.person_id: row.person.name for row in application_queries.list_collaborators(session, application_id)}
-    sharing = list_sharing_contacts(session, application)  # an initiative's contact needs a login to report
-    has_no_login = application.on_paper and not (application.moved_in or names or sharing)
+    sharing = list_sharing_contacts(session, application)
+    is_changing = sharing and list_changes_under_way(session, [each.id for each in (application, *sharing)])
+    has_no_login = application.on_paper and not (application.moved_in or names or is_changing)
     is_readable = application.on_paper or application.submitted_at
     named = services.find_named_contact(session, application) if is_readable else None
     if named:

@@ -13,6 +13,7 @@ from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PART_WORDS, WriterPart
+from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application, Collaborator, FormerCollaborator
 from app.funding.applications.notifications import Recipient
 from app.funding.applications.services import (
@@ -26,6 +27,7 @@ from app.funding.applications.services import (
 from app.funding.applying import queries
 from app.funding.applying.domain import completions, limits
 from app.funding.applying.models import SectionComment
+from app.funding.initiatives.queries import find_initiative_for_application
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -80,7 +82,7 @@ def change_part(session: Session, *, actor: Actor, application_id: int, person_i
 
 
 def remove_collaborator(session: Session, *, actor: Actor, application_id: int, person_id: int) -> None:
-    """Remove a collaborator; what they wrote stays.
+    """Remove a collaborator, also from the short changes that have copied her. What they wrote stays.
 
     Raises:
         DomainError: ``application.last_to_submit``.
@@ -90,9 +92,23 @@ def remove_collaborator(session: Session, *, actor: Actor, application_id: int, 
     collaborator = _get_collaborator_to_change(session, application_id, person_id, loses_submit=True)
     is_self = person_id == actor.person_id
     log_text = "lämnade ansökan" if is_self else f"tog bort {collaborator.person.name} från ansökan"
-    session.delete(collaborator)
-    session.merge(FormerCollaborator(application_id=application.id, person_id=person_id, removed_at=clock.now()))
-    record_audit(session, actor, application, "remove_collaborator", log_text, person_id=person_id)
+    _remove(session, actor, application, collaborator, log_text)
+    if application.borrows_people:
+        return
+    staying = application_queries.list_remaining_collaborators(session, application.id)
+    for change in list_sharing_contacts(session, application):
+        copies = {row.person_id: row for row in application_queries.list_collaborators(session, change.id)}
+        if change.borrows_people and person_id in copies:
+            _remove(session, actor, change, copies[person_id], log_text)
+            for row in staying:  # one who came after the change was begun may have to take it over
+                if row.person_id not in copies:
+                    add_collaborator(session, actor, change, row.person, row.part)
+
+
+def _remove(session: Session, actor: Actor, application: Application, row: Collaborator, log_text: str) -> None:
+    session.delete(row)
+    session.merge(FormerCollaborator(application_id=application.id, person_id=row.person_id, removed_at=clock.now()))
+    record_audit(session, actor, application, "remove_collaborator", log_text, person_id=row.person_id)
 
 
 def _get_collaborator_to_change(
@@ -141,7 +157,8 @@ def retire_contact(
         if successor and not is_listed and (leaving or each.on_paper):
             named = {"role": "contact", "name": successor.name, "email": successor.email}
             staying.insert(0 if leaving else len(staying), leaving[0] | named if leaving and is_same_address else named)
-        if staying != list(people):
+        is_new_owners = each.topic is Topic.OWNER and find_initiative_for_application(session, each.id) is None
+        if staying != list(people) and (each is application or not is_new_owners):
             merge_answers(session, actor.name, each, "contacts", {"people": staying})
         for row in application_queries.list_collaborators(session, each.id):
             if email and row.person.email.lower() == email.lower() and not is_same_address:
@@ -162,7 +179,7 @@ def replace_contact(
 ) -> None:
     """Make a person the contact, in the answers and as a submitter who is invited if needed; optionally remove another.
 
-    An initiative and its change under way get the same replacement. The collaborators are notified, including one who
+    An initiative and its changes get the same replacement. The collaborators are notified, including one who
     leaves. ``without_login`` only names the contact of an application on paper, and sends nothing.
 
     Raises:
@@ -180,9 +197,9 @@ def replace_contact(
         record_audit(session, actor, application, "replace_contact", log_text)
         return
     sharing = list_sharing_contacts(session, application)
-    earlier_recipients = [
-        recipient for each in (application, *sharing) for recipient in notifications.list_recipients(session, each)
-    ]
+    earlier_recipients = notifications.list_recipients(session, application)
+    for other in sharing:
+        earlier_recipients += [row for row in notifications.list_recipients(session, other) if not row.named_only]
     person = ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)

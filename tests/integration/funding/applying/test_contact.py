@@ -10,14 +10,20 @@ from app.association.accounts.models import Person
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.services import leaving
 from app.association.register.services.cases import open_case
+from app.funding.agreements.exchange import merge_answers
 from app.funding.applications import queries
+from app.funding.applications.documents import find_contact
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.changes import Topic
+from app.funding.applications.notifications import Recipient, list_contacts, list_recipients
 from app.funding.applications.services import Colleague, add_collaborator
 from app.funding.applying.services import collaborators, handover
+from app.funding.applying.services.changes import begin_change
 from tests.factories.applications import create_application
 from tests.factories.changes import Story
 from tests.factories.leaving import record_leaving
+
+NILS = "nils@medlefors.example"
 
 
 def test_new_contact_takes_over_and_both_are_notified(db_session, world, office, new_client, sign_in, fatima, outbox):
@@ -140,4 +146,76 @@ def test_the_contact_of_another_change_gets_no_right_to_the_initiative(
     assert story.office.post(f"/ansokningar/{change.id}/byt-kontakt", data=nils).status_code == 303
 
     assert len(list_parts(db_session, change)) == 2
+    assert list_parts(db_session, story.first) == [(story.user.person_id, WriterPart.SUBMIT)]
+
+
+@pytest.fixture
+def extended(db_session, clock, new_client, sign_in):
+    """Return a grant's story, and its signed extension."""
+    story = Story(db_session, clock, new_client, sign_in)
+    change = story.send(story.write(Topic.TIME, ends_on="2021-03-31"))
+    story.decide(change)
+    story.agree(change)
+    return story, change
+
+
+def begin_on_paper(story, topic=Topic.TIME):
+    return begin_change(story.session, actor=story.actor, application_id=story.first.id, topic=topic, on_paper=True)
+
+
+def replace_named(story, application, email):
+    """Make Nils the contact without a login, in place of the one with this address."""
+    collaborators.retire_contact(story.session, story.actor, application, email, Recipient("Nils Nyström", NILS))
+
+
+@pytest.mark.parametrize("is_on_change", [False, True])
+def test_a_successor_takes_over_the_signed_changes_and_is_named_in_the_next(db_session, extended, is_on_change):
+    story, change = extended
+    nils = {"given_name": "Nils", "family_name": "Nyström", "email": NILS, "leaving": story.user.person_id}
+
+    story.office.post(f"/ansokningar/{(change if is_on_change else story.first).id}/byt-kontakt", data=nils)
+
+    for application in (story.first, change, begin_on_paper(story)):
+        assert [row.email for row in list_recipients(db_session, application)] == [NILS]
+        assert find_contact(db_session, application.id)["email"] == NILS
+        assert story.owner.get(f"/ansokningar/{application.id}").status_code == 404
+
+
+def test_a_change_inherits_the_initiatives_contact_and_not_an_older_copy(db_session, extended):
+    story, _ = extended
+    merge_answers(
+        db_session, "", story.first, "contacts", {"people": [{"role": "contact", "name": "N", "email": NILS}]}
+    )
+
+    assert [row.email for row in list_contacts(db_session, begin_on_paper(story))] == [NILS]
+
+
+def test_a_replacement_leaves_a_new_owners_contacts_alone(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    change, email = begin_on_paper(story, Topic.OWNER), story.user.person.email
+
+    replace_named(story, story.first, email)
+
+    assert (list_parts(db_session, change), list_contacts(db_session, change)) == ([], [])
+
+
+def test_a_collaborator_who_is_removed_from_the_initiative_leaves_its_changes(db_session, extended):
+    story, change = extended
+    successor = story.world.group_users[0].person
+    add_collaborator(db_session, story.actor, story.first, successor, WriterPart.SUBMIT)
+    about = {"actor": story.actor, "person_id": story.user.person_id}
+
+    collaborators.remove_collaborator(db_session, application_id=story.first.id, **about)
+
+    assert list_parts(db_session, change) == [(successor.id, WriterPart.SUBMIT)]
+    assert find_contact(db_session, begin_on_paper(story).id)["email"] == successor.email
+
+
+def test_leaving_a_change_is_not_leaving_the_initiative(db_session, extended):
+    story, change = extended
+    add_collaborator(db_session, story.actor, change, story.world.group_users[0].person, WriterPart.SUBMIT)
+    about = {"actor": story.actor, "person_id": story.user.person_id}
+
+    collaborators.remove_collaborator(db_session, application_id=change.id, **about)
+
     assert list_parts(db_session, story.first) == [(story.user.person_id, WriterPart.SUBMIT)]
