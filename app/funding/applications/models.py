@@ -648,6 +648,7 @@ class Preparation(Base):
         default=False, server_default=false()
     )  # changed since they were asked
     awaits_summons: Mapped[bool] = mapped_column(default=False, server_default=false())  # nobody has been asked yet
+    has_lost_meeting: Mapped[bool] = mapped_column(default=False, server_default=false())  # until the office replans
     meeting_only: Mapped[bool] = mapped_column(default=False)  # nobody is asked for an opinion
     assigned_at: Mapped[datetime]
     notes = RichTextAttribute(Notation.PASTED)  # what was said in the group's meeting

@@ -232,7 +232,7 @@ APPLICATION = exchange.Format(
         "preparations": _build_child_part(
             models.Preparation,
             "number",
-            omitted=dict.fromkeys(("is_due_day_untold", "awaits_summons"), _OWN_TASK),
+            omitted=dict.fromkeys(("is_due_day_untold", "awaits_summons", "has_lost_meeting"), _OWN_TASK),
             parts={
                 "opinions": exchange.FilePart(
                     model=models.Opinion,

@@ -326,7 +326,7 @@ BOARD_VISIBLE_STATES = frozenset({ApplicationState.ON_AGENDA, ApplicationState.D
 class Access:
     """The facts that decide who may do what with an application.
 
-    ``parts`` is by person; ``body_ids`` are the preparatory groups that have had it;
+    ``parts`` is by person; ``body_ids`` are the preparatory groups that have it or took a position on it;
     ``pages_to_complete`` are the form pages that an open request for completion is about.
     """
 

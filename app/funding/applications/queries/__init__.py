@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, String, and_, cast, false, null, or_, select, union_all
+from sqlalchemy import ColumnElement, Select, String, and_, cast, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
@@ -54,12 +54,18 @@ def list_applications_for_cases(session: Session, case_ids: Collection[int]) -> 
     return session.scalars(select(Application).where(Application.case_id.in_(case_ids), ~Application.moved_in)).all()
 
 
+def _select_group_rounds(*columns: Any) -> Select[*tuple[Any, ...]]:
+    """Select from the rounds that let their group read the application: not those that closed without a position."""
+    return select(*columns).where(models.Preparation.closed_at.is_(None) | models.Preparation.position.is_not(None))
+
+
 def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
     people = select(Collaborator.person_id, Collaborator.part)
     people = people.where(Collaborator.application_id == application.id, ~HAS_LEFT)
-    groups = select(models.Preparation.body_id, null()).where(models.Preparation.application_id == application.id)
+    groups = _select_group_rounds(models.Preparation.body_id, null())
+    groups = groups.where(models.Preparation.application_id == application.id)
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
     parts = [(person_id, part) for person_id, part in rows if part is not None]
     return Access(
@@ -275,7 +281,8 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     if is_board(actor, None):
         conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
-        assigned = select(models.Preparation.application_id).where(models.Preparation.body_id.in_(body_ids))
+        assigned = _select_group_rounds(models.Preparation.application_id)
+        assigned = assigned.where(models.Preparation.body_id.in_(body_ids))
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = (models.Collaborator.person_id == actor.person_id) & ~HAS_LEFT

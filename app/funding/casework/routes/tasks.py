@@ -243,7 +243,9 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
         open_rounds = preparation_queries.list_open_rounds(session)
         stranded = [round_ for round_ in open_rounds if _is_left_by_group(round_)]
         tasks += map(_build_stranded_task, stranded)
-        due_rounds = [round_ for round_ in open_rounds if not round_.awaits_group(today) and round_ not in stranded]
+        unplanned = [row for row in open_rounds if row.has_lost_meeting and not row.position and row not in stranded]
+        tasks += map(_build_unplanned_task, unplanned)
+        due_rounds = [row for row in open_rounds if not row.awaits_group(today) and row not in (*stranded, *unplanned)]
         for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):
             tasks.append(_build_meeting_task(meeting, [row for row in open_rounds if row.meeting is meeting], today))
         tasks += _list_summons_tasks(open_rounds)
@@ -279,6 +281,15 @@ def _build_stranded_task(round_: Preparation) -> Task:
         href=url_for("applications.preparation", application_id=round_.application_id),
         due=round_.body.ended_on,
         rule=f"Sista dag för {round_.group}",
+    )
+
+
+def _build_unplanned_task(round_: Preparation) -> Task:
+    return Task(
+        text=f"Välj ett nytt möte för {round_.application.name}",
+        href=url_for("applications.preparation_times", application_id=round_.application_id),
+        due=round_.due_on,
+        rule=round_.group,
     )
 
 

@@ -14,6 +14,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import departures as departure_queries
+from app.association.register.models import Case
 from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.models import (
     APPLICATION_PAPERS,
@@ -48,6 +49,13 @@ def list_meeting_rounds(session: Session, meeting_id: int) -> tuple[Preparation,
         contains_eager(Preparation.application).selectinload(Application.submissions),
     )
     return tuple(session.scalars(statement))
+
+
+def list_reported_rounds(session: Session, meeting: GroupMeeting) -> tuple[Preparation, ...]:
+    """List the group's rounds on the applications in a meeting's stored report, also those that have left it."""
+    report = (meeting.file_version.data if meeting.file_version else None) or {}
+    case_ids = select(Case.id).where(Case.number.in_([item["dnr"] for item in report.get("arenden", ())]))
+    return _list_rounds_where(session, Preparation.body_id == meeting.body_id, Application.case_id.in_(case_ids))
 
 
 _IS_OPEN_ROUND = Preparation.closed_at.is_(None) & (Application.state == ApplicationState.IN_PREPARATION)

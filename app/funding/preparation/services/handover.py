@@ -15,7 +15,7 @@ from app.funding.applications.models import Application, GroupMeeting, Preparati
 from app.funding.preparation import documents, queries
 from app.funding.preparation.models import ReportMatter
 from app.funding.preparation.queries import group_meetings as meeting_queries
-from app.funding.preparation.services import agenda, briefs, meetings, rounds, sheet, summoning
+from app.funding.preparation.services import agenda, briefs, meetings, recipients, rounds, sheet, summoning
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.domain.positions import draft_proposal, needs_division
@@ -168,7 +168,7 @@ def deliver_report(
     if not documents.is_report_current(meeting, meetings.build_report(session, actor, meeting)):
         meetings.make_report(session, actor=actor, meeting_id=meeting_id)
     if is_first and not meeting.is_consultation:
-        summoning.announce_report(session, meeting, meetings.map_group_recipients(session, meeting.body_id))
+        summoning.announce_report(session, meeting, recipients.map_group_recipients(session, meeting.body_id))
     matter = meeting_queries.find_report_matter(session, meeting_id)
     if matter is None and (is_first or again):
         matter = _enqueue_report(session, actor, meeting)

@@ -12,8 +12,6 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.queries import departures as departure_queries
-from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.closing import require_active
 from app.association.outgoing.services import map_unreviewed
 from app.association.register.services import records as register_records
@@ -98,7 +96,7 @@ def _change_meeting(session: Session, actor: Actor, round_: Preparation, meeting
     former_day = round_.meets_on
     if meeting is not round_.meeting:
         requests.leave_summons(round_)
-    round_.meeting = meeting
+    round_.meeting, round_.has_lost_meeting = meeting, False
     if former_day is None or former_day > clock.today() or round_.position or not round_.notes:
         return
     if meeting is None or meeting.held_on > former_day:
@@ -161,17 +159,11 @@ def _build_url(meeting: GroupMeeting) -> str:
     return absolute_url(f"/ansokningar/grupper/{meeting.id}")
 
 
-def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
-    """Return the names of those who have a seat in a group today, by e-mail address."""
-    seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
-    return {seat.email.lower(): seat.name for seat in seats if departure_queries.may_email(session, seat.email)}
-
-
 def _notify_group(
     session: Session, meeting: GroupMeeting, email: Email, holders: Mapping[str, str] | None = None
 ) -> int:
     """E-mail the group, and return to how many. The text must name no application."""
-    names = {} if meeting.is_consultation else map_group_recipients(session, meeting.body_id)
+    names = {} if meeting.is_consultation else recipients.map_group_recipients(session, meeting.body_id)
     names.update(holders or {})
     sender = get_sender_name(session)
     for address, name in names.items():
@@ -286,17 +278,18 @@ def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparatio
     if round_.meeting_id != meeting.id:
         raise DomainError("group.matter_elsewhere")
     _change_meeting(session, actor, round_, None)
+    round_.has_lost_meeting = True
     requests.request_unless_summons_is_due(session, [round_])
     _record_audit(session, actor, meeting, "remove", f"tog bort ärendet {round_.application.name}")
     return round_
 
 
 def leave_meeting(preparation: Preparation) -> None:
-    """Detach a round from an upcoming meeting, unless it has notes or a position."""
+    """Detach a round from its meeting, unless it has notes or a position, or the meeting is recorded as held."""
     meeting = preparation.meeting
     was_discussed = preparation.notes or preparation.position
-    if meeting is not None and meeting.held_on >= clock.today() and not was_discussed:
-        preparation.meeting = None
+    if meeting is not None and (meeting.held_on >= clock.today() or not meeting.present) and not was_discussed:
+        preparation.meeting, preparation.has_lost_meeting = None, True
 
 
 def build_report(session: Session, actor: Actor, meeting: GroupMeeting) -> Context:

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain import format_genitive
 from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
-from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
@@ -196,6 +196,23 @@ def can_members_see_opinions(round_: Preparation, member_ids: Collection[int], *
         decided=round_.application.state in domain.SETTLED,
         concluded=round_.position is not None or bool(round_.meeting and round_.meeting.file_version_id),
     )
+
+
+def is_report_barred(session: Session, meeting: GroupMeeting, member_ids: Collection[int]) -> bool:
+    """Return whether one of these organisations is recused in an undecided application in the stored report (K12)."""
+    return any(
+        opinion.state is OpinionState.RECUSED and opinion.member_organisation_id in member_ids
+        for round_ in queries.list_reported_rounds(session, meeting)
+        if round_.application.state not in domain.SETTLED
+        for opinion in round_.opinions
+    )
+
+
+def is_report_hidden(session: Session, meeting: GroupMeeting, actor: Actor) -> bool:
+    """Return :func:`is_report_barred` for a person who is logged in. The office and the auditor give no opinion."""
+    if meeting.file_version is None or is_office(actor, None) or is_auditor(actor, None):
+        return False
+    return is_report_barred(session, meeting, _get_represented_member_ids(session, actor, meeting.body_id))
 
 
 def is_recused_in_any(session: Session, reader: Actor | LinkHolder, rounds: Iterable[Preparation]) -> bool:

@@ -19,11 +19,12 @@ from app.decisions.circulation.queries import list_member_recipients
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding
 from app.documents.secret_text.queries.files import list_marked_files
-from app.funding.applications.models import GroupMeeting
+from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.notifications import Recipient
 from app.funding.preparation.models import GroupRecipient
 from app.funding.preparation.queries import summonses as summons_queries
 from app.kernel.core import clock
+from app.kernel.mail.outbox import messages_about
 
 if TYPE_CHECKING:
     from app.association.organisation.queries.seats import SeatRow
@@ -62,6 +63,27 @@ def map_summoned(session: Session, meeting: GroupMeeting) -> dict[str, str]:
     return map_names(
         row for row in (summons.recipients if summons else ()) if departure_queries.may_email(session, row.email)
     )
+
+
+def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
+    """Return the names of those who have a seat in a group today, by e-mail address."""
+    seats = seat_queries.list_seats_on(session, body_id=body_id, day=clock.today())
+    return {seat.email.lower(): seat.name for seat in seats if departure_queries.may_email(session, seat.email)}
+
+
+def map_notified(session: Session, meeting: GroupMeeting, rounds: Iterable[Preparation]) -> dict[str, str]:
+    """Map address to name for those who expect a coming meeting with these rounds.
+
+    Without a summons from Klubba, the group knows the day from another summons, a request for opinions or a move.
+    """
+    if meeting.held_on < clock.today():
+        return {}
+    if meeting.calendar_sequence or meeting.is_consultation:
+        return map_summoned(session, meeting)
+    is_asked = any(not (round_.meeting_only or round_.awaits_summons) for round_ in rounds)
+    is_known = meeting.is_summoned_elsewhere or is_asked
+    is_known = is_known or bool(messages_about(session, subject_type=meeting.__tablename__, subject_id=meeting.id))
+    return map_group_recipients(session, meeting.body_id) if is_known else {}
 
 
 def resolve_link(session: Session, token: str) -> GroupRecipient | None:

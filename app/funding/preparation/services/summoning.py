@@ -187,7 +187,7 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
     session.expire(summons, ["recipients"])  # the relationship leaves out dismissed rows when it is loaded again
     if former:
         meeting.calendar_sequence += 1
-        _queue(session, summons, _render_cancellation(summons), former, is_cancelled=True)
+        _queue(session, summons, _render_cancellation(meeting, summons.held_on), former, is_cancelled=True)
 
 
 def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
@@ -197,21 +197,22 @@ def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
     is_written_up = meeting.file_version_id or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES)
     if is_written_up or any(round_.position for round_ in rounds):
         raise DomainError("group.was_held")
+    notified = recipients.map_notified(session, meeting, rounds)
     for round_ in rounds:
         requests.leave_summons(round_)
-        round_.meeting = None
+        round_.meeting, round_.has_lost_meeting = None, True
     meeting.is_cancelled = True
     requests.request_unless_summons_is_due(session, rounds)
     _record_audit(session, actor, meeting, "cancel", "ställde in mötet")
     summons = summons_queries.find_summons(session, meeting.id)
-    if summons is None or meeting.held_on < clock.today():
+    if not notified:
         return 0
-    summoned = recipients.map_summoned(session, meeting)
-    meeting.calendar_sequence += 1
-    email = _render_cancellation(summons)
+    if summons:
+        meeting.calendar_sequence += 1
+    email = _render_cancellation(meeting, (summons or meeting).held_on)
     sending = _register_text(session, actor, meeting, SendingKind.CANCELLATION, "Inställt möte", email.text)
-    _queue(session, sending, email, summoned, is_cancelled=True)
-    return len(summoned)
+    _queue(session, sending, email, notified, is_cancelled=True)
+    return len(notified)
 
 
 def reinstate_meeting(session: Session, *, actor: Actor, meeting_id: int) -> None:
@@ -369,8 +370,8 @@ def _issue_link(sending: GroupSending, address: str, name: str) -> str:
     return link
 
 
-def _render_cancellation(summons: GroupSending) -> Email:
-    return render_email("funding/preparation/email/cancelled.txt", meeting=summons.meeting, day=summons.held_on)
+def _render_cancellation(meeting: GroupMeeting, day: date) -> Email:
+    return render_email("funding/preparation/email/cancelled.txt", meeting=meeting, day=day)
 
 
 def _queue(
@@ -389,5 +390,5 @@ def _queue(
             subject_id=sending.id,
             attachments=[to_attachment(sending.file_version)] if is_notes else (),
         )
-        if sending.kind in {SendingKind.SUMMONS, SendingKind.CANCELLATION}:
+        if sending.kind in {SendingKind.SUMMONS, SendingKind.CANCELLATION} and sending.meeting.calendar_sequence:
             add_invitation(session, message, sending.meeting, sender=sender, is_cancelled=is_cancelled)

@@ -9,24 +9,27 @@ import docx
 import pytest
 from sqlalchemy import select
 
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, Seat
 from app.association.reminders.services import send_due_reminders
 from app.association.reminders.services.arrivals import send_arrival_digest
 from app.funding.applications.domain import DecisionKind, OpinionState, Stance
 from app.funding.applications.models import GroupMeeting, Opinion
+from app.funding.applications.queries import filter_readable_ids
 from app.funding.casework.services import intake
 from app.funding.preparation.notifications import send_receipts
-from app.funding.preparation.services import handover, rounds
+from app.funding.preparation.services import handover, meetings, rounds
 from app.funding.rulings.services.frame import set_frame
 from app.kernel.mail.outbox import has_become_secret
 from tests.factories.board import create_decided_application
-from tests.factories.people import create_world
+from tests.factories.people import create_body, create_world
 from tests.integration.funding.casework.test_amending import ask_about_budget
 from tests.integration.funding.casework.test_registering import FILE, drop, find_latest, submit
 from tests.integration.funding.preparation.preparing_acts import director_actor, get_latest_round, page_url
 from tests.integration.funding.preparation.test_reading import send
 from tests.integration.funding.preparation.test_summoning import PAGE, SUMMONS, find_link, mark, press
 from tests.support.emails import build_eml
+from tests.support.people import actor_of
 from tests.support.returned_links import quote_in_reply
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -363,3 +366,80 @@ def test_a_recused_member_neither_undoes_it_nor_reads_the_report_before_the_deci
     assert len(page.tree.find_class("document")) == 1
     assert page.tree.find_class("link-list-side")[0].text_content().strip() == "Avslagen"
     assert "Avslagen" in office.get(PAGE).tree.get_element_by_id("ansokan-1").text_content()
+
+
+def test_a_recusal_hides_the_stored_report_after_the_application_has_left_the_meeting(
+    register, summon, new_client, as_user, db_session, world, clock
+):
+    application = register("Bron")
+    link, member = summon()[0], new_client()
+    send(member, member.get(f"{link.replace('/grupp/', '/yttrande/')}?omgang=1"), stance="Jäv", ground="party")
+    take_position(db_session, world, application)
+    clock.stop(f"{MEETS_ON}T13:00")
+    db_session.get(GroupMeeting, 1).present = "Gun Berg, Arbetsförmedlingen"
+    about = {"actor": director_actor(world), "meeting_id": 1}
+    meetings.make_report(db_session, **about)
+
+    def read():
+        statuses = [as_user(user).get(f"{PAGE}/rapport.docx").status_code for user in world.group_users[:2]]
+        return len(member.get(link).tree.find_class("document")), statuses
+
+    meetings.remove_matter(db_session, preparation_id=1, **about)
+    assert read() == (0, [404, 200])
+    assert as_user(world.group_users[0]).get(PAGE).tree.find(f".//a[@href='{PAGE}/rapport']") is None
+
+    meetings.make_report(db_session, **about)  # without the application
+    assert read() == (1, [200, 200])
+
+
+@pytest.mark.parametrize("has_position", [False, True])
+def test_a_group_keeps_an_application_only_if_it_took_a_position(register, as_user, db_session, world, has_position):
+    application, member = register("Bron"), world.group_users[0]
+    if has_position:
+        take_position(db_session, world, application)
+    other = create_body(db_session, "Beredningsgruppen", BodyKind.PREPARATORY)
+
+    rounds.assign_to_group(
+        db_session, actor=director_actor(world), application_id=application.id, body_id=other.id, meeting_only=True
+    )
+
+    assert as_user(member).get(page_url(application)).status_code == (200 if has_position else 404)
+    assert bool(filter_readable_ids(db_session, actor_of(db_session, member), [application.id])) is has_position
+
+
+@pytest.mark.parametrize(
+    ("path", "data", "count"),
+    [
+        ("kallelse/annat-satt", {}, 5),
+        ("flytta", {"held_on": "2017-03-15"}, 5),
+        ("svar", {}, 0),  # tells the group nothing
+    ],
+)
+def test_a_group_that_knows_of_a_meeting_without_a_summons_is_told_that_it_is_cancelled(
+    register, office, outbox, path, data, count
+):
+    register("Bron")
+    office.post(f"{PAGE}/{path}", data=data)
+
+    office.post(f"{PAGE}/stall-in")
+
+    assert len({mail.recipient for mail in outbox() if mail.heading.startswith("Inställt möte")}) == count
+
+
+@pytest.mark.parametrize(("path", "data"), [("stall-in", {}), ("arende", {"do": "remove:1"})])
+def test_an_application_that_loses_its_meeting_has_a_task_until_it_is_planned_again(
+    register, office, db_session, path, data
+):
+    application = register("Bron")
+
+    def list_links():
+        return office.get("/oversikt/att-gora").tree.xpath(
+            f"//main//a[starts-with(@href, '{page_url(application)}')]/@href"
+        )
+
+    office.post(f"{PAGE}/{path}", data=data)
+    (link,) = list_links()
+    assert office.post(link, data=office.get(link).form()).status_code == 303
+
+    db_session.expire_all()
+    assert (get_latest_round(db_session, application).meeting, list_links()) == (None, [])
