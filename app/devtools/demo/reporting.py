@@ -45,6 +45,8 @@ def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
     for name, line in sheet.lines.items():
         months = 12 if line.year < sheet.year or sheet.period.final else sheet.period.ends_on.month
         answers[name] = line.ore * months // 1200 * 100
+        if sheet.closed.covers(line.year):
+            answers[name] = sheet.used_before.get((line.text, line.year), 0)
     answers["forecast"] = sum(grant_line.ore for grant_line in sheet.granted if grant_line.year == sheet.forecast_year)
     return answers
 

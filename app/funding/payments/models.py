@@ -118,6 +118,10 @@ class PaymentRequest(Base):
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
+    def has_payee_of(self, other: PaymentRequest) -> bool:
+        """Whether two requests go to the same party, by its name or its account."""
+        return self.payee == other.payee or self.giro == other.giro
+
     @property
     def amounts(self) -> dict[Key, int]:
         """The requested öre by line."""

@@ -427,7 +427,8 @@ PAYMENTS: tuple[Rule, ...] = (
     Rule(
         "PAY",
         "En utbetalning granskas och attesteras av två olika personer, överstiger aldrig beviljat "
-        "minus utbetalt plus återbetalt, och väntar medan en förfallen rapport saknas.",
+        "minus utbetalt plus återbetalt eller ett färdigredovisat års godtagna kostnad, gäller en faktura "
+        "bara en gång och väntar medan en förfallen rapport saknas.",
         "intern kontroll",
         (E,),
         "funding.payments.services",

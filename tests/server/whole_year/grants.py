@@ -85,7 +85,7 @@ def end_early(director: Person, name: str, last_day: str) -> None:
 def claim(director: Person, name: str, kronor: int) -> None:
     director.start("Ansökningar", name, "Ekonomi", "Återkräv medel")
     note = "Medlen kommer inte att användas."
-    director.press("Skicka återkravet", amount=kronor, giro=ASSOCIATIONS_GIRO, note=note)
+    director.press("Skicka återkravet", amount=kronor, may_exceed_debt=True, giro=ASSOCIATIONS_GIRO, note=note)
 
 
 def register_repayment(director: Person, name: str, kronor: int) -> None:

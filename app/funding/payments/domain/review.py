@@ -1,11 +1,15 @@
 """Values and small checks for the review of a payment request, which one person checks and another approves. Pure."""
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from itertools import product
 
 from app.funding.payments.domain.account import Key
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import join_words
+
+_INVOICE = re.compile(r"(faktura|fakt)?(nummer|nr)?0*(?P<number>\D*\d.*?)(?P<part>del.*)?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,8 +26,19 @@ def describe_early_money(amounts: Mapping[Key, int], this_year: int) -> str:
     return join_words([f"{format_kronor(ore)} för {year}" for year, ore in sorted(by_year.items())])
 
 
-def is_same_invoice(first: str, second: str) -> bool:
-    """Compare two invoice numbers by their letters and digits. A missing number matches nothing."""
-    first = "".join(filter(str.isalnum, first)).casefold()
-    second = "".join(filter(str.isalnum, second)).casefold()
-    return bool(first) and first == second
+def _parse_invoices(text: str) -> set[tuple[str, str]]:
+    """Return (number, part) for each invoice in a text such as "Faktura nr 040117 del 2, F-108".
+
+    A number is its letters and digits, without leading zeros. Words without a digit, such as "saknas", are no number.
+    """
+    invoices = set()
+    for invoice in re.split(r"[,;+&](?!\s*del)|\boch\b", text.casefold()):
+        if match := _INVOICE.fullmatch("".join(filter(str.isalnum, invoice))):
+            invoices.add((match["number"], match["part"] or ""))
+    return invoices
+
+
+def repeats_invoice(new: str, earlier: str) -> bool:
+    """Return whether a text names an earlier invoice again, without stating another part of it (rule PAY)."""
+    pairs = product(_parse_invoices(new), _parse_invoices(earlier))
+    return any(number == old and part in {"", old_part} for (number, part), (old, old_part) in pairs)

@@ -45,6 +45,7 @@ from app.funding.payments.queries.requests import (
     build_confidential_filter,
     check_amounts,
     check_costs_decided,
+    check_invoice,
     check_overdue_reports,
     check_request,
     find_open_request,

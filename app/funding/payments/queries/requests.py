@@ -20,6 +20,7 @@ from app.funding.payments import domain
 from app.funding.payments.domain import RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
+from app.funding.payments.domain.review import repeats_invoice
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.balances import get_account
 from app.funding.reports import queries as reports
@@ -162,8 +163,20 @@ def list_holds(session: Session, initiative: Initiative, balances: Account) -> l
     ]
 
 
+def check_invoice(session: Session, request: PaymentRequest) -> list[DomainError]:
+    """Return an error for each standing request of the grant on which the payee has the same invoice (rule PAY)."""
+    if not request.invoice_number:
+        return []
+    return [
+        DomainError("payment.same_invoice", field="invoice_number", request=other.number)
+        for other in list_requests(session, request.initiative)
+        if other is not request and other.state in domain.STANDING and request.has_payee_of(other)
+        if repeats_invoice(request.invoice_number, other.invoice_number)
+    ]
+
+
 def check_request(session: Session, payment_request: PaymentRequest) -> list[DomainError]:
-    """Return the errors of an unpaid request against today's balances and owner."""
+    """Return the errors of an unpaid request against today's balances, owner and other requests."""
     initiative = payment_request.initiative
     balances = get_account(session, initiative)
     if payment_request.state is RequestState.APPROVED:  # the balances already include its own amounts
@@ -171,7 +184,8 @@ def check_request(session: Session, payment_request: PaymentRequest) -> list[Dom
     is_former_owners = not payment_request.is_other_party and payment_request.payee != initiative.owner
     if payment_request.state in domain.WITH_OWNER and is_former_owners:
         return [DomainError("payment.other_owner", owner=initiative.owner)]
-    return check_amounts(session, initiative, payment_request.amounts, payment_request)
+    errors = check_amounts(session, initiative, payment_request.amounts, payment_request)
+    return errors + check_invoice(session, payment_request)
 
 
 def is_owners_to_send(session: Session, request: PaymentRequest) -> bool:

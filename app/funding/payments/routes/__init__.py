@@ -211,8 +211,9 @@ def _build_review_task(session: Session, actor: Actor, payment_request: PaymentR
     is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
     if not is_actors_turn or is_held_up(session, payment_request):
         return None
-    if queries.check_request(session, payment_request):
-        return Task(f"Skicka tillbaka eller avslå {name}: beloppet ryms inte längre", payment_request.place)
+    for error in queries.check_request(session, payment_request):
+        reason = "fakturan är redan rekvirerad" if error.code == "payment.same_invoice" else "beloppet ryms inte längre"
+        return Task(f"Skicka tillbaka eller avslå {name}: {reason}", payment_request.place)
     text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
     is_personal = payment_request.state is RequestState.CHECKED
     return Task(text, payment_request.place, find_due_day(payment_request), mine=is_personal)

@@ -18,7 +18,7 @@ from app.funding.payments import documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain.account import Account, Due, Key, compute_ahead_of_plan, spread_over_lines
 from app.funding.payments.domain.debt import Debt
-from app.funding.payments.domain.review import describe_early_money, is_same_invoice
+from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
 from app.funding.payments.queries import debts, plans
@@ -278,7 +278,7 @@ def _build_request_form(
     years = {year for year in account.years if account.compute_requestable(year)}
     previous_year = clock.today().year - 1
     if account.left and not account.is_final and account.compute_room(previous_year):
-        years.add(previous_year)  # a late invoice belongs to its own year, even if that is closed
+        years.add(previous_year)  # a late invoice belongs to its own year, and a refusal says what to do
     lines = [
         line
         for line in account.lines
@@ -628,13 +628,8 @@ def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -
     for other in queries.list_requests(session, payment_request.initiative):
         shared_files = file_hashes & {attachment.file_version.sha256 for attachment in other.files}
         is_identical = (other.amounts, other.purpose) == (payment_request.amounts, payment_request.purpose)
-        is_approved = other.payment and not other.payment.struck_on
-        if other is payment_request or not (is_approved or other.state in domain.WITH_ASSOCIATION):
+        if other is payment_request or other.state not in domain.STANDING:
             continue
-        # Each party numbers its own invoices.
-        is_same_party = other.payee == payment_request.payee or other.giro == payment_request.giro
-        if is_same_party and is_same_invoice(other.invoice_number, payment_request.invoice_number):
-            yield f"Rekvisition {other.number} på {other.amount_words} hade samma fakturanummer."
-        if shared_files or (is_same_party and is_identical):
+        if shared_files or (is_identical and payment_request.has_payee_of(other)):
             duplicate_kind = "underlag" if shared_files else "belopp och text"
             yield f"Rekvisition {other.number} hade samma {duplicate_kind}."

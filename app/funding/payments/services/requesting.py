@@ -120,6 +120,7 @@ def _write_content(
     session.add(payment_request)
     flag_modified(payment_request, "purpose")  # other lines or files alone are a new version too
     _add_writer(session, actor, payment_request)
+    raise_first(queries.check_invoice(session, payment_request))
 
 
 def _replace_evidence(

@@ -236,6 +236,14 @@ SENTENCES = {
     "report.cost_after_end": (
         "{line} ligger efter insatsens sista dag, {day}. Ange att hela beloppet inte godtas, eller återsänd rapporten."
     ),
+    "report.closed_year": (
+        "{cost} {year}: året är färdigredovisat med {used}. Ange det beloppet här. Är det fel väljer du först "
+        "Rätta rapporten i den rapport som omfattar december {year}."
+    ),
+    "report.changes_closed_year": (
+        "Rapporten ändrar {cost} {year}, men året är färdigredovisat. Skicka tillbaka den, eller godkänn först en "
+        "rättelse av den rapport som omfattar december {year}."
+    ),
     "report.cost_amount": "{line}: skriv ett belopp från 0 kr till de {most} som är redovisade.",
     "report.cost_reason": "{line}: skriv varför kostnaden inte godtas.",
     "report.costs_closed": (

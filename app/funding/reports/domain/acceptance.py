@@ -44,6 +44,11 @@ class ReportedCosts:
     def covers(self, year: int) -> bool:
         return self.is_final or date(year, 12, 31) <= self.covers_to
 
+    def list_restated(self, costs: Mapping[Line, int], last_year: int) -> list[Line]:
+        """List the lines of closed years that a later report changes. It may leave out what was not accepted."""
+        closed = [line for line in costs if self.covers(line[1]) and line[1] <= last_year]
+        return [line for line in closed if costs[line] not in {self.reported.get(line, 0), self.get_accepted(line)}]
+
 
 class ClaimedCost(NamedTuple):
     """A cost that was refused by a repayment claim, and not in a statement.

@@ -18,6 +18,7 @@ from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.carrying import share_unused
 from app.funding.reports.domain import Period
+from app.funding.reports.domain.acceptance import ReportedCosts
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
 from app.kernel.text.stored_text import read_value
@@ -113,6 +114,7 @@ class Sheet:
     claimed_unused: Mapping[int, int] = field(default_factory=dict)  # by year; it is repaid, and so not carried
     years_moved_from: Collection[int] = ()
     corrected: Mapping[tuple[str, int], int] = field(default_factory=dict)  # costs, since the previous report
+    closed: ReportedCosts = field(default_factory=lambda: ReportedCosts({}, {}))  # what a new report may not change
 
     @property
     def year(self) -> int:
@@ -356,6 +358,7 @@ def check_report(sheet: Sheet) -> list[DomainError]:
     return [
         *(participant_errors if sheet.individual else ()),
         *(error for key in sheet.goals for error in _check_goal(sheet, key)),
+        *_check_closed_years(sheet),
         *_check_forecast(sheet),
         *(
             DomainError(
@@ -442,6 +445,14 @@ def _check_goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
         and goal_rules.meets_target(goal.target, result) is False
     ):
         yield DomainError("goal.disagrees", field=f"{key}-verdict", **details)
+
+
+def _check_closed_years(sheet: Sheet) -> Iterator[DomainError]:
+    """Yield an error for each cost that a new report changes in a year that an earlier one has covered."""
+    costs = {(line.text, line.year): sheet.answers[name] for name, line in sheet.lines.items() if name in sheet.answers}
+    for text, year in sheet.closed.list_restated(costs, sheet.last_year):
+        used = format_kronor(sheet.used_before.get((text, year), 0))
+        yield DomainError("report.closed_year", field=name_used_field(text, year), cost=text, year=year, used=used)
 
 
 def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
@@ -531,7 +542,9 @@ def build_live_texts(sheet: Sheet, parse_errors: Mapping[str, str]) -> dict[str,
         text_by_slot[key] = f"Resultat: {result.words}" if result.value is not None else ""
         checks[key] = (error for error in _check_goal(sheet, key) if error.code not in _NOT_YET)
     text_by_slot |= {f"{name}-wrong": "\n".join(map(format_error, errors)) for name, errors in checks.items()}
-    text_by_slot["used-wrong"] = "\n".join(iter_money_warnings(sheet))
+    text_by_slot["used-wrong"] = "\n".join(
+        [*map(format_error, _check_closed_years(sheet)), *iter_money_warnings(sheet)]
+    )
     for table, rows in _TABLES.items():
         messages = [
             f"{sheet.questions[name].label}: {reason}" for name, reason in parse_errors.items() if name.startswith(rows)

@@ -78,6 +78,14 @@ def _map_refused(schedule: Schedule) -> dict[Line, int]:
     return refused
 
 
+def map_disallowed(session: Session, schedule: Schedule) -> Counter[Line]:
+    """Map each line to the öre that are not accepted, also those that an old claim disallows."""
+    disallowed = Counter(_map_refused(schedule))
+    for cost in claimed_costs(session, schedule.initiative):
+        disallowed[cost.line] += cost.ore
+    return disallowed
+
+
 def find_overtaken_year(session: Session, schedule: Schedule, number: int) -> int | None:
     """Return the year in which the corrected costs of report ``number`` have no effect, if there is one.
 

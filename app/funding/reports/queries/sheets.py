@@ -18,8 +18,10 @@ from app.funding.payments.domain.carrying import compute_claimed_unused
 from app.funding.payments.domain.claim_years import sum_claimed_by_year
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.reports.domain import ReportState
+from app.funding.reports.domain.acceptance import ReportedCosts
 from app.funding.reports.domain.sheet import Sheet
 from app.funding.reports.queries import Schedule, map_corrected_costs
+from app.funding.reports.queries.acceptance import map_disallowed
 
 
 def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
@@ -57,6 +59,11 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
     if previous := max((other for other in sent if other < number), default=None):
         corrections = schedule.map_corrections(previous, sent[previous], with_unaccepted=True)
         sheet = replace(sheet, corrected=map_corrected_costs(session, corrections))
+        if number not in sent or not any(version.accepted_at for version in schedule.rows[number].versions):
+            closed = ReportedCosts(
+                sheet.used_before, map_disallowed(session, schedule), schedule.rows[previous].ends_on
+            )
+            sheet = replace(sheet, closed=closed)
     if sheet.period.final and schedule.initiative.agreed_ends_on:
         sheet = replace(sheet, last_year=schedule.initiative.ends_on.year)
     if number in schedule.rows:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
@@ -28,7 +28,7 @@ from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState,
 from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
-from app.funding.reports.queries.acceptance import load_review
+from app.funding.reports.queries.acceptance import find_governing, load_reported_costs, load_review, map_disallowed
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.reports.services import corrections, statements
 from app.kernel.core import clock
@@ -180,6 +180,18 @@ def _mark_accepted(session: Session, actor: Actor, row: ProgressReport) -> None:
     row.versions[-1].accepted_at = clock.now()
 
 
+def _require_closed_years_unchanged(session: Session, schedule: queries.Schedule, number: int) -> None:
+    """Refuse a new report that changes a closed year, as one does that repeats a correction that is not accepted."""
+    governing_number, _ = find_governing(schedule) or (0, None)
+    if number > governing_number:
+        costs = queries.map_costs(session, schedule, number, schedule.sent[number])
+        closed = replace(
+            load_reported_costs(session, schedule.initiative), disallowed=map_disallowed(session, schedule)
+        )
+        for cost, year in closed.list_restated(costs, schedule.initiative.ends_on.year):
+            raise DomainError("report.changes_closed_year", cost=cost, year=year)
+
+
 def accept_report(
     session: Session,
     *,
@@ -194,6 +206,8 @@ def accept_report(
     schedule = queries.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     is_sent = row.state is ReportState.SENT
+    if is_sent:
+        _require_closed_years_unchanged(session, schedule, number)
     if review := load_review(session, schedule, number, to_accept=True) if is_sent else None:
         statements.save_statement(session, actor, schedule, review, statement or {})
     elif statement:

@@ -146,27 +146,27 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     story.check_places(2017)
 
     story.on("2018-01-20")  # December's work is paid together with the first of the new year
-    story.pay({THIS: 30_000, NEXT: 60_000})
-    assert story.amounts(2017)[3:5] == (130, 100)
+    story.pay({THIS: 25_000, NEXT: 60_000})
+    assert story.amounts(2017)[3:5] == (125, 100)
     story.check_places(2017, 2018)
 
     story.on("2018-01-25")
     story.adjust(adjusting.record_repayment, {THIS: 5_000}, day=date(2018, 1, 25), to_frame=True)
     story.adjust(adjusting.release_to_frame, {THIS: 20_000})
     story.book(125_000)
-    assert story.amounts(2017) == (150, 150, 25, 125, 100, 125, 125, 125)
+    assert story.amounts(2017) == (150, 150, 25, 120, 100, 125, 125, 125)
     assert story.list_differences() == []
     assert [accrual.accrued for accrual in list_accruals(db_session, 2017)] == [25_000 * KR]
 
     cut = {"ore_2018_1": "75 000", "ore_2019_1": "0", "ore_2020_1": "0"}
     change = story.send(story.write("end", cut, ends_on="2018-06-30"))
     story.decide(change)
-    assert story.amounts(2018)[:7] == (None, 75, 0, 60, 85, None, None)
+    assert story.amounts(2018)[:7] == (None, 75, 0, 60, 80, None, None)
     assert story.frame == {2017: 125_000, 2018: 75_000}
     story.check_places(2017, 2018, files=True)
     assert change.paragraph_label in story.owner.get(f"/beviljade-insatser/{story.initiative.id}").words
     audit = " ".join(story.office.get("/aret/2017/revision").words.split())
-    assert "Betalt under 2017 100 000 kr Utbetalt för 2017 125 000 kr" in audit
+    assert "Betalt under 2017 100 000 kr Utbetalt för 2017 120 000 kr" in audit
     values = build_export(db_session, "finsam", 2017).values
     assert [value.fact.value for key, value in values.items() if "outcome" in key] == [0, 125_000 * KR]
 

@@ -72,9 +72,8 @@ class Cashier:
         self.adjust(adjusting.release_to_frame, amounts=by_line(staff, rent))
 
     def claim(self, kronor):
-        self.adjust(
-            adjusting.claim_repayment, claim=adjusting.Claim(kronor * KR, date(2017, 5, 3), "Bankgiro", "670-6600")
-        )
+        claim = adjusting.Claim(kronor * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
+        self.adjust(adjusting.claim_repayment, claim=claim)
         return queries.list_outstanding_claims(self.session)[0]
 
     def accept_final_report(self, staff, rent, statement=None):

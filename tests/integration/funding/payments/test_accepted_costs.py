@@ -51,7 +51,9 @@ def read_amounts(cashier):
 
 
 def claim_as_before(cashier, kronor, disallowed):
-    claim = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, disallowed_ore=disallowed * KR)
+    claim = adjusting.Claim(
+        kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, disallowed_ore=disallowed * KR, may_exceed_debt=True
+    )
     cashier.adjust(adjusting.claim_repayment, claim=claim)
 
 
@@ -67,9 +69,7 @@ def test_a_refused_cost_is_deducted_once_whether_or_not_the_next_report_includes
     state(cashier, reports.accept_report, final, refused)
 
     assert read_amounts(cashier) == (0, 20_000, 70_000)
-    assert [error.code for error in check_payable(cashier.account, by_line(20_001))] == [
-        "payment.over_accepted" if refused else "payment.over_used"
-    ]
+    assert [error.code for error in check_payable(cashier.account, by_line(20_001))] == ["payment.over_accepted"]
 
 
 def test_a_repaid_cost_that_the_final_report_includes_is_not_offered_again(cashier):
@@ -158,7 +158,9 @@ def test_the_claim_forms_of_earlier_releases_are_accepted(desk, fields, disallow
     form = desk.clerk.get(url).form()
     assert "disallowed" not in form
 
-    response = desk.clerk.post(url, data=form | {"amount": "9 000", "giro": GIRO, "note": TRIP} | fields)
+    response = desk.clerk.post(
+        url, data=form | {"amount": "9 000", "giro": GIRO, "note": TRIP, "may_exceed_debt": "y"} | fields
+    )
 
     (claim,) = queries.list_outstanding_claims(desk.session)
     assert (response.status_code, claim.ore, claim.disallowed_ore) == (303, 9_000 * KR, disallowed * KR)
@@ -211,7 +213,7 @@ def test_the_office_is_asked_about_an_old_claim_and_its_cost_is_not_offered_agai
     desk.enter("tidigare", rent="9 000", day=str(TODAY))
     desk.on("2018-02-01")
     send_report(desk.session, director, desk.found, by_line(rent=9_000), accept=True)
-    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO)
+    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO, may_exceed_debt="y")
     desk.enter("aterbetalning", staff="", rent="6 000", day="2018-02-01")
 
     final = send_report(desk.session, director, desk.found, by_line(rent=3_000))
@@ -260,7 +262,7 @@ def test_a_claim_whose_refusal_is_taken_back_gets_a_warning_and_a_task(desk):
     report = send_report(desk.session, director, desk.found, by_line(40_000), accept=True)
     desk.session.flush()
     restate(12_000)
-    assert "Om det inte är avsikten" not in desk.enter("aterkrav", amount="12 000", giro=GIRO)
+    assert "Om det inte är avsikten" not in desk.enter("aterkrav", amount="12 000", giro=GIRO, may_exceed_debt="y")
     assert task not in desk.clerk.get("/oversikt").words
 
     restate(0)
@@ -273,7 +275,7 @@ def test_an_old_claim_that_waits_for_its_answer_is_a_task(desk):
     desk.enter("tidigare", staff="40 000", day=str(TODAY))
     desk.on("2018-02-01")
     send_report(desk.session, desk.actors[desk.director], desk.found, by_line(40_000), accept=True)
-    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO)
+    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO, may_exceed_debt="y")
     assert debts.list_undecided(desk.session) == []
     desk.session.scalars(select(ClaimYear)).one().is_in_doubt = True
     desk.session.commit()

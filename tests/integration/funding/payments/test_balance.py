@@ -15,7 +15,7 @@ from app.funding.ledger.queries import read_entries
 from app.funding.payments.queries import check_request, list_payments
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.routes.requesting import list_approver_warnings
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjusting, requesting
 from app.funding.reports import services as reports
 from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field, sum_unused
 from app.funding.reports.queries import get_schedule
@@ -197,26 +197,69 @@ def test_a_corrected_report_opens_a_deducted_amount_again(paid_grant):
     assert grant.account.left == 80_000 * KR
 
 
-@pytest.mark.parametrize(
-    ("amounts", "warning"),
-    [
-        ({NEXT_STAFF: 10_000}, "10 000 kr av de godtagna kostnaderna för 2017 är inte utbetalt"),
-        ({STAFF: 10_001}, "men sammanlagt 50 001 kr skulle bli utbetalt"),
-    ],
-)
-def test_a_request_beside_a_closed_years_unpaid_cost_gets_a_warning(paid_grant, amounts, warning):
+def test_a_request_beside_a_closed_years_unpaid_cost_gets_a_warning(paid_grant):
     grant = paid_grant(2018)
     grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
     grant.report("2018-01-20", 50_000)
-    request = grant.send(1)
-    (line,) = request.lines
-    ((key, kronor),) = amounts.items()
-    line.year, line.ore = key.year, kronor * KR
+    request = grant.send(10_000)
+    request.lines[0].year = 2018
 
     warnings = list_approver_warnings(grant.session, grant.clerk, request, grant.account)
 
     assert check_request(grant.session, request) == []
-    assert warning in collapse_whitespace(" ".join(warnings))
+    assert "10 000 kr av de godtagna kostnaderna för 2017 är inte utbetalt" in collapse_whitespace(" ".join(warnings))
+
+
+def test_rule_pay_nothing_is_paid_above_a_closed_years_accepted_cost(paid_grant):
+    grant = paid_grant(2018)
+    grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
+    approved = grant.approve(10_001)
+    waiting = grant.step(requesting.mark_request_checked, grant.send(1))
+    row = grant.report("2018-01-20", 50_000)
+
+    with grant.refused("payment.over_accepted"):
+        grant.step(requesting.approve_request, waiting, grant.director)
+    assert not requesting.can_be_listed(grant.session, approved)
+
+    grant.correct(row, 50_002)
+    grant.step(requesting.approve_request, waiting, grant.director)
+    assert requesting.can_be_listed(grant.session, approved)
+    with grant.refused("payment.over_accepted"):
+        grant.save(1)
+
+
+def test_a_new_report_cannot_change_a_closed_year(paid_grant):
+    grant = paid_grant(2018)
+    closing = grant.report("2018-01-20", 50_000)
+
+    grant.story.on("2018-08-20")
+
+    def report(staff):
+        send_report(grant.session, grant.director, grant.initiative, by_line(staff, 20_000), accept=True)
+
+    for staff in (57_000, 49_999):
+        with grant.refused("report.closed_year"):
+            report(staff)
+    grant.correct(closing, 57_000, accept=False)
+    with grant.refused("report.changes_closed_year"):
+        report(57_000)
+    assert grant.account.get_line(STAFF).accepted_for_year == 50_000 * KR
+
+    which = {"initiative": grant.initiative, "number": closing.number, "version": closing.version_id}
+    reports.accept_report(grant.session, actor=grant.director, **which)
+    report(57_000)
+    assert grant.account.get_line(STAFF).accepted_for_year == 57_000 * KR
+
+
+def test_a_deduction_that_a_correction_makes_needless_can_be_requested_again(paid_grant):
+    grant = paid_grant(2018)
+    row = grant.report("2018-01-20", 50_000)
+    grant.adjust(adjusting.deduct_debt)
+
+    grant.correct(row, 80_000)
+
+    assert (grant.account.owed, grant.account.unpaid_by_closed_year) == (0, {2017: 30_000 * KR})
+    assert grant.account.left == 100_000 * KR
 
 
 def test_the_final_report_carries_what_the_settlement_carries(paid_grant):
@@ -318,7 +361,7 @@ def test_a_corrected_year_replaces_what_a_later_report_repeated(paid_grant, db_s
 def test_other_corrections_leave_a_later_reports_costs(paid_grant):
     grant = paid_grant(2018)
     row = grant.report("2018-01-20", 50_000)
-    grant.report("2018-08-10", 55_000)
+    grant.correct(grant.report("2018-08-10", 50_000), 55_000)
 
     grant.correct(row, 50_000)
     grant.correct(grant.first_report, 9_000)

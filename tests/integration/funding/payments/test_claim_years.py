@@ -1,5 +1,6 @@
 """A claim on a grant of two years, through repayments and revised decisions. Amounts are thousands of kronor."""
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -44,7 +45,8 @@ class PaidGrant(Office):
             send_report(self.session, self.director, self.initiative, so_far, accept=True)
 
     def claim_for(self, year, amount):
-        self._adjust(adjusting.claim_repayment, claim=self._build_claim(amount * 1000, year))
+        claim = replace(self._build_claim(amount * 1000, year), may_exceed_debt=True)
+        self._adjust(adjusting.claim_repayment, claim=claim)
 
     def pay_back(self, *amounts, vat=0):
         repaid = {"amounts": for_staff(*amounts), "vat_ore": vat * THOUSAND}

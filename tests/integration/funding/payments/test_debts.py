@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -23,6 +24,7 @@ from app.funding.rulings.queries import list_applied_lines
 from app.kernel.core.errors import DomainError
 from app.kernel.database.db import Base
 from tests.factories.economy import KR, RENT, STAFF
+from tests.factories.reports import send_report
 from tests.integration.funding.payments.cashier import Cashier, by_line, read_column, record_later_paragraph
 from tests.integration.funding.payments.test_accepted_costs import accept
 from tests.integration.funding.payments.test_entries import GIRO, TODAY, accept_final_report, void_entry
@@ -46,6 +48,34 @@ def claim_of(kronor):
 def list_outstanding(session):
     session.expire_all()
     return [claim.outstanding // KR for claim in queries.list_outstanding_claims(session)]
+
+
+@pytest.mark.parametrize("service", [adjusting.claim_repayment, adjusting.settle_initiative])
+def test_a_claim_above_the_debt_is_sent_only_when_confirmed(cashier, service):
+    with cashier.refused("payment.claim_above_debt"):
+        cashier.adjust(service, claim=claim_of(7_001))
+    assert list_outstanding(cashier.session) == [3_000]
+
+    cashier.adjust(service, claim=replace(claim_of(7_001), may_exceed_debt=True))
+
+    assert list_outstanding(cashier.session) == [3_000, 7_001]
+
+
+def test_the_claim_form_asks_only_about_an_amount_above_the_debt(desk):
+    desk.enter("tidigare", staff="10 000", day=TODAY)
+    desk.on("2018-02-01")
+    for _ in range(2):
+        send_report(desk.session, desk.actors[desk.director], desk.found, by_line(7_000), accept=True)
+    desk.session.commit()
+    url, question = f"{desk.home}/pengar/aterkrav", "//input[@name='may_exceed_debt']"
+    assert not desk.clerk.get(url).tree.xpath(question)
+
+    asked = desk.fill(desk.clerk, url, amount="4 000", giro=GIRO, note="Medlen är inte använda")
+
+    assert asked.tree.xpath(question)
+    assert list_outstanding(desk.session) == []
+    desk.enter("aterkrav", amount="4 000", giro=GIRO, may_exceed_debt="y")
+    assert list_outstanding(desk.session) == [4_000]
 
 
 @pytest.mark.both_databases

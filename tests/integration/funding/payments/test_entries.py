@@ -82,7 +82,7 @@ def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     assert "högst det utbetalda" in desk.enter("aterkrav", disallowed="0", amount="50 001", giro=GIRO)
     assert "från 0 kr till det belopp" in desk.enter("aterkrav", disallowed="6", amount="5", giro=GIRO)
     assert "efter i dag" in desk.enter("aterkrav", disallowed="0", amount="5", giro=GIRO, day=TODAY)
-    shown = desk.enter("aterkrav", disallowed="2 000", amount="9 000", giro=GIRO)
+    shown = desk.enter("aterkrav", disallowed="2 000", amount="9 000", giro=GIRO, may_exceed_debt="y")
     assert "Av kravet gäller 2 000 kr kostnader som inte godtas." in shown
     assert "varav 2 000 kr för kostnader som inte godtas" in shown
     assert "högst 41 000 kr till" in desk.enter("aterkrav", disallowed="0", amount="41 001")

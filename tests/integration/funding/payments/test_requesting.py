@@ -12,7 +12,7 @@ from sqlalchemy import select
 from app.association.register.domain import RecordDirection
 from app.association.reminders.models import Arrival
 from app.funding.payments.domain import RequestState
-from app.funding.payments.routes.requesting import list_approver_warnings
+from app.funding.payments.routes import _build_request_task
 from app.funding.payments.services import requesting
 from tests.factories.economy import KR, STAFF
 from tests.integration.funding.payments.cashier import PERSONAL_NUMBER, TODAY, Cashier
@@ -206,14 +206,30 @@ def test_a_payment_is_listed_once_paid_and_unpaid(cashier):
     assert effects.mail == ["Rekvisition 1 är utbetald", "Rekvisition 1 är inte utbetald"]
 
 
-@pytest.mark.parametrize(
-    ("first", "second", "is_warned"), [("F-107", "f 107", True), ("F-107", "F-108", False), ("", "", False)]
-)
-def test_the_reviewer_is_warned_of_a_repeated_invoice_number(cashier, db_session, first, second, is_warned):
-    earlier = cashier.step(requesting.mark_request_checked, cashier.send(4_000, invoice_number=first))
-    cashier.step(requesting.approve_request, earlier, cashier.director)
-    later = cashier.send(3_000, invoice_number=second)
+def test_an_invoice_is_refused_while_another_request_for_it_stands(cashier):
+    first = cashier.step(requesting.mark_request_checked, cashier.send(4_000, invoice_number="F-107"))
+    cashier.step(requesting.approve_request, first, cashier.director)
 
-    warnings = list_approver_warnings(db_session, cashier.clerk, later, cashier.account)
+    with cashier.refused("payment.same_invoice"):
+        cashier.save(3_000, invoice_number="f 107")
+    part = cashier.send(3_000, invoice_number="F-107 del 2")
+    cashier.step(requesting.withdraw_request, part)
+    other_party = cashier.save(3_000, invoice_number="F-107", payee="Försäkringskassan", giro="5050-1055")
+    cashier.step(requesting.stop_payment, first, note="Fel belopp")
+    again = cashier.send(3_000, invoice_number="F-107")
 
-    assert ("Rekvisition 1 på 4 000 kr hade samma fakturanummer." in " ".join(" ".join(warnings).split())) is is_warned
+    assert (other_party.state, again.state) == (RequestState.DRAFT, RequestState.SENT)
+
+
+def test_a_stored_repeat_of_an_invoice_is_not_approved_but_an_approved_one_is_paid(cashier, db_session):
+    approved = [cashier.approve(1_000), cashier.approve(2_000)]
+    waiting = cashier.step(requesting.mark_request_checked, cashier.send(3_000))
+    for request in (*approved, waiting):
+        request.invoice_number = "40117"
+
+    with cashier.refused("payment.same_invoice"):
+        cashier.step(requesting.approve_request, waiting, cashier.director)
+
+    assert [requesting.can_be_listed(db_session, request) for request in approved] == [True, True]
+    task = _build_request_task(db_session, cashier.director, waiting)
+    assert task.text.endswith("fakturan är redan rekvirerad")

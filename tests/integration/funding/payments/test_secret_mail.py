@@ -51,7 +51,7 @@ def test_rule_o3_a_move_a_claim_and_every_reminder_withhold_name_and_reason(cash
     take_messages(session)
 
     cashier.adjust(adjusting.move_between_lines, note=REASON, source=STAFF, target=RENT, ore=2_000 * KR)
-    claim = adjusting.Claim(5_000 * KR, date(2017, 5, 3), "Bankgiro", "670-6600")
+    claim = adjusting.Claim(5_000 * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
     cashier.adjust(adjusting.claim_repayment, note=REASON, claim=claim)
     cashier.clock.stop("2017-12-01T12:00")
     awaited = [state.awaited for state in list_awaited_states(session) if state.awaited.title == initiative.name]
@@ -101,7 +101,7 @@ def test_rule_o3_the_claims_page_says_what_the_email_leaves_out(cashier, client,
     url = f"/insatser/{cashier.initiative.id}/pengar/aterkrav"
 
     before = client.get(url)
-    typed = {"amount": "5 000", "disallowed": "0", "giro_kind": "Bankgiro", "giro": "670-6600", "note": REASON}
+    typed = {"amount": "5 000", "may_exceed_debt": "y", "giro_kind": "Bankgiro", "giro": "670-6600", "note": REASON}
     after = client.post(url, data=before.form() | typed, follow_redirects=True).words
 
     assert "Återkravet är registrerat" in after

@@ -26,7 +26,7 @@ def test_a_set_off_between_years_is_listed_and_the_claim_is_explained(db_session
     adjust(adjusting.record_earlier_payment, amounts={FIRST: 150_000 * KR, SECOND: 128_000 * KR}, day=date(2018, 3, 1))
     used = {FIRST: 117_000 * KR, SECOND: 162_000 * KR}
     for _ in get_schedule(db_session, initiative).periods[:-1]:
-        send_report(db_session, story.actor, initiative, accept=True)
+        send_report(db_session, story.actor, initiative, used, accept=True)
     send_report(db_session, story.actor, initiative, used, accept=True, statement={FIRST: Refusal(7_000 * KR, "Resa.")})
     words = collapse_whitespace(story.office.get(f"/insatser/{initiative.id}/pengar/slutreglera").words)
     assert "12 000 kr mer än beviljat. Ska förbundet stå för det behöver styrelsen besluta om flytt" in words

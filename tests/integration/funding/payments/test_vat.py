@@ -64,7 +64,7 @@ def test_the_workbook_has_each_transfer_once_and_totals_as_formulas(desk):
 def test_a_claim_states_its_moms_and_is_owed_without_it(desk, outbox):
     pay_with_vat(desk)
     assert "mellan 0 kr och 1 000 kr" in desk.enter("aterkrav", disallowed="0", amount="4 000", vat="1 001", giro=GIRO)
-    desk.enter("aterkrav", disallowed="0", amount="4 000", vat="1 000", giro=GIRO)
+    desk.enter("aterkrav", disallowed="0", amount="4 000", vat="1 000", giro=GIRO, may_exceed_debt="y")
 
     assert "betalar tillbaka 5 000 kr (varav moms 1 000 kr)" in " ".join(outbox()[-1].body.split())
     desk.enter("aterbetalning", staff="", rent="1 000", vat="250", day=TODAY)

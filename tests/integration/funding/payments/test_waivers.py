@@ -90,7 +90,7 @@ def test_a_late_claim_for_an_earlier_year_is_in_both_years_receivables(db_sessio
     cashier = Cashier(db_session, clock, 2018)
     cashier.pay(staff=50_000)
     clock.stop("2019-01-20T12:00")
-    claim = adjusting.Claim(6_000 * KR, date(2019, 2, 20), "Bankgiro", "670-6600")
+    claim = adjusting.Claim(6_000 * KR, date(2019, 2, 20), "Bankgiro", "670-6600", may_exceed_debt=True)
     cashier.adjust(adjusting.claim_repayment, claim=claim)
 
     (first,), (second,) = (list_accruals(db_session, year) for year in (2017, 2018))

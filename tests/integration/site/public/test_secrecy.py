@@ -188,7 +188,7 @@ def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
     entries = {
         "omfordela": {"source": source, "target": target, "amount": "100"},
         "tidigare": {source: "100", "day": "2018-10-01"},
-        "aterkrav": {"amount": "100", "disallowed": "0", "giro_kind": "Bankgiro", "giro": "5050-1055"},
+        "aterkrav": {"amount": "100", "may_exceed_debt": "y", "giro_kind": "Bankgiro", "giro": "5050-1055"},
     }
     for page, values in entries.items():
         response = submit(office, f"{money}/{page}", note=f"{NOTE} {page}", **values)

@@ -85,7 +85,11 @@ def release(office, _initiative, kronor):
 @action(2, list_initiatives_in_order)
 def claim(office, _initiative):
     due_on = clock.today() + timedelta(days=30)
-    adjust(office, adjusting.claim_repayment, claim=adjusting.Claim(2_000 * KR, due_on, "Bankgiro", "670-6600"))
+    adjust(
+        office,
+        adjusting.claim_repayment,
+        claim=adjusting.Claim(2_000 * KR, due_on, "Bankgiro", "670-6600", may_exceed_debt=True),
+    )
 
 
 def list_voidable(office):

@@ -170,6 +170,6 @@ def claim_back(office, _office):
         office.actor, initiative, payments.get_account_version(session, initiative), "Beslutet är ändrat"
     )
     ore, due_on = checks.measure_payments(office)[0], clock.today() + timedelta(days=30)
-    claim = adjusting.Claim(ore, due_on, "Bankgiro", "670-6600")
+    claim = adjusting.Claim(ore, due_on, "Bankgiro", "670-6600", may_exceed_debt=True)
     adjusting.claim_repayment(session, entry, claim=claim)
     office.paid_while_held.clear()

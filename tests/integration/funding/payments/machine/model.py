@@ -82,11 +82,11 @@ class Model:
         return min(self.compute_accepted(line), self.compute_budget(line))
 
     def compute_limit(self, line):
-        """Return the most that may have been paid on a line. A late invoice above a closed year's cost is let by."""
+        """Return the most that may have been paid on a line."""
         year, limit = line[1], self.compute_budget(line)
         if year > self.last_day.year:
             return 0
-        if self.is_final or (self.covers(year) and self.report.refused.get(line)):
+        if self.covers(year):
             limit = self.compute_cost(line)
         if year == self.last_day.year and not self.is_final:
             eve = max(FIRST_DAY, date(year, 1, 1)) - timedelta(days=1)
@@ -94,10 +94,7 @@ class Model:
         return limit
 
     def compute_left(self, line):
-        limit = self.compute_limit(line)
-        if self.covers(line[1]):
-            limit = min(limit, self.compute_cost(line))
-        return max(limit - self.paid[line], 0)
+        return max(self.compute_limit(line) - self.paid[line], 0)
 
     def compute_room(self, year):
         """Return a year's unpaid budget, less what is paid above a line's budget and not waived."""

@@ -137,7 +137,7 @@ class Office:
         return refused, statement
 
     def report(self):
-        """Send and accept the next report. It may say less than the last, as when a cost is left out."""
+        """Send and accept the next report. For an open year it may say less than the last."""
         period = self._period
         if period is None:
             return None
@@ -145,6 +145,7 @@ class Office:
         sheet = build_sheet(self.session, report_queries.get_schedule(self.session, self.initiative), period.number)
         lines = [(line.text, line.year) for line in sheet.lines.values()]
         used = {line: self._invent_cost(line) for line in lines}
+        used |= {line: self.model.report.used.get(line, 0) for line in lines if self.model.covers(line[1])}
         refused, statement = self._state_refusals(used)
         in_ore = {line: kronor * KR for line, kronor in used.items()}
         row = send_report(self.session, self.owner, self.initiative, in_ore)
@@ -343,7 +344,8 @@ class Office:
             return None
         year = self.random.choice(list(years))
         kronor = max(years[year] // self.random.choice((1, 3)), 1)
-        self._adjust(adjusting.claim_repayment, claim=self._build_claim(kronor, year))
+        claim = self._build_claim(kronor, year)
+        self._adjust(adjusting.claim_repayment, claim=replace(claim, may_exceed_debt=kronor > model.unclaimed))
         model.claims.append((self.today, year, kronor))
         return year, kronor
 
