@@ -4,9 +4,9 @@ Everything public starts from published versions, so a draft can never appear (r
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from datetime import date, datetime
+from datetime import date, datetime, time
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from sqlalchemy import ColumnElement, and_, exists, extract, func, or_, select, text, true
 from sqlalchemy.orm import Session, aliased, joinedload
@@ -54,6 +54,11 @@ case_names: QuestionHook[[Session, str | None], list[MarkedName]] = QuestionHook
 related_cases: QuestionHook[[Session, str], list[str]] = QuestionHook()
 """Answers with the numbers of the cases that are about the same thing as the case with this number."""
 
+MaskSelection = Literal["chosen", "secrecy", "late"]
+"""Masks whose words a person chose, those for secrecy, or those that are newer than a version on the web."""
+
+WITHDRAWN = "Protokollet visade text som är maskad eller kan omfattas av sekretess."
+"""The reason on a version that Klubba has taken off the web, and that the office should publish again."""
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
 """The action of the log row that says what was published, with its SHA-256."""
@@ -105,10 +110,11 @@ class DecidedRow(NamedTuple):
 
 
 class Waiting(NamedTuple):
-    """Attested minutes that have never been published, or corrected since they were."""
+    """Attested minutes that have never been published, or have been corrected or withdrawn since."""
 
     held_on: date
     published: bool
+    is_withdrawn: bool
 
 
 @cache  # an alias takes longer to build than the notice board takes to query
@@ -450,22 +456,28 @@ def iter_copies(session: Session, snapshot: Data, grounds: Sequence[ParagraphGro
             yield Copy(passage, whole_text, secret_text.describe_source(session, source), kind, proposed)
 
 
-def list_masks(session: Session, *, for_secrecy: bool) -> Sequence[Any]:
-    """List masks in force with their frozen minutes: those whose words a person chose, or all of words for secrecy."""
-    return db.fetch_rows(session, _select_masks(for_secrecy)).all()
+def list_masks(session: Session, which: MaskSelection) -> Sequence[Any]:
+    """List masks of words that are in force, with their frozen minutes."""
+    return db.fetch_rows(session, _select_masks(which)).all()
 
 
 @prepared
-def _select_masks(for_secrecy: bool, /) -> Statement:  # noqa: FBT001 -- its shape
+def _select_masks(which: MaskSelection, /) -> Statement:
     latest = select(func.max(Masking.id)).group_by(Masking.minutes_version_id, Masking.key).correlate(None)
-    is_chosen = Masking.key.startswith("hand:") | Masking.key.startswith(attendees.KEY_PREFIX)
-    is_secrecy = (Masking.kind == Kind.CONFIDENTIALITY) & (Masking.starts_at < Masking.ends_at)
+    live = select(PublishedVersion.id).filter_by(minutes_version_id=Masking.minutes_version_id, unpublished_at=None)
+    is_selected = {
+        "chosen": Masking.key.startswith("hand:") | Masking.key.startswith(attendees.KEY_PREFIX),
+        "secrecy": Masking.kind == Kind.CONFIDENTIALITY,
+        "late": live.where(PublishedVersion.published_at <= Masking.decided_at).exists(),
+    }[which]
     return (
         select(Masking.id, Masking.path, Masking.starts_at, Masking.ends_at, Masking.provision)
         .add_columns(MinutesVersion.meeting_id, FileVersion.data)
         .join(MinutesVersion, MinutesVersion.id == Masking.minutes_version_id)
         .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
-        .where(Masking.id.in_(latest), Masking.verdict == Verdict.MASK, is_secrecy if for_secrecy else is_chosen)
+        .where(
+            Masking.id.in_(latest), Masking.verdict == Verdict.MASK, Masking.starts_at < Masking.ends_at, is_selected
+        )
         .order_by(Masking.id)
     )
 
@@ -498,15 +510,19 @@ def list_corrected_since(session: Session, minutes_version_id: int, moment: date
 
 
 def list_awaiting_publication(session: Session, since: date) -> list[Waiting]:
-    """List recent minutes never published, and any corrected since their publication.
+    """List recent minutes never published, and any corrected since their publication or withdrawn by Klubba.
 
-    Recent means attested minutes of meetings from ``since`` on. The oldest meeting comes first.
+    Recent means meetings, or withdrawals, from ``since`` on. The oldest meeting comes first.
     """
-    return db.fetch_all(session, Waiting, _select_waiting(since=since))
+    return db.fetch_all(
+        session,
+        Waiting,
+        _select_waiting(since=since, withdrawn_since=datetime.combine(since, time.min, clock.STOCKHOLM)),
+    )
 
 
 @prepared
-def _select_waiting(*, since: date) -> Statement:
+def _select_waiting(*, since: date, withdrawn_since: datetime) -> Statement:
     published = select(PublishedVersion.id).where(PublishedVersion.minutes_version_id == MinutesVersion.id).exists()
     last = (
         select(func.max(PublishedVersion.published_at))
@@ -514,14 +530,16 @@ def _select_waiting(*, since: date) -> Statement:
         .scalar_subquery()
     )
     corrected = select(Correction.id).where(Correction.meeting_id == Meeting.id, Correction.made_at > last).exists()
+    is_recent = PublishedVersion.unpublished_at >= withdrawn_since
+    withdrawn = published.where(PublishedVersion.unpublish_reason == WITHDRAWN, is_recent, _is_newest_version())
     return (
-        select(Meeting.day.label("held_on"), published.label("published"))
+        select(Meeting.day.label("held_on"), published.label("published"), withdrawn.label("is_withdrawn"))
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
         .where(
             Meeting.state.in_(sorted(ATTESTED)),
             MinutesVersion.paragraph_id.is_(None),
             MinutesVersion.voided_at.is_(None),
-            or_(and_(Meeting.held_on >= since, ~published), corrected),
+            or_(and_(Meeting.held_on >= since, ~published), corrected, withdrawn),
         )
         .order_by(Meeting.held_on, Meeting.id)
     )

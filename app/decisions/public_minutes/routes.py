@@ -293,8 +293,6 @@ def mask(day: date) -> ViewResponse:
         message = "Texten är maskad."
         if form.kind.data is Kind.CONFIDENTIALITY:
             message += " Har den redan skickats med e-post visas mottagarna strax under Diarium › Sekretess."
-        elif any(version.unpublished_at is None for version in queries.list_versions(db.session(), review.version.id)):
-            flash("Texten syns på webben tills du publicerar protokollet igen.", "warning")
         return flash_and_redirect(message, "disclosure.show", day=day)
     return _render_publishing(meeting, hand=form)
 
@@ -360,8 +358,8 @@ def _render_publishing(
 
 
 def _is_withdrawn_as_secret(version: PublishedVersion) -> bool:
-    """Say whether secrecy keeps a version off the web. A mark does so before the worker has noted it."""
-    return version.unpublish_reason == services.SECRET or bool(secrecy.list_grounds(db.session(), version))
+    """Say whether a mark or a mask keeps a version off the web. A mark does so before the worker has noted it."""
+    return version.unpublish_reason == queries.WITHDRAWN or bool(secrecy.list_grounds(db.session(), version))
 
 
 def _is_already_published(published: list[Any], treatment: services.MaskingReview) -> bool:
@@ -497,13 +495,13 @@ def build_marked_case_panel(session: Session, case: Case, actor: Actor) -> CaseP
 
 
 def list_publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the office's tasks to publish recent minutes or later corrections."""
+    """List the office's tasks to publish recent minutes, later corrections, or minutes that Klubba has withdrawn."""
     if not actor.may(PUBLISH_MINUTES):
         return []
     return [
         build_task(
-            f"Publicera {'rättelsen i protokollet' if row.published else 'protokollet'} "
-            f"från den {ui.long_date(row.held_on)}",
+            f"Publicera {'rättelsen i protokollet' if row.published and not row.is_withdrawn else 'protokollet'} "
+            f"från den {ui.long_date(row.held_on)}{' igen' if row.is_withdrawn else ''}",
             url_for("after.index", day=row.held_on),
             row.held_on,
             Topic.PUBLICATION,

@@ -143,10 +143,10 @@ def build_masking_review(
     return MaskingReview(version, snapshot, masking.reword_record_marks(findings, record_marks), decisions)
 
 
-def list_masked_passages(session: Session, *, for_secrecy: bool = False) -> list[Passage]:
+def list_masked_passages(session: Session, which: queries.MaskSelection = "chosen") -> list[Passage]:
     """Read the masked words from the frozen minutes, since a mask only says where they stand."""
     passages = []
-    for mask in queries.list_masks(session, for_secrecy=for_secrecy):
+    for mask in queries.list_masks(session, which):
         corrections = _map_correction_sentences(session, mask.meeting_id) if "rattelser" in mask.path else {}
         text = domain.get_text(domain.build_public_snapshot(mask.data, signed=(), corrections=corrections), mask.path)
         passages.append(
@@ -289,7 +289,7 @@ def _store_decision(session: Session, actor: Actor, review: MaskingReview, decis
     sentence = _LOGGED[decision.verdict].format(what=domain.LOG_LABELS[decision.kind], where=place)
     details = {"kind": decision.kind, "provision": decision.provision, "reason": decision.reason}
     _record_audit(session, actor, review.version, decision.verdict, sentence, **details)
-    if decision.kind is Kind.CONFIDENTIALITY and decision.verdict is Verdict.MASK:
+    if decision.verdict is Verdict.MASK:
         mark_set(session)  # a hook: its subscribers recheck what is public (rule O3)
 
 
@@ -297,7 +297,6 @@ decided_in: QuestionHook[[Session, queries.NewestRow], tuple[DecisionLine, ...]]
 """Asked with published minutes: the decisions in them, a line each."""
 
 REPLACED = "Ersatt av version {number}, som maskar mer."
-SECRET = "En paragraf kan omfattas av sekretess, och ingen har prövat om den får visas."  # noqa: S105 -- a sentence
 ENDED = "Tiden för publiceringen har gått ut."
 
 
@@ -506,8 +505,9 @@ def unpublish_as_secret(session: Session, versions: Sequence[PublishedVersion]) 
     for version in versions:
         if version.unpublished_at is not None:
             continue
-        _mark_unpublished(version, None, SECRET)
-        _record_unpublished(session, None, version, f"avpublicerade protokollet, version {version.number}: sekretess")
+        _mark_unpublished(version, None, queries.WITHDRAWN)
+        sentence = f"avpublicerade protokollet, version {version.number}: sekretess eller maskning"
+        _record_unpublished(session, None, version, sentence)
 
 
 def unpublish_expired(session: Session) -> None:

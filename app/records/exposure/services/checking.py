@@ -49,8 +49,8 @@ def run_check() -> None:
     with db.new_session(read_only=True) as session:  # the search is slow, so it must not hold the write lock
         published = copies.map_unreviewed_copies(session)
         findings = [*list_findings(session, clock.today()), *copies.list_findings(session, published, clock.today())]
-        version_ids = [version.id for version in published]
-    if findings:
+        version_ids = [version.id for version in published if version.unpublished_at is None]
+    if findings or version_ids:
         with db.new_transaction() as session:
             store_findings(session, findings)
             unpublish_as_secret(session, queries.lock_versions(session, version_ids))

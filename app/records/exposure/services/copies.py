@@ -54,7 +54,7 @@ def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
 
 
 def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[PublishedCopy]]:
-    """Return the confidential text in published minutes that no person has decided to show."""
+    """Return the confidential or masked text in published minutes that no person has decided to show."""
     passages = secret_text.load_check(session).index.passages
     unreviewed = {}
     for version, version_copies in copies.map_published_copies(session, passages).items():
@@ -64,8 +64,9 @@ def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[Publi
             # The reviewer may have approved these very words when masking the minutes.
             if unapproved := [copy for copy in marked if not review.lets_stand(copy.path, copy.text)]:
                 unreviewed[version] = unapproved
-    # A mask for secrecy overrules any earlier decision to show the words.
-    for version, copy in copies.iter_shown_masks(session, publishing.list_masked_passages(session, for_secrecy=True)):
+    # A mask overrules any earlier decision to show the words.
+    masks = publishing.list_masked_passages(session, "secrecy") + publishing.list_masked_passages(session, "late")
+    for version, copy in copies.iter_shown_masks(session, masks):
         unreviewed.setdefault(version, []).append(copy)
     return unreviewed
 
@@ -84,11 +85,13 @@ def list_findings(
     exposures = list_exposures(session)
     # The office masks a § that it has been told about. That is the remedy, and not a second disclosure.
     known_ids = {exposure.last_version_id for exposure in exposures if not exposure.key.startswith(_KEY_PREFIX)}
-    findings = [
-        _build_minutes_finding(session, version, version_copies, today)
-        for version, version_copies in published.items()
-        if version.id not in known_ids or any(copy.source.kind is not PassageKind.MASK for copy in version_copies)
-    ]
+    secret_masks = publishing.list_masked_passages(session, "secrecy")  # a mask on another ground is no incident
+    findings = []
+    for version, version_copies in published.items():
+        marked = [copy for copy in version_copies if copy.source.kind is not PassageKind.MASK]
+        masked = [copy for copy in version_copies if copy.source in secret_masks]
+        if marked or (masked and version.id not in known_ids):
+            findings.append(_build_minutes_finding(session, version, marked + masked, today))
     reported_ids = {message_id for finding in findings for message_id in finding.message_ids}
     for exposure in exposures:  # earlier findings cover their e-mails too
         if exposure.key.startswith(_MINUTES_KEY_PREFIX):
@@ -133,7 +136,7 @@ def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Ite
     """Yield one finding for each mark, or text masked for secrecy, that was e-mailed without approval."""
     passages = secret_text.load_check(session).index.passages
     sentences = [passage for passage in passages if passage.kind is PassageKind.SENTENCE and passage.is_unmistakable]
-    masks = [mask for mask in publishing.list_masked_passages(session, for_secrecy=True) if mask in passages]
+    masks = [mask for mask in publishing.list_masked_passages(session, "secrecy") if mask in passages]
     sent = copies.list_sent_copies(session, sentences + masks)
     message_ids = {copy.message_id for copy in sent}.difference(reported_ids)
     receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []

@@ -18,6 +18,7 @@ from app.decisions.delegated.domain import DecisionKind
 from app.decisions.public_minutes import queries as published
 from app.decisions.public_minutes import services as publishing
 from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.queries import WITHDRAWN
 from app.documents.files.models import FileVersion
 from app.funding.rulings.queries.open_data import list_public_grants
 from app.kernel.core import clock
@@ -123,7 +124,7 @@ def test_minutes_leave_the_web_at_a_mark_and_return_after_a_review(
     second = publish(meeting, verdict)
     publishing.unpublish_secret(db_session)
     assert list_on_the_web(db_session) == [meeting.id]
-    assert (first.unpublish_reason, second.unpublished_at) == (publishing.SECRET, None)
+    assert (first.unpublish_reason, second.unpublished_at) == (WITHDRAWN, None)
     assert ("Aktivitetscoach" in client.get(address).text) is (verdict is Verdict.STAND)
 
 

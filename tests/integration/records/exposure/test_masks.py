@@ -1,10 +1,14 @@
 """A mask for secrecy acts like any other new mark, and each incident quotes the words that matched (rule O3)."""
 
+from datetime import date
+
 import pytest
 from sqlalchemy import select, update
 
 from app.decisions.circulation import services as circulation
 from app.decisions.circulation.domain import Audience
+from app.decisions.public_minutes.routes import list_publishing_tasks
+from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
@@ -85,6 +89,11 @@ class Office:
 
     def list_quotes(self):
         return self.browser.get(INCIDENTS).tree.xpath("//main//mark/text()")
+
+    def list_publishing_tasks(self):
+        self.session.commit()
+        with self.browser.application.test_request_context():
+            return [task.text for task in list_publishing_tasks(self.session, cycle.office(self.world), clock.today())]
 
     def list_tasks(self):
         links = self.browser.get("/oversikt/att-gora").tree.xpath(f"//a[starts-with(@href, '{INCIDENTS}#')]")
@@ -200,16 +209,46 @@ def test_a_mask_before_the_words_have_been_sent_or_published_gives_no_task(offic
     assert (client.get(PUBLIC).status_code, office.list_incidents()) == (200, [])
 
 
-def test_a_late_mask_on_another_ground_gives_a_warning_but_no_task(office, client):
+@pytest.mark.both_databases
+def test_a_late_mask_on_another_ground_unpublishes_with_a_task_but_no_incident(office, client):
     office.sign()
     office.send_minutes()
-    early = office.mask(NAME, kind="personal_data")
+    office.mask(NAME, kind="personal_data")
     office.publish()
+    assert (client.get(PUBLIC).status_code, office.list_publishing_tasks()) == (200, [])
 
-    late = office.mask("depression", kind="personal_data")
+    office.mask("depression", kind="personal_data")
 
-    assert (client.get(PUBLIC).status_code, office.list_incidents()) == (200, [])
-    assert ["syns på webben tills" in page.words for page in (early, late)] == [False, True]
+    assert [client.get(url).status_code for url in (PUBLIC, f"{PUBLIC}/version/1/protokoll.docx")] == [410, 410]
+    assert office.list_incidents() == []
+    assert office.list_publishing_tasks() == ["Publicera protokollet från den 18 november 2016 igen"]
+    office.publish()
+    assert (office.list_incidents(), client.get(PUBLIC).status_code, office.list_publishing_tasks()) == ([], 200, [])
+
+
+def test_masking_a_finding_that_was_shown_unpublishes_without_an_incident(office, client):
+    office.sign("Ring henne på 070-123 45 67.")
+    office.decide("stand")
+    office.publish()
+    office.submit("/angra/")
+
+    office.decide("mask")
+
+    assert (client.get(PUBLIC).status_code, office.list_incidents()) == (410, [])
+
+
+def test_a_mask_on_another_ground_unpublishes_other_minutes_without_an_incident(office, client, db_session, world):
+    desk = Desk(db_session, world)
+    first = desk.plan(f"Ersättning till {NAME}", date(2016, 11, 11))
+    desk.sign(first)
+    desk.publish(first)
+    desk.sign(desk.plan(f"Överklagande av {NAME}"))
+    office.deliver()
+
+    office.mask(NAME, kind="personal_data")
+
+    assert (client.get("/protokoll/2016/2016-11-11").status_code, office.list_incidents()) == (410, [])
+    assert "Publicera protokollet från den 11 november 2016 igen" in office.list_publishing_tasks()
 
 
 def test_masking_a_paragraph_that_has_been_reported_gives_no_second_task(office, db_session):
