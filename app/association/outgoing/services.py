@@ -52,7 +52,11 @@ def check_typed_text(session: Session, about: HasIdentity, /, **texts: str) -> N
         UnreviewedTextError: with the questions to show.
     """
     findings = screen_typed_text(session, about, texts, place=_get_place(about))
-    unreviewed = _map_unapproved(session, findings)
+    require_review(session, _map_unapproved(session, findings))
+
+
+def require_review(session: Session, unreviewed: Mapping[str, SensitiveFinding]) -> None:
+    """Store the user's answer to the questions about confidential words, or raise ``UnreviewedTextError``."""
     answer = review.get_answer(session)
     if not unreviewed.keys() <= set(answer.keys):
         raise review.UnreviewedTextError(unreviewed)

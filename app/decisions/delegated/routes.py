@@ -18,7 +18,7 @@ from app.decisions.matters.services.between import find_undecided_matter, get_ma
 from app.kernel.core.actor import Actor
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
@@ -160,6 +160,7 @@ def decision(decision_id: int) -> ViewResponse:
         may_correct=may_correct or (is_office and services.is_replaceable(session, stored_decision)),
         matter_path=get_matter(session, stored_decision.case_id).path if may_correct else "",
         context=stored_decision.file_version.data,
+        provision=secrecy.find_provision(session, stored_decision),
         entries=audit_log.list_entries(session, stored_decision),
     )
 

@@ -20,6 +20,7 @@ from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries.departures import may_email
 from app.association.organisation.services.association import get_association_name
+from app.association.outgoing.services import map_unreviewed, require_review
 from app.association.register import queries as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import DelegateCorrection, Delegation, UrgentDecision
@@ -39,7 +40,7 @@ from app.documents.word import parse_prose
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters
+from app.kernel.database import audit_log, counters, secrecy
 from app.kernel.http import ui
 from app.kernel.mail.templating import queue_rendered, render_email
 from app.kernel.text import cleaning
@@ -117,6 +118,7 @@ def register_decision(
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
             ``decided_by_id`` for an urgent decision by somebody outside the board;
             ``delegation.no_mandate``, ``recusal.recorded``, ``delegation.twice``.
+        UnreviewedTextError: when it copies confidential words to a case that is not secret.
         NotFound: when there is no such person or case.
     """
     typed, ground = cleaning.split_att_clauses(clauses), ground.strip()
@@ -151,10 +153,12 @@ def register_decision(
         if case_id
         else register_cases.open_case(session, actor=actor, heading=heading)
     )
+    typed_text = "\n".join([heading, decision.background_words, *typed, ground, urgency])
+    require_review(session, map_unreviewed(session, typed_text, about=case if case_id else body))
     decision.case_id = case.id
     decision.number = counters.allocate(session, domain.build_counter_name(kind, decision.year))
     context = build_base_context(session, body, case, decision.heading, decision.label, decided_on)
-    context |= _build_decision_context(decision, decider)
+    context |= _build_decision_context(decision, decider) | {"sekretess": secrecy.find_provision(session, case)}
     corrected = between.find_delegate_ruling(between.get_matter(session, case.id)) if ruling else None
     earlier = corrected or replaces
     if earlier:

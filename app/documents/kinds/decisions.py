@@ -120,6 +120,7 @@ DELEGATIONSBESLUT = DocumentKind(
         "beslutsfattare": expected("Den som har beslutat: ”Maj Lindell, förbundschef”."),
         "stod": expected("Stödet för beslutet: ”Delegationsordningen punkt 3.2”."),
         "bakgrund": prose("Bakgrund."),
+        "sekretess": optional("Lagrummet, om ärendet var sekretessmarkerat när beslutet registrerades."),
         "bradska": prose("Varför beslutet inte kunde vänta, i ett brådskande beslut."),
         "beslut_inledning": expected("”Maj Lindell, förbundschef, beslutar”."),
         "att": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),

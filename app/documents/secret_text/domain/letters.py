@@ -7,6 +7,7 @@ from app.kernel.text.emails.quoting import is_forward_subject
 
 _HEADER = re.compile(r"(Från|From|Till|To|Kopia|Cc|Svar till|Datum|Date|Skickat|Sent|Ämne|Subject|Bilaga): (.*)")
 _QUOTE_OR_SIGNATURE = re.compile(r">|--$|.*\b(skrev|wrote)\b.*:$|(med )?(vänliga? )?(hälsning|mvh\b)", re.IGNORECASE)
+_POSTSCRIPT = re.compile(r"(P\.? ?)+S\b", re.IGNORECASE)
 _ADDRESS = re.compile(r"[\w.+-]+@[\w.-]+\w")
 _MIN_DISTINCTIVE_WORDS = 3  # an e-mail is full of short everyday sentences
 
@@ -27,20 +28,21 @@ def list_own_sentences(full_text: str, *, with_forwarded: bool = True) -> list[s
 
     ``full_text`` is the e-mail as text, in which a "From" header begins each message of the thread. The first message
     is included. The next is included only if this one is and has a forward's subject, such as "VB:". Within a message,
-    the first line of a quotation or a signature ends the included text.
+    the first line of a quotation or a signature ends the included text, and a postscript resumes it.
     """
     lines = []
-    is_included = False
+    is_included = is_cut = False
     includes_next_message = True
     for line in full_text.splitlines():
         header = _HEADER.match(line)
         if header and header[1] in {"Från", "From"}:
-            is_included, includes_next_message = includes_next_message, False
+            is_included, includes_next_message, is_cut = includes_next_message, False, False
         elif header and header[1] in {"Ämne", "Subject"}:
-            includes_next_message = with_forwarded and is_included and is_forward_subject(header[2])
+            includes_next_message = with_forwarded and is_included and not is_cut and is_forward_subject(header[2])
         elif _QUOTE_OR_SIGNATURE.match(line):
-            is_included = False
-        elif is_included and not header:
+            is_cut = True
+        elif is_included and not header and (not is_cut or _POSTSCRIPT.match(line)):
+            is_cut = False
             lines.append(line)
     return list_long_sentences(" ".join(lines))
 

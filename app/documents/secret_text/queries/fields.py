@@ -11,7 +11,7 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from sqlalchemy import JSON, ColumnElement, Row, Select, Text, cast, func, literal, select, union_all
+from sqlalchemy import JSON, Column, ColumnElement, Row, Select, Text, cast, func, literal, select, union_all
 from sqlalchemy.orm import Session
 
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
@@ -24,9 +24,10 @@ from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4  # see ``is_recurring``
-_FIRST_CHARACTERS = 6000  # of a file; about two pages
+_FIRST_CHARACTERS = 60_000  # of a file; about twenty pages, which take 30 ms to index
 _IS_EMAIL = FileVersion.media_type.in_(emails.MEDIA_TYPES)
 _MAX_OTHER_EMAILS = 100  # the newest that have the longest word; see ``is_written_by_others``
+_RECEIVED_KINDS = (EMAIL_ATTACHMENT_KIND, "handling")  # of documents
 _SHORT_ANSWER = 4  # words; an application's answers up to this length are skipped: addresses, job titles, costs
 
 
@@ -52,7 +53,7 @@ FIELDS: Mapping[str, Fields] = {
     "statement": Fields("paragraph", "paragraph_id", ("text",)),
     "commission": Fields("commission", "id", ("what", "report")),
     "correction": Fields("correction", "id", ("should_be", "reason")),
-    "delegated_decision": Fields("delegated_decision", "id", ("heading", "background", "clauses")),
+    "delegated_decision": Fields("delegated_decision", "id", ("heading", "background", "clauses", "urgency")),
     "per_capsulam_decision": Fields("per_capsulam_decision", "id", ("heading", "background", "clauses")),
     "own_duty": Fields("own_duty", "id", ("heading", "note", "proposal")),
     "application_section": Fields("application", "application_id", ("content",)),
@@ -63,7 +64,7 @@ FIELDS: Mapping[str, Fields] = {
 _MAX_COLUMNS = max(len(fields.columns) for fields in FIELDS.values())
 
 
-def _get_column(table: str, name: str) -> ColumnElement[Any]:
+def _get_column(table: str, name: str) -> Column[Any]:
     return db.Base.metadata.tables[table].c[name]
 
 
@@ -72,7 +73,27 @@ def _select_fields(table: str) -> Select[*tuple[Any, ...]]:
     fields = FIELDS[table]
     texts: list[ColumnElement[str]] = [cast(_get_column(table, name), Text) for name in fields.columns]
     texts += [literal("") for _ in range(_MAX_COLUMNS - len(texts))]
-    return select(literal(table), _get_column(table, fields.key), *texts)
+    key = _get_column(table, fields.key)
+    statement = select(literal(table), key, *texts)
+    shared_ids = _select_shared_ids(fields.kind)
+    return statement if shared_ids is None else statement.where(key.not_in(shared_ids))
+
+
+def _select_shared_ids(kind: str) -> Select[int] | None:
+    """Select the unmarked items that report decisions or records to the board, or their §§ or annexes.
+
+    These are secret as soon as one thing that they report is. Only that thing's own words are confidential.
+    """
+    item, paragraph, annex = (db.Base.metadata.tables[name].c for name in ("agenda_item", "paragraph", "annex"))
+    quoting_ids = select(_get_column("quoted_matter", "agenda_item_id"))
+    is_shared = (item.id.in_(quoting_ids), item.kind == "notification", item.secrecy == "", item.case_id.is_(None))
+    item_ids = select(item.id).where(*is_shared).correlate(None)
+    is_marked_annex = secrecy.is_secret(annex.id, "annex_itself")
+    return {
+        "agenda_item": item_ids,
+        "paragraph": select(paragraph.id).where(paragraph.agenda_item_id.in_(item_ids), ~paragraph.behind_closed_doors),
+        "annex": select(annex.id).where(annex.agenda_item_id.in_(item_ids), ~is_marked_annex),
+    }.get(kind)
 
 
 @prepared
@@ -86,9 +107,8 @@ def _select_secret_fields() -> Statement:
 def iter_secret_passages(session: Session) -> Iterator[Passage]:
     passages = [passage for row in db.fetch_rows(session, _select_secret_fields()) for passage in _split_row(row)]
     yield from passages
-    yield from _iter_record_file_passages(
-        session, {passage.row_id for passage in passages if passage.table == "record"}
-    )
+    for table, iter_file_passages in (("record", _iter_record_file_passages), ("annex", _iter_annex_passages)):
+        yield from iter_file_passages(session, {passage.row_id for passage in passages if passage.table == table})
 
 
 def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> Iterator[Passage]:
@@ -104,25 +124,37 @@ def _iter_record_file_passages(session: Session, record_ids: Collection[int]) ->
     """Yield the sentences of some records' e-mails and uploaded files."""
     if not record_ids:
         return
-    is_received = _IS_EMAIL | FileVersion.document.has(Document.kind.in_((EMAIL_ATTACHMENT_KIND, "handling")))
-    is_chosen = _get_column("record_file", "record_id").in_(record_ids)
-    for record_id, is_email, text in _iter_record_files(session, is_chosen & is_received):
+    is_received = _IS_EMAIL | FileVersion.document.has(Document.kind.in_(_RECEIVED_KINDS))
+    key = _get_column("record_file", "record_id")
+    for record_id, is_email, text in _iter_files(session, key, key.in_(record_ids) & is_received):
         kind = PassageKind.SENTENCE if is_email else PassageKind.ENCLOSED
         senders = list_senders(text) if is_email else ()
         for sentence in list_own_sentences(text) if is_email else list_long_sentences(text):
             yield Passage(kind, sentence, "record", record_id, senders=senders)
 
 
-def _iter_record_files(session: Session, condition: ColumnElement[bool]) -> Iterator[tuple[int, bool, str]]:
-    """Yield each file's record, whether it is an e-mail, and its first pages, as far as the search index has them."""
-    link, part = (db.Base.metadata.tables[name].c for name in ("record_file", "search_passage"))
+def _iter_annex_passages(session: Session, annex_ids: Collection[int]) -> Iterator[Passage]:
+    """Yield the sentences of some annexes' uploaded files. A copy of a published file is not secret."""
+    if not annex_ids:
+        return
+    is_uploaded = _IS_EMAIL | FileVersion.document.has(Document.kind.in_((*_RECEIVED_KINDS, "bilaga")))
+    key = _get_column("annex", "id")
+    for annex_id, _, text in _iter_files(
+        session, key, key.in_(annex_ids) & is_uploaded & secrecy.is_secret(FileVersion.id)
+    ):
+        yield from (Passage(PassageKind.ENCLOSED, line, "annex", annex_id) for line in list_long_sentences(text))
+
+
+def _iter_files(session: Session, key: Column[int], condition: ColumnElement[bool]) -> Iterator[tuple[int, bool, str]]:
+    """Yield each file's owner (``key``), whether it is an e-mail, and its first pages as the search index has them."""
+    link, part = key.table.c, db.Base.metadata.tables["search_passage"].c
     rows = session.execute(
-        select(link.record_id, part.file_id, part.text, _IS_EMAIL.label("is_email"))
+        select(key.label("owner_id"), part.file_id, part.text, _IS_EMAIL.label("is_email"))
         .where(condition, FileVersion.id == link.file_version_id, part.file_id == FileVersion.id)
         .order_by(link.id, part.id)
     )
-    for (record_id, _, is_email), parts in groupby(rows.all(), attrgetter("record_id", "file_id", "is_email")):
-        yield record_id, is_email, "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
+    for (owner_id, _, is_email), parts in groupby(rows.all(), attrgetter("owner_id", "file_id", "is_email")):
+        yield owner_id, is_email, "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
 
 
 def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
@@ -173,7 +205,7 @@ def is_written_by_others(session: Session, passage: Passage, words: str) -> bool
         .order_by(FileVersion.id.desc())
         .limit(_MAX_OTHER_EMAILS)
     )
-    for _, _, text in _iter_record_files(session, FileVersion.id.in_(session.scalars(file_ids).all())):
+    for _, _, text in _iter_files(session, link.record_id, FileVersion.id.in_(session.scalars(file_ids).all())):
         senders = list_senders(text)
         own_keys = list_keys(" ".join(list_own_sentences(text, with_forwarded=False)))
         if senders and senders[0] not in passage.senders and " ".join(keys) in " ".join(own_keys):

@@ -33,6 +33,7 @@ from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.days import format_meeting_number
 from app.kernel.core.money import format_kronor
+from app.kernel.database import secrecy
 from app.kernel.database.db import Base
 from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda.models import AgendaItem, Meeting, ProposalClause, Summons
@@ -182,10 +183,11 @@ def _flatten_strings(value: Any) -> Iterator[str]:
 
 def _load_delegated_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(DelegatedDecision, Case.number).join(DelegatedDecision.case).where(DelegatedDecision.id.in_(ids))
-    for decision, case_number in session.execute(rows):
+    for decision, case_number, is_secret in session.execute(rows.add_columns(secrecy.is_secret(DelegatedDecision.id))):
         name = delegated_label(decision.kind, decision.number, decision.year)
         text = _join_texts(*decision.clauses, decision.background, case_number)
-        yield SearchDocument(decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text)
+        document = SearchDocument(decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text)
+        yield document._replace(warning="Sekretess.") if is_secret else document
 
 
 def _load_per_capsulam_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:

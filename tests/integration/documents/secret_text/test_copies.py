@@ -25,8 +25,9 @@ from app.kernel.database import db, holds, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import Annex
 from app.meetings.agenda.queries.by_link import compute_withheld
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services import agenda, annexes
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure import queries as exposures
@@ -298,3 +299,21 @@ def test_an_uploaded_copy_in_the_answer_to_a_request_needs_a_reason(desk):
     desk.run(answering.answer_request, uploads=[Upload("b.docx", office_files.word("Utkast", "Hej"))], **values)
 
     assert request.outcome is Outcome.GIVEN
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("marked", ["annex", "item"])
+def test_the_text_of_a_marked_annex_is_asked_about_before_publishing(desk, marked):
+    later = desk.plan("Bemanning", date(2017, 2, 24))
+    papers = [("Underlag", desk.store("a.docx").id, "")]
+    desk.run(annexes.attach_stored_files, meeting=later.meeting, item_id=later.id, papers=papers)
+    item = desk.plan(SECRET)
+    desk.sign(item)
+    run_worker(desk.session)
+    assert desk.review(item).left == []
+
+    row = later if marked == "item" else desk.session.scalars(select(Annex).filter_by(agenda_item_id=later.id)).one()
+    row.secrecy = MARK.provision
+    desk.session.commit()
+
+    assert [(finding.text, finding.provision) for finding in desk.review(item).left] == [(SECRET, MARK.provision)]

@@ -94,3 +94,9 @@ def test_a_long_banner_does_not_push_the_confidential_words_out_of_the_question(
     (finding,) = list_text_findings(load_check(desk.session), f"{banner}. {SECRET}.", place="", where="")
 
     assert f"”{SECRET}”" in finding.text
+
+
+def test_a_sentence_far_down_in_a_marked_email_is_found(desk):
+    desk.mark(receive(desk, build("Vi ses på mötet i morgon.\n" * 600 + f"{SECRET}.", WRITER)))
+
+    assert desk.list_matches(SECRET) == [SECRET]

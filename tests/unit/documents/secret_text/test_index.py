@@ -124,3 +124,13 @@ def test_the_senders_are_known_by_address_or_else_by_name():
 )
 def test_a_copy_is_found_when_the_personal_number_has_been_written_over(secret, cover):
     assert search(secret.format(cover), secret.format("[maskat: personnummer]")) == [secret.format(cover)]
+
+
+@pytest.mark.parametrize("label", ["PS", "P.S.", "Ps:", "PPS"])
+def test_a_postscript_is_compared_but_not_the_signature_or_a_quoted_postscript(label):
+    quoted = "PS Folke Rundqvist utreds för dyslexi."
+    lines = ["Från: Tyra", "Hej!", "Mvh", "Tyra Holmkvist, Storgatan, Älvby", label, SENTENCE, f"> {quoted}"]
+
+    (sentence,) = list_own_sentences("\n".join([*lines, "Från: Maj", quoted]))
+
+    assert sentence.endswith(SENTENCE)
