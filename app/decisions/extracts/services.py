@@ -181,7 +181,7 @@ def send_extracts(
     picked = [(choice, lines) for choice, lines in picked if lines]
     picked = [pair for choice, lines in picked for pair in _split_choice(session, choice, lines)]
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
-    is_emailed = any(choice.way is DeliveryMethod.MAIL for choice, _ in picked)
+    emails = [choice.address for choice, _ in picked if choice.way is DeliveryMethod.MAIL]
     annexes = [
         annex for annex in queries.list_attachable_annexes(session, meeting_id, numbers) if annex.id in annex_ids
     ]
@@ -189,7 +189,7 @@ def send_extracts(
         raise DomainError("dispatch.annex_gone")
     if sum(annex.size for annex in annexes) > MAX_ATTACHED_BYTES:
         raise DomainError("dispatch.too_large", field="annex_ids")
-    approval = _require_release(session, actor, meeting, numbers, annexes, release_reason) if is_emailed else None
+    approval = _require_release(session, actor, meeting, numbers, annexes, emails, release_reason) if emails else None
     _mark_not_needed(session, actor, meeting, picked)
     if not deliveries:
         return Outcome(0, 0)
@@ -233,26 +233,44 @@ def _add_recipient(session: Session, line: DispatchRecipient, member_name: str =
     return row
 
 
-def list_unapproved(
+def list_findings(
     session: Session, meeting: Meeting, numbers: Sequence[int], annexes: Iterable[AnnexRow]
 ) -> list[SensitiveFinding]:
-    """List the findings that keep these §§ and annexes from being e-mailed."""
+    """List the findings that keep these §§ and annexes from being e-mailed without a reason."""
     in_files = screening_queries.list_file_findings(session, map_annex_names_by_sha256(annexes), scan_all=True)
-    # An approval is stored by place. One that was given for the summons does not hold for these recipients.
-    in_annexes = [replace(finding, place=f"extract:{meeting.id}:{finding.place}") for finding in in_files]
-    findings = [*list_extract_findings(session, meeting, numbers), *in_annexes]
-    return screening_queries.list_unapproved_findings(session, findings)
+    return [*list_extract_findings(session, meeting, numbers), *in_files]
+
+
+def needs_reason(
+    session: Session, meeting: Meeting, findings: Sequence[SensitiveFinding], addresses: Iterable[str]
+) -> bool:
+    """Say whether any of the findings has yet to be approved for any of the addresses."""
+    return bool(screening_queries.list_unapproved_findings(session, _address_findings(meeting, findings, addresses)))
+
+
+def _address_findings(
+    meeting: Meeting, findings: Sequence[SensitiveFinding], addresses: Iterable[str]
+) -> list[SensitiveFinding]:
+    """Repeat the findings for each address. An approval is stored by place, and so holds only for that address."""
+    places = (f"extract:{meeting.id}:{address.lower()}" for address in addresses)
+    return [replace(finding, place=f"{place}:{finding.place}") for place in places for finding in findings]
 
 
 def _require_release(
-    session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int], files: list[AnnexRow], reason: str
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    numbers: Sequence[int],
+    files: list[AnnexRow],
+    addresses: Iterable[str],
+    reason: str,
 ) -> Approval | None:
-    """Refuse to e-mail sensitive §§ or annexes unless a reason for sending them is given or stored."""
-    findings = list_unapproved(session, meeting, numbers, files)
+    """Refuse to e-mail sensitive §§ or annexes unless a reason is given, or is stored for each of the addresses."""
+    findings = _address_findings(meeting, list_findings(session, meeting, numbers, files), addresses)
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
     if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("dispatch.secret", field="release_reason")
-    return find_approval(session, list_extract_findings(session, meeting, numbers))
+    return find_approval(session, findings)
 
 
 def _map_unsent_recipients(session: Session, meeting_id: int, numbers: Sequence[int]) -> dict[int, DispatchRecipient]:
@@ -455,7 +473,7 @@ def resend_extract(
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
     annexes = queries.list_annexes_to_repeat(session, meeting_id, dispatch)
-    approval = _require_release(session, actor, meeting, numbers, annexes, release_reason)
+    approval = _require_release(session, actor, meeting, numbers, annexes, addresses.values(), release_reason)
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
     sending = _Sending(session, actor, meeting, current, approval, annexes)
     is_moved = set(addresses.values()) != {dispatch.message.recipient}
@@ -489,9 +507,10 @@ def send_corrected_extract(session: Session, *, actor: Actor | None, meeting_id:
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
     annexes = queries.list_annexes_to_repeat(session, meeting_id, dispatch)
-    approval = _require_release(session, actor, meeting, numbers, annexes, "") if dispatch.message else None
-    version, current = _get_or_create_extract(session, actor, meeting, numbers)
     addresses = queries.map_next_addresses(session, meeting_id, dispatch)
+    emails = addresses.values() if dispatch.message else ()
+    approval = _require_release(session, actor, meeting, numbers, annexes, emails, "")
+    version, current = _get_or_create_extract(session, actor, meeting, numbers)
     _replace_dispatch(_Sending(session, actor, meeting, current, approval, annexes), version, dispatch, addresses)
 
 

@@ -336,13 +336,16 @@ def undelivered_filters(since: datetime | None = None) -> tuple[ColumnElement[bo
 def change_recipient(session: Session, *, old: str, new: str) -> Sequence[OutboxMessage]:
     """Move pending and refused messages to a corrected address, and return them.
 
-    This does not resend the refused ones.
+    This does not resend the refused ones. A reason to send something secret held only for the old address.
     """
     has_old_address = func.lower(OutboxMessage.recipient) == func.lower(old)
+    clearance = sa.case(
+        {Clearance.APPROVED: Clearance.OPEN}, value=OutboxMessage.clearance, else_=OutboxMessage.clearance
+    )
     return session.scalars(
         update(OutboxMessage)
         .where(sa.and_(*undelivered_filters()) | sa.and_(*pending_filters()), has_old_address)
-        .values(recipient=new)
+        .values(recipient=new, clearance=clearance)
         .returning(OutboxMessage)
     ).all()
 

@@ -10,7 +10,7 @@ from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod
 from app.documents.screening.models import FindingApproval
 from app.kernel.core.errors import DomainError
-from app.kernel.mail.outbox import OutboxMessage, mark_refused, undelivered_filters
+from app.kernel.mail.outbox import OutboxMessage, change_recipient, has_become_secret, mark_refused, undelivered_filters
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.facts import StatementFacts
@@ -139,3 +139,41 @@ def test_sending_again_after_a_correction_sends_a_corrected_extract(
     assert (dispatch.message.recipient, dispatch.message.subject_id) == (first.recipient, dispatch.extract_id)
     assert ["har rättats" in mail.body for mail in (first, dispatch.message)] == [False, True]
     assert db_session.scalars(select(OutboxMessage).where(*undelivered_filters())).all() == []
+
+
+@pytest.fixture
+def released(db_session, world, decided):
+    """The recipient of a secret § 5 that has been e-mailed to her with a reason."""
+    recipient = map_recipients(db_session, decided)[5, TO_ASA[1]]
+    db_session.get_one(AgendaItem, recipient.paragraph.agenda_item_id).secrecy = "26 kap. 1 § OSL"
+    values = {"meeting_id": decided.id, "numbers": (5,), "choices": build_choices(db_session, decided, TO_ASA)}
+    services.send_extracts(db_session, actor=cycle.office(world), release_reason="Hon är part.", **values)
+    return recipient
+
+
+def test_a_reason_holds_for_no_other_recipient(db_session, world, decided, released, outbox):
+    with pytest.raises(DomainError, match=r"dispatch\.secret"):
+        send(db_session, world, decided, (5, "Vilma vuxenutbildning", DeliveryMethod.MAIL, "vilma@example.se"))
+
+    assert [mail.recipient for mail in outbox()] == [TO_ASA[3]]
+
+
+@pytest.mark.parametrize(("address", "status"), [(TO_ASA[3].upper(), 303), ("annan@example.se", 422)])
+def test_sending_again_needs_a_new_reason_only_for_a_new_address(world, released, as_user, outbox, address, status):
+    outbox()[0].sent_at = outbox()[0].created_at
+    office, again = as_user(world.director), f"/sammantraden/2016-11-18/expediering/{released.dispatch_id}/igen"
+    form = office.get(again).form()
+
+    answer = office.post(again, data=form | {"address": address})
+
+    assert ("release_reason" in form, answer.status_code, len(outbox())) == (False, status, 1 + (status == 303))
+    assert status == 303 or "release_reason" in answer.form()
+
+
+@pytest.mark.both_databases
+def test_a_reason_does_not_follow_a_queued_extract_to_a_changed_address(db_session, released, outbox):
+    assert not has_become_secret(db_session, outbox()[0])
+
+    (moved,) = change_recipient(db_session, old=TO_ASA[3], new="ny@example.se")
+
+    assert has_become_secret(db_session, moved)
