@@ -89,7 +89,7 @@ def keep(session: Session, owner: Owner, texts: Iterable[Text], *, user_id: int 
     session.flush()
     if session.scalar(select(table.c.id).where(table.c.id == owner.id)) is None:
         return
-    kept = list_wordings(session, owner)
+    kept = [wording for wording in list_wordings(session, owner) if wording.user_id == user_id]
     for text in texts:
         # Holding the delete key saves ever shorter pieces of one text, and the first has them all.
         whole = next((wording for wording in kept if wording.field == text.field and text.words in wording.words), None)

@@ -471,7 +471,6 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         item=item,
         lead=settings_queries.get_charter(session).proposal_words,
         row=_get_item_row_or_404(meeting, item_id),
-        entries=item_queries.list_item_events(session, item),
     )
 
 

@@ -243,6 +243,24 @@ class TestCoAuthors:
         assert author.get(f"{DAY}/dagordning").status_code in {403, 404}
         assert author.get(path).status_code == 403
 
+    def test_a_co_author_reads_only_what_she_has_removed_herself(self, office, db_session, world, meeting, as_user):
+        kept, removed = (
+            "Teamet har haft lång kö under hela hösten och behöver mer personal.",
+            "Tyra är sjukskriven sedan november för utmattning och väntas inte åter.",
+        )
+        path = f"{DAY}/dagordning/{item_id(db_session, meeting, '3')}"
+        for background in (f"{kept} {removed}", kept):
+            office.post(path, data=item_form(office, path) | {"background": background})
+        self.add_co_author(office, db_session, meeting, world.group_users[0])
+        author = as_user(world.group_users[0])
+        before = author.get(f"{path}/skriv")
+
+        author.post(f"{path}/skriv", data=before.form() | {"background": "Nytt."})
+
+        after = author.get(f"{path}/skriv")
+        assert ["Tyra" in page.text for page in (before, after, open_item(office, path))] == [False, False, True]
+        assert kept in after.words
+
     def test_concurrent_edits_show_both_texts(self, office, db_session, world, meeting, as_user):
         user = world.group_users[0]
         path = self.add_co_author(office, db_session, meeting, user)
