@@ -29,7 +29,7 @@ from app.kernel.mail.transport import check_mail, send_test_mail
 from app.kernel.ops import backup, schema, secret_check
 from app.kernel.ops.backup_database import translate_errors
 from app.kernel.ops.progress import show_progress
-from app.kernel.ops.upgrade import restored, upgrade_database
+from app.kernel.ops.upgrade import delete_old_copies, restored, upgrade_database
 from app.kernel.text.json_files import ImportRefused
 from app.kernel.text.lemmas import load_dictionary
 from app.kernel.text.swedish import format_datetime
@@ -325,6 +325,7 @@ def init_app(app: Flask) -> None:
         conditions.health_checks.subscribe(condition)
     worker.periodic_tasks.subscribe(heartbeat.record_worker_alive)
     worker.periodic_tasks.subscribe(audit_chain.seal_if_due)
+    worker.periodic_tasks.subscribe(worker.throttle(delete_old_copies, worker.SWEEP_INTERVAL))
     worker.long_jobs.subscribe(audit_chain.run_nightly_check)
     for command in (db_commands, run_worker, audit_commands, backup_command, restore_command, check, mail_command):
         app.cli.add_command(command)

@@ -10,7 +10,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import closing
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -20,6 +20,7 @@ from app import create_app
 from app.config import ROOT
 from app.kernel.core import clock
 from app.kernel.database import db, storage
+from app.kernel.jobs import worker
 from app.kernel.ops import backup, backup_database, schema
 from tests.conftest import build_settings
 from tests.support import processes, releases
@@ -103,6 +104,20 @@ def test_an_upgrade_copies_first_and_only_when_it_migrates(installation: Flask, 
     assert (revision_of(copy), revision_of(database)) == ("001", schema.head_revision())
     assert scalar(copy, "SELECT name FROM association") == "Bara i loggfilen"
     assert copy.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize(("days", "left"), [(29, [COPY_NAME, f"{COPY_NAME}-2"]), (31, [])])
+def test_the_worker_deletes_the_copies_after_thirty_days(
+    installation: Flask, database: Path, days: int, left: list[str]
+):
+    run(installation, "db", "upgrade")
+    for name in (f"{COPY_NAME}-2", f"{COPY_NAME}.sparad"):
+        database.with_name(name).touch()
+
+    with clock.frozen_at(NOW + timedelta(days=days)), installation.app_context():
+        worker._run_periodic_tasks()
+
+    assert list_copies(database) == [*left, f"{COPY_NAME}.sparad"]
 
 
 def test_the_rollback_of_the_guide_gives_back_the_original(installation: Flask, database: Path, release_1: Path):

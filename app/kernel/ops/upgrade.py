@@ -7,16 +7,19 @@ an empty database, and their source is left as it is.
 import filecmp
 import logging
 import os
+import re
 import shutil
 import sqlite3
 from collections.abc import Callable
 from contextlib import closing
+from datetime import timedelta
 from itertools import chain, count
 from pathlib import Path
 
 import click
 from sqlalchemy import Engine
 from sqlalchemy.exc import DatabaseError
+from sqlalchemy.orm import Session
 
 from app.config import COMMAND
 from app.kernel.core import clock
@@ -25,6 +28,7 @@ from app.kernel.database import engines, outages, storage
 from app.kernel.ops import backup_database, schema
 from app.kernel.ops.progress import Progress
 
+_COPY_TERM = timedelta(days=30)  # as for the backups
 _POSTGRESQL_ADVICE = (
     "PostgreSQL-databaser kopieras inte automatiskt. För att kunna återgå till den tidigare "
     f"versionen krävs en säkerhetskopia som togs med den versionen ({COMMAND} backup). "
@@ -150,6 +154,16 @@ def _copy_sqlite_file(engine: Engine, file: Path) -> Path:
             shutil.rmtree(partial, ignore_errors=True)
         storage.fsync_directory(file.parent)
     return copy
+
+
+def delete_old_copies(session: Session) -> None:
+    """Delete the copies that are older than ``_COPY_TERM``, since no erasure reaches them. Run by the worker."""
+    if file := engines.sqlite_path(session.get_bind().engine):
+        oldest_kept = f"{clock.local_now() - _COPY_TERM:%Y%m%d-%H%M%S}"
+        for path in file.parent.iterdir():
+            match = re.fullmatch(rf"{re.escape(file.name)}\.schema-\w+-(\d{{8}}-\d{{6}})(-\d+)?(-wal|-shm)?", path.name)
+            if match and match[1] < oldest_kept:
+                path.unlink(missing_ok=True)
 
 
 def _write_snapshot(file: Path, target: Path) -> None:
