@@ -127,6 +127,7 @@ DELEGATIONSBESLUT = DocumentKind(
         "anmals": optional("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
     },
     required=("rubrik", "dnr", "beteckning", "beslutsdag", "beslutsfattare", "stod", "att.text"),
+    restating=("sekretess",),
 )
 
 
