@@ -74,6 +74,11 @@ def personal_number_spans(text: str) -> list[tuple[int, int]]:
     return [(span.start, span.end) for span in _find_candidates(text) if span.certain or span.meant]
 
 
+def possible_number_spans(text: str) -> list[tuple[int, int]]:
+    """Like :func:`personal_number_spans`, but a wrong check digit passes in any spelling. For what a user searches."""
+    return [(span.start, span.end) for span in _find_candidates(text)]
+
+
 def _find_candidates(text: str) -> Iterator[_Candidate]:
     """Scan the text as a reader sees it: invisible characters do not separate digits."""
     if not _TEN_DIGITS.match(text):  # fast path for most short texts

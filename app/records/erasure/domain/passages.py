@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from textwrap import wrap
 from typing import Any
 from urllib.parse import unquote
 
@@ -11,7 +12,7 @@ from app.kernel.text.cleaning import HYPHENS
 from app.kernel.text.editor_tree import normalize_blocks
 from app.kernel.text.notation import Block
 from app.kernel.text.rich_text import format_words, has_words
-from app.kernel.text.sensitive import MASKED, personal_number_spans
+from app.kernel.text.sensitive import MASKED, possible_number_spans
 from app.kernel.text.stored_text import BLOCKS_SUFFIX
 
 MIN_LENGTH, MAX_LENGTH = 3, 2000
@@ -26,6 +27,7 @@ _IDENTIFIER = re.compile(r"[a-z][a-z0-9_.:/-]*")
 _SHORT = 6
 _LETTER = r"[^\W\d_]"
 _WORD_START = WORD_END = rf"(?!(?<={_LETTER}){_LETTER})(?!(?<=\d)\d)"  # not between two letters or two digits
+_NUMBER_GAP = r"[\W_]{0,9}"  # between two pairs of digits in a personnummer
 _KEY_WORD = re.compile(rf"{_LETTER}{{2,}}|\d{{6,}}")
 _COMMON_WORDS = re.compile(
     "att|av|de|den|det|där|efter|ej|eller|en|ett|från|för|ha|hade|han|har|hon|hos|inte|kan|med|men|mot|när|och|om|på|"
@@ -58,7 +60,7 @@ class Passage:
     def _parts(self) -> list[tuple[str, str]]:
         """The text as (words, "") and ("", the ten digits of a personnummer), in order."""
         parts, position = [], 0
-        for start, end in personal_number_spans(self.text):
+        for start, end in possible_number_spans(self.text):
             parts += [(self.text[position:start], ""), ("", re.sub(r"\D", "", self.text[start:end])[-10:])]
             position = end
         return [*parts, (self.text[position:], "")]
@@ -78,8 +80,8 @@ class Passage:
 
     @property
     def needle(self) -> str:
-        """A piece that every hit has, for the database to narrow the rows by."""
-        return self._longest_word or (self._parts[1][1][:6] if self.has_personal_number else "")
+        """What every hit has, for the database to narrow the rows by. A space stands for any characters."""
+        return self._longest_word or (" ".join(wrap(self._parts[1][1][:6], 2)) if self.has_personal_number else "")
 
     @property
     def is_searchable(self) -> bool:
@@ -110,7 +112,7 @@ class Passage:
         # The log and the index have a mask for the number. The mask alone could be anybody's.
         mask = f"|{re.escape(MASKED)}" if self._longest_word else ""
         pieces = (
-            rf"(?:(?:19|20)?{digits[:6]}\s*[-+{HYPHENS}]?\s*{digits[6:]}{mask})" if digits else _to_pattern(words)
+            f"(?:(?:1[89]|20)?{_NUMBER_GAP.join(wrap(digits, 2))}{mask})" if digits else _to_pattern(words)
             for words, digits in self._parts
         )
         return re.compile("".join(pieces), re.IGNORECASE)

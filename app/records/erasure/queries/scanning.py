@@ -129,7 +129,7 @@ def _may_hold(session: Session, column: Column[Any], needle: str) -> ColumnEleme
 
 def _contains(session: Session, text: Any, needle: str, *, other_letter: str = "_") -> ColumnElement[bool]:
     """Match in any case. SQLite knows the case of ASCII only, so other letters become wildcards."""
-    pattern = "".join(letter if letter.isascii() else other_letter for letter in needle)
+    pattern = "".join(letter if letter.isascii() else other_letter for letter in needle).replace(" ", "%")
     like = text.ilike if session.get_bind().dialect.name == "postgresql" else text.like
     condition: ColumnElement[bool] = like(f"%{pattern}%", escape="/")
     return condition

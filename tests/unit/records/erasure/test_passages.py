@@ -86,3 +86,12 @@ def test_excerpt_offers_the_sentence_around_the_hit():
     excerpt = Passage("berg").find("Först. Anna Berg är sjuk. Sist.")
 
     assert (excerpt.before, excerpt.found, excerpt.sentence) == ("Först. Anna ", "Berg", "Anna Berg är sjuk")
+
+
+SPELLINGS = ["19720315-4412", "7203154412", "197203154412", "720315 4412", "720315+4412", "1972-03-15-4412"]
+
+
+@pytest.mark.parametrize("sought", SPELLINGS)
+def test_a_number_with_a_wrong_check_digit_is_found_in_every_spelling(sought):
+    assert [Passage(sought).blank(f"Om {stored}.", "#") for stored in SPELLINGS] == ["Om #."] * len(SPELLINGS)
+    assert Passage(sought).find("Om 720315-4413.") is None
