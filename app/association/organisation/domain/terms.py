@@ -1,4 +1,4 @@
-"""Seats that depend on a seat in the board, and the places to fill in a new term. Pure."""
+"""The places to fill in a new term. Pure."""
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -10,19 +10,6 @@ from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 
 S = TypeVar("S", bound=SeatFacts)
-
-ASK_AHEAD = timedelta(days=30)  # before a board seat ends, about the seats that go on
-
-
-def find_earlier_board_end(seat: SeatFacts, board_seats: Iterable[SeatFacts]) -> date | None:
-    """Return the holder's last day in the board if this seat outlasts it, else None."""
-    ends = [
-        other.valid_to or date.max
-        for other in board_seats
-        if other.person_id == seat.person_id and other.overlaps(seat)
-    ]
-    last_day = max(ends, default=date.max)
-    return last_day if last_day < (seat.valid_to or date.max) else None
 
 
 def select_outgoing(seats: Sequence[S], today: date) -> list[S]:

@@ -4,27 +4,19 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any, Self
 
-from wtforms import BooleanField, SelectField
+from wtforms import SelectField
 from wtforms.validators import Optional
 
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation.domain import ROLE_WORDS, ROLES_IN, BodyKind
-from app.association.organisation.forms import BoardSeatForm, create_namesake_field
+from app.association.organisation.forms import create_namesake_field
 from app.association.organisation.services.terms import Appointment, Place
 from app.kernel.core.actor import Role
 from app.kernel.http.forms import DateField, EmailField, Form, TextField, WholeNumberField
 
 _ROLES = {role.value: ROLE_WORDS[role].capitalize() for role in ROLES_IN[BodyKind.BOARD]}
-
-
-class CommitteeMemberSeatForm(BoardSeatForm):
-    """The board seat of somebody who also sits in a committee."""
-
-    ends_committee_seats = BooleanField(
-        "Avsluta uppdragen i presidium och utskott senast när styrelseuppdraget upphör", default=True
-    )
 
 
 class TermForm(Form):

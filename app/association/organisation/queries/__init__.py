@@ -10,7 +10,7 @@ from functools import cache
 from typing import NamedTuple, TypeVar
 
 import sqlalchemy as sa
-from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, Select, SQLColumnExpression, and_, case, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import User
@@ -108,7 +108,7 @@ def get_association(session: Session) -> Association:
     return get_row(session, Association, 1)
 
 
-def not_ended_before(last_day: InstrumentedAttribute[date | None], day: date | None) -> ColumnElement[bool]:
+def not_ended_before(last_day: SQLColumnExpression[date | None], day: date | None) -> ColumnElement[bool]:
     """Build the SQL condition "has not ended before the day"; always true without a day."""
     return sa.true() if day is None else or_(last_day.is_(None), last_day >= day)
 

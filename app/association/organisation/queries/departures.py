@@ -5,12 +5,13 @@ from datetime import date
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy import ColumnElement, ColumnExpressionArgument, func, or_, select
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import Person, User
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.models import Departure, Handover, Seat
+from app.association.organisation.queries.last_days import LAST_DAY, select_last_day
 from app.kernel.core import clock
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, prepared
@@ -18,7 +19,7 @@ from app.kernel.database.prepared import Statement, prepared
 
 def holds_seat_after(person_id: ColumnExpressionArgument[Any], day: Any) -> ColumnElement[bool]:
     """Build the SQL condition that a person has a seat on some day after a day or a column."""
-    is_later = or_(Seat.valid_to.is_(None), Seat.valid_to > day)
+    is_later = sa.func.coalesce(LAST_DAY, date.max) > day
     return sa.exists().where(Seat.person_id == person_id, is_later).correlate_except(Seat)
 
 
@@ -51,7 +52,7 @@ def has_given_up(
     """
     seat = Seat.__table__.alias()  # not aliased(), which needs all models loaded: this runs during imports
     own_seats = sa.exists().where(seat.c.person_id == Departure.person_id).correlate_except(seat)
-    later_seats = own_seats.where(or_(seat.c.valid_to.is_(None), seat.c.valid_to > Departure.last_day))
+    later_seats = own_seats.where(sa.func.coalesce(select_last_day(seat.c), date.max) > Departure.last_day)
     handovers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
     handovers = handovers.correlate_except(Handover)
     has_lost_duty: ColumnElement[bool] = ~later_seats

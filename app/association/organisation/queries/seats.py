@@ -7,7 +7,7 @@ from operator import itemgetter
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy import ColumnElement, Select, and_, case, or_, select
+from sqlalchemy import ColumnElement, Select, SQLColumnExpression, and_, case, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
@@ -16,6 +16,7 @@ from app.association.organisation.domain import BodyKind, PartyType, staffing
 from app.association.organisation.domain.seats import SeatFacts
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import not_ended_before
+from app.association.organisation.queries.last_days import LAST_DAY
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.database import db
@@ -63,10 +64,10 @@ _RANK = {
 
 
 def _seat_valid_on(day: date) -> ColumnElement[bool]:
-    return and_(Seat.valid_from <= day, not_ended_before(Seat.valid_to, day))
+    return and_(Seat.valid_from <= day, not_ended_before(LAST_DAY, day))
 
 
-def _select_seats() -> Select[*tuple[Any, ...]]:
+def _select_seats(last_day: SQLColumnExpression[date | None] = LAST_DAY) -> Select[*tuple[Any, ...]]:
     """Return the statement behind every list of seats, sorted by role, the substitutes' order of call, and name."""
     return (
         select(
@@ -76,7 +77,7 @@ def _select_seats() -> Select[*tuple[Any, ...]]:
             Seat.member_organisation_id,
             MemberOrganisation.name.label("member_organisation"),
             Seat.valid_from,
-            Seat.valid_to,
+            last_day.label("valid_to"),
             Seat.id,
             Person.email,
             Person.title,
@@ -132,6 +133,11 @@ def list_body_seats(session: Session, *, body_id: int) -> list[SeatRow]:
     return _fetch_seats(session, Seat.body_id == body_id)
 
 
+def list_entered_seats(session: Session, *, body_id: int) -> list[SeatRow]:
+    """Return :func:`list_body_seats` with the last days that were entered, by which locked minutes are judged."""
+    return db.fetch_all(session, SeatRow, _select_seats(Seat.valid_to).where(Seat.body_id == body_id))
+
+
 def list_seat_days(session: Session) -> list[tuple[int, date, date | None]]:
     """Return the holder, first day and last day of every seat in a body."""
     days = select(Seat.person_id, Seat.valid_from, Seat.valid_to).where(Seat.body_id.is_not(None)).order_by(Seat.id)
@@ -139,14 +145,14 @@ def list_seat_days(session: Session) -> list[tuple[int, date, date | None]]:
 
 
 def list_governing_seats(session: Session, day: date) -> list[SeatWithAccount]:
-    """Return all seats ever of the office, the auditors, and the board and committees that have not ended by a day."""
+    """Return all seats ever of the office, the auditors, and the board unless it has ended by a day."""
     return db.fetch_all(session, SeatWithAccount, _select_governing_seats(day=day))
 
 
 @prepared
 def _select_governing_seats(*, day: date) -> Statement:
     has_account = sa.exists().where(User.person_id == Person.id, User.closed_at.is_(None))
-    meets = and_(Body.kind.in_(sorted(domain.MEETS)), not_ended_before(Body.ended_on, day))
+    meets = and_(Body.kind == BodyKind.BOARD, not_ended_before(Body.ended_on, day))
     is_outside = Seat.role.in_(sorted({*OFFICE_ROLES, Role.AUDITOR}))
     return _select_seats().add_columns(has_account.label("has_account")).where(or_(meets, is_outside))
 
@@ -163,12 +169,6 @@ def find_last_staffed_day_without(session: Session, person_id: int, today: date)
     before = find_last_staffed_day(seats, today)
     after = find_last_staffed_day([seat for seat in seats if seat.person_id != person_id], today)
     return after if staffing.empties_office(before=before, after=after, today=today) else None
-
-
-def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
-    """Return a person's seats in presidium and committees that have not ended before a day."""
-    in_committee = Body.kind.in_(sorted(domain.COMMITTEES))
-    return _fetch_seats(session, Seat.person_id == person_id, in_committee, not_ended_before(Seat.valid_to, day))
 
 
 def list_seats_outside_bodies(session: Session) -> list[SeatRow]:
@@ -235,9 +235,9 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
 def _select_person_seats(*, person_id: int, day: date) -> Statement:
     """Select a person's current and future seats as of a day."""
     return (
-        select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, Seat.valid_to)
+        select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, LAST_DAY.label("valid_to"))
         .outerjoin(Body, Body.id == Seat.body_id)
-        .where(Seat.person_id == person_id, not_ended_before(Seat.valid_to, day))
+        .where(Seat.person_id == person_id, not_ended_before(LAST_DAY, day))
         .where(not_ended_before(Body.ended_on, day))  # earlier releases closed a body without ending its seats
     )
 

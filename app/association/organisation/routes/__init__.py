@@ -26,7 +26,6 @@ from app.association.organisation.domain.seats import (
     normalize_organisation_number,
 )
 from app.association.organisation.domain.settings import CHOICE_WORDS, SETTINGS, group_shown_settings, select_subject
-from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
 from app.association.organisation.forms.addresses import AddressRow, create_address_fields, read_addresses
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.forms.settings import SettingsForm
@@ -456,8 +455,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         return []
     board = queries.get_board(session)
     governing = seat_queries.list_governing_seats(session, today)
-    meeting_seats = [seat for seat in governing if seat.body_id is not None]
-    seats = [seat for seat in meeting_seats if seat.body_id == board.id]
+    seats = [seat for seat in governing if seat.body_id == board.id]
     sitting = [seat for seat in seats if covers(seat, today)]
     tasks = [
         Task(
@@ -469,18 +467,6 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
             rule="mandatperiodens slut",
         )
         for day, names in group_ending_seats(seats, today).items()
-    ]
-    tasks += [
-        Task(
-            text=(f"Ange sista dag i {domain.format_mid_sentence(seat.body_name or '')} för {seat.name}"),
-            href=url_for("association.edit_seat", seat_id=seat.id),
-            due=last_day,
-            rule="sista dagen i styrelsen",
-        )
-        for seat in meeting_seats
-        if seat.valid_to is None  # A seat with its own last day is already settled.
-        and (last_day := find_earlier_board_end(seat, seats))
-        and last_day <= today + ASK_AHEAD
     ]
     tasks += _list_staffing_tasks(governing, today)
     has_meetings = Feature.MEETINGS not in queries.get_hidden_features(session)

@@ -25,7 +25,6 @@ from app.association.organisation.forms.leaving import (
     describe_coming_seats,
     read_later_seats,
 )
-from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
@@ -346,15 +345,12 @@ def edit_seat(seat_id: int) -> ViewResponse:
 
 
 def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse:
-    """Show and save the form that adds or edits a seat; may end committee seats too."""
+    """Show and save the form that adds or edits a seat."""
     session = db.session()
     defaults: dict[str, Any] = {}
     if stored is None:
         defaults = {"valid_from": clock.today(), "valid_to": _suggest_last_day(place)}
         defaults["person_id"] = request.args.get("person", type=int)
-    committee_seats = []
-    if stored is not None and place.of_board:
-        committee_seats = seat_queries.list_committee_seats(session, stored.person_id, clock.today())
     substitute = _find_substitute(stored) if stored else None
     fields: dict[str, Any] = {}
     if later_seats := leaving.list_later_seats(session, stored) if stored else []:
@@ -362,7 +358,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     if substitute is not None:
         # Not ticked: a seat is also ended to give its holder another.
         fields["steps_in"] = create_stepping_in_field(substitute, is_ticked=False)
-    form = (CommitteeMemberSeatForm if committee_seats else place.form).with_fields(fields, obj=stored, **defaults)
+    form = place.form.with_fields(fields, obj=stored, **defaults)
     form.set_choices(accounts.list_people(session), queries.list_members(session), place.roles)
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
@@ -371,9 +367,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
                 return place.redirect_back("Uppdraget är tillagt.")
         elif response := _save_seat(form, place, stored, values):
             return response
-    return form.render(
-        "association/organisation/seat.html", place=place, stored=stored, committee_seats=committee_seats
-    )
+    return form.render("association/organisation/seat.html", place=place, stored=stored)
 
 
 def _find_substitute(seat: Seat) -> seat_queries.SeatRow | None:
@@ -393,7 +387,6 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: seat_services.Se
         actor=require_actor(),
         seat_id=stored.id,
         values=values,
-        ends_committee_seats="ends_committee_seats" in form and form["ends_committee_seats"].data,
         steps_in="steps_in" in form and form["steps_in"].data,
         later_seats=read_later_seats(form),
     )

@@ -17,6 +17,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.models import Departure, Handover, Seat
 from app.association.organisation.queries import departures as departure_queries
+from app.association.organisation.queries.last_days import LAST_DAY
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.panels import PanelLink
@@ -137,7 +138,7 @@ def _select_stranded(_kind_count: int, *, today: date) -> Statement:
         )
         return handover.correlate_except(Departure, Handover)
 
-    seats_end = select(func.max(func.coalesce(Seat.valid_to, _NO_END))).where(Seat.person_id == holder.person_id)
+    seats_end = select(func.max(func.coalesce(LAST_DAY, _NO_END))).where(Seat.person_id == holder.person_id)
     has_lost_seat = holder.is_by_seat & (seats_end.correlate_except(Seat).scalar_subquery() < today)
     is_gone = or_(departure_queries.has_left(holder.person_id, today), has_outcome(Outcome.WAIT), has_lost_seat)
     return departure_queries.select_names_with_last_day(

@@ -431,7 +431,6 @@ def save_seat(
     actor: Actor,
     seat_id: int,
     values: seat_services.SeatValues,
-    ends_committee_seats: bool,
     steps_in: bool,
     later_seats: LaterSeats = LaterSeats.KEEP,
 ) -> str:
@@ -450,8 +449,7 @@ def save_seat(
     if later_seats is LaterSeats.REMOVE:
         for seat in later:
             _remove_later_seat(session, actor, seat, error_field="later_seats")
-    edit = terms.edit_seat_with_committees if ends_committee_seats else seat_services.edit_seat
-    edit(session, actor=actor, seat_id=seat_id, values=values)
+    seat_services.edit_seat(session, actor=actor, seat_id=seat_id, values=values)
     if values.valid_to is None or not steps_in:
         return ""
     if substitute := stepping_in.propose_substitute(session, seat_id=seat_id, last_day=values.valid_to):

@@ -25,16 +25,6 @@ def end_seat(session: Session, actor: Actor, seat_id: int, last_day: date) -> No
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
 
-def edit_seat_with_committees(session: Session, *, actor: Actor, seat_id: int, values: SeatValues) -> None:
-    """Change a board seat, and end its holder's committee seats on their last day in the board."""
-    person_id = queries.get_row(session, models.Seat, seat_id).person_id
-    edit_seat(session, actor=actor, seat_id=seat_id, values=values)
-    board_seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
-    for seat in seat_queries.list_committee_seats(session, person_id, clock.today()):
-        if last_day := terms.find_earlier_board_end(seat, board_seats):
-            end_seat(session, actor, seat.id, last_day)
-
-
 @dataclass(frozen=True, slots=True)
 class Place:
     """A place in the board: who has it now, and who has already been entered to follow."""
@@ -85,7 +75,6 @@ class TermChange:
     joining: list[SeatRow]
     # Seats that continue into the new term, which the office may end.
     other_seats: list[SeatRow]
-    suggested_ids: set[int]  # Among ``other_seats``: the committee seats of leaving members.
 
 
 def start_term(
@@ -190,7 +179,4 @@ def _build_term_change(session: Session, outgoing: Sequence[SeatRow], board_id: 
         continuing=[seat for seat in incoming if seat.person_id in outgoing_ids],
         joining=[seat for seat in incoming if seat.person_id not in outgoing_ids],
         other_seats=other_seats,
-        suggested_ids={
-            seat.id for seat in other_seats if seat.person_id in leaving_ids and seat.body_id in committee_ids
-        },
     )

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries.seats import list_body_seats
+from app.association.organisation.queries.seats import list_entered_seats
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
@@ -175,7 +175,7 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
 def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
     """Yield the violations (I4–I7, I20) in locked §§: quorum, decisions, assignments and requeueing."""
     commissions = assignments.list_for_meeting(session, facts.meeting_id)
-    seats = list_body_seats(session, body_id=facts.body_id)
+    seats = list_entered_seats(session, body_id=facts.body_id)
     corrected = apply_first_page_corrections(session, facts)
     for paragraph in facts.paragraphs:
         if facts.writable and paragraph.immediate_version is None:

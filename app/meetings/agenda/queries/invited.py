@@ -10,11 +10,23 @@ coming duties, for ``services/handover.py``.
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, ColumnExpressionArgument, Select, case, exists, func, or_, select, type_coerce
+from sqlalchemy import (
+    ColumnElement,
+    ColumnExpressionArgument,
+    Select,
+    SQLColumnExpression,
+    case,
+    exists,
+    func,
+    or_,
+    select,
+    type_coerce,
+)
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries.last_days import select_last_day
 from app.association.register.models import Case
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database.prepared import Statement, execute, prepared
@@ -24,15 +36,16 @@ from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting,
 _CONVENING_ROLES = sorted({*OFFICE_ROLES, Role.CHAIR, Role.VICE_CHAIR})
 
 
-def _is_valid_at_meeting(seat: type[Seat]) -> ColumnElement[bool]:
-    return (seat.valid_from <= Meeting.held_on) & or_(seat.valid_to.is_(None), seat.valid_to >= Meeting.held_on)
+def _is_valid_at_meeting(seat: type[Seat], last_day: SQLColumnExpression[date | None]) -> ColumnElement[bool]:
+    return (seat.valid_from <= Meeting.held_on) & (func.coalesce(last_day, Meeting.held_on) >= Meeting.held_on)
 
 
 def select_office(person_id: ColumnExpressionArgument[Any]) -> ColumnElement[Role]:
     """Select a person's role at the office (director or administrator) on the meeting's day, or NULL."""
     return (
         select(func.max(Seat.role))  # the director before the administrators
-        .where(Seat.person_id == person_id, Seat.role.in_(sorted(OFFICE_ROLES)), _is_valid_at_meeting(Seat))
+        .where(Seat.person_id == person_id, Seat.role.in_(sorted(OFFICE_ROLES)))
+        .where(_is_valid_at_meeting(Seat, Seat.valid_to))
         .correlate_except(Seat)
         .scalar_subquery()
     )
@@ -86,6 +99,7 @@ def _select_convener_id() -> ColumnElement[int]:
     chosen = aliased(Seat)  # any seat of the chosen convener
     former = aliased(Seat)  # the chosen convener's ended seat
     current = aliased(Seat)  # the successor's seat
+    chosen_end, former_end, current_end = map(select_last_day, (chosen, former, current))
     planned_on = select(Case.opened_on).where(Case.id == Meeting.case_id).correlate_except(Case).scalar_subquery()
 
     def has_seat(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
@@ -95,18 +109,18 @@ def _select_convener_id() -> ColumnElement[int]:
         # A seat at the office belongs to no body, and counts for all.
         return seat.role.in_(_CONVENING_ROLES) & (func.coalesce(seat.body_id, Meeting.body_id) == Meeting.body_id)
 
-    has_ended = chosen.valid_to < Meeting.held_on
-    has_current_seat = has_seat(_is_valid_at_meeting(chosen))
-    holds_role = has_seat(is_convening(chosen), _is_valid_at_meeting(chosen))
-    lost_role_since_planning = has_seat(is_convening(chosen), has_ended, chosen.valid_to >= planned_on)
+    has_ended = chosen_end < Meeting.held_on
+    has_current_seat = has_seat(_is_valid_at_meeting(chosen, chosen_end))
+    holds_role = has_seat(is_convening(chosen), _is_valid_at_meeting(chosen, chosen_end))
+    lost_role_since_planning = has_seat(is_convening(chosen), has_ended, chosen_end >= planned_on)
     has_left = has_seat(has_ended) & ~has_current_seat
     is_successor = (former.role == current.role) | ((former.role == Role.CHAIR) & (current.role == Role.VICE_CHAIR))
     successor = (
         select(current.person_id)
         .join(former, is_successor)
-        .where(former.person_id == Meeting.convener_id, is_convening(former), former.valid_to < Meeting.held_on)
-        .where(is_convening(current), _is_valid_at_meeting(current))
-        .order_by(former.valid_to.desc(), former.role != current.role, current.valid_from.desc(), current.id)
+        .where(former.person_id == Meeting.convener_id, is_convening(former), former_end < Meeting.held_on)
+        .where(is_convening(current), _is_valid_at_meeting(current, current_end))
+        .order_by(former_end.desc(), former.role != current.role, current.valid_from.desc(), current.id)
         .limit(1)
         .correlate_except(former, current)
     )

@@ -12,6 +12,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session, aliased, joinedload
 from app.association.accounts.models import Person
 from app.association.organisation.domain import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries.last_days import LAST_DAY
 from app.association.organisation.queries.seats import SeatRow
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
@@ -69,7 +70,7 @@ def _is_still_summoned(person_id: ColumnExpressionArgument[Any] = Reply.person_i
 
 def _has_seat(person_id: ColumnExpressionArgument[Any], is_wanted: ColumnElement[bool]) -> ColumnElement[bool]:
     """Build the SQL condition that the person has such a seat on the day of the meeting."""
-    is_valid = (Seat.valid_from <= Meeting.held_on) & or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on)
+    is_valid = (Seat.valid_from <= Meeting.held_on) & or_(LAST_DAY.is_(None), Meeting.held_on <= LAST_DAY)
     return exists().where(Seat.person_id == person_id, is_wanted, is_valid).correlate_except(Seat)
 
 

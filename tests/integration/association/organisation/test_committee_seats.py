@@ -5,15 +5,21 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
+from sqlalchemy import select
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.queries import seats as seat_queries
+from app.association.organisation.queries.departures import holds_seat_after
 from app.association.organisation.queries.seats import get_person_roles
+from app.association.organisation.services.seats import SeatValues, add_seat
+from app.association.organisation.services.terms import end_seat
 from app.funding.payments.domain import APPROVE_REQUEST, READ_EVIDENCE
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
+from app.kernel.database import db
+from app.meetings.agenda.queries.invited import find_convener
 from app.reporting.annual_report.domain import SIGN_DOCUMENT
-from tests.factories import meetings
+from tests.factories import cycle, meetings
 from tests.factories.people import create_body, create_person, create_seat
 
 
@@ -52,25 +58,48 @@ def test_an_outsider_in_a_committee_reads_its_meetings_and_nothing_of_the_boards
     assert {path: client.get(path).status_code for path in expected} == expected
 
 
-@pytest.mark.parametrize("ends_too", [True, False])
-def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
-    db_session, world, committee, as_user, ends_too
+@pytest.mark.both_databases
+@pytest.mark.parametrize(
+    ("returns_on", "entered", "last_day"),
+    [
+        (None, None, date(2017, 2, 28)),
+        (None, date(2018, 12, 31), date(2017, 2, 28)),
+        (None, date(2017, 2, 20), date(2017, 2, 20)),
+        (date(2017, 3, 1), None, date(2020, 12, 31)),  # re-elected
+        (date(2017, 3, 2), None, date(2017, 2, 28)),
+    ],
+)
+def test_a_committee_seat_ends_with_the_holders_unbroken_time_in_the_board(
+    db_session, world, committee, returns_on, entered, last_day
 ):
-    person, office = world.board_users[2].person, as_user(world.director)
+    person, day = world.board_users[2].person, date(2017, 3, 10)
     (board_seat,) = seat_queries.list_person_seats(db_session, person.id)
-    seat = create_seat(db_session, person, Role.REGULAR, body=committee)
-    task = f'href="/forbundet/platser/{seat.id}"'
-    assert task not in office.get("/oversikt").text
+    create_seat(db_session, person, Role.REGULAR, body=committee).valid_to = entered
+    end_seat(db_session, cycle.office(world), board_seat.id, date(2017, 2, 28))
+    if returns_on:
+        values = db.from_row(SeatValues, board_seat, valid_from=returns_on, valid_to=date(2020, 12, 31))
+        add_seat(db_session, actor=None, values=values)
 
-    path = f"/forbundet/platser/{board_seat.id}"
-    fields = office.get(path).form() | {"valid_to": "2017-02-28"}
-    if not ends_too:
-        del fields["ends_committee_seats"]
-    assert office.post(path, data=fields).status_code == 303
+    (seat,) = seat_queries.list_body_seats(db_session, body_id=committee.id)
+    assert seat.valid_to == last_day
+    assert bool(seat_queries.list_seats_on(db_session, body_id=committee.id, day=day)) is (last_day > day)
+    assert ((Role.REGULAR, committee.id) in get_person_roles(db_session, person.id, day)) is (last_day > day)
+    assert db_session.scalar(select(holds_seat_after(person.id, day))) is bool(returns_on)
+    assert [row.valid_to for row in seat_queries.list_entered_seats(db_session, body_id=committee.id)] == [entered]
 
-    (stored,) = seat_queries.list_body_seats(db_session, body_id=committee.id)
-    assert stored.valid_to == (date(2017, 2, 28) if ends_too else None)
-    assert (task in office.get("/oversikt").text) is not ends_too
+
+@pytest.mark.both_databases
+def test_a_chair_who_has_left_the_board_no_longer_convenes_its_committee(db_session, world, committee):
+    chair, vice_chair = (user.person for user in world.board_users[2:4])
+    (board_seat,) = seat_queries.list_person_seats(db_session, chair.id)
+    create_seat(db_session, chair, Role.CHAIR, body=committee)
+    create_seat(db_session, vice_chair, Role.VICE_CHAIR, body=committee)
+    meeting = meetings.create_meeting(db_session, world, body_id=committee.id)
+    meeting.convener_id = chair.id
+
+    end_seat(db_session, cycle.office(world), board_seat.id, date(2017, 2, 20))
+
+    assert find_convener(db_session, meeting) == vice_chair
 
 
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE])

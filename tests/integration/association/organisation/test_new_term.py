@@ -56,7 +56,7 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
     assert asking.status_code == 422
     fields[f"{old}-same_as"] = asking.tree.xpath('//input[@type="radio"]/@value')[-1]
     review = office.post(PATH, data=fields)
-    assert len(review.tree.xpath('//input[@name="ending"]')) == 3
+    assert len(review.tree.xpath('//input[@name="ending"]')) == 2  # the chair's committee seat ends by itself
     assert list_board(db_session, FIRST_DAY) == {}
     assert office.post(PATH, data=review.form() | {"do": "edit"}).form()[f"{vice}-role"] == "chair"
 
