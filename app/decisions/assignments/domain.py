@@ -1,11 +1,14 @@
 """Commissions: what a decision asks somebody to do, its deadline and its state. Pure."""
 
 import re
+from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 
 from app.kernel.core.actor import Actor, is_auditor, is_board, is_office, is_signed_in, permission
+from app.kernel.text.parsing import ParseError, parse_date
 from app.kernel.text.swedish import capfirst, format_day
 
 SENTENCES = {
@@ -17,6 +20,10 @@ SENTENCES = {
     "commission.needs_correction": (
         "Uppdraget står så i ett justerat protokoll. Är protokollet fel gör du först en rättelse av att-satsen. "
         "Annars behövs ett nytt beslut."
+    ),
+    "commission.not_as_corrected": (
+        "Enligt rättelsen ska det stå ”{wording}”. Ändra uppgifterna så. "
+        "Annat kräver en ny rättelse eller ett nytt beslut."
     ),
     "commission.correction_pending": "Kansliet behöver först föra in rättelsen med Rätta uppdraget.",
     "commission.locked": "Protokollet är låst. Lås upp det för att ändra uppdragets lydelse.",
@@ -33,6 +40,7 @@ SENTENCES = {
 }
 # A commission is queued for a meeting this long before its due date.
 QUEUE_LEAD_TIME = timedelta(days=21)
+_WORDING = re.compile(r"att uppdra (?:till|åt) (.+ att .+?)(?: och återrapportera senast (?:den )?(.+?))?\.?")
 
 
 class CommissionState(StrEnum):
@@ -139,6 +147,42 @@ def is_affected_by(row: CommissionRow, was: str) -> bool:
     A rättelse quotes the signed att-sats, which a commission that has been corrected no longer repeats.
     """
     return row.correction_id is not None or was in f"att {row.clause}."
+
+
+def list_corrected_wordings(
+    clause: str, entered: Sequence[tuple[str, str]], pending: Sequence[tuple[str, str]], other_texts: Sequence[str]
+) -> list[str]:
+    """List what a commission's att-sats may say after the pending rättelser, each a pair of old and new words.
+
+    There are several if the old words occur more than once. The att-sats may also stay as it is if they occur among
+    the §'s ``other_texts``, or if the rättelse leaves no commission. A rättelse quotes the signed words, so it replaces
+    what an earlier one has made of them.
+    """
+    wordings, earlier = [f"att {clause}."], list(entered)
+    for was, should_be in pending:
+        sources = [*wordings, *(text.replace(new, old) for text in wordings for old, new in earlier)]
+        corrected = [each for text in sources for each in _list_replacements(text, was, should_be)]
+        is_ambiguous = any(was in text for text in other_texts)
+        wordings = corrected + wordings if is_ambiguous or not corrected else corrected
+        earlier.append((was, should_be))
+    return list(dict.fromkeys(wordings))
+
+
+def _list_replacements(text: str, old: str, new: str) -> list[str]:
+    """Replace all occurrences, and each one alone; keep the results that still give a commission."""
+    singly = [text[: match.start()] + new + text[match.end() :] for match in re.finditer(re.escape(old), text)]
+    return list(filter(_WORDING.fullmatch, [text.replace(old, new), *singly])) if singly else []
+
+
+def read_wording(text: str) -> str:
+    """Return an att-sats as Klubba words it, since a rättelse may spell the last day or "uppdra åt" otherwise."""
+    match = _WORDING.fullmatch(text)
+    if match is None:
+        return text
+    with suppress(ParseError):
+        due = f" och återrapportera senast den {format_day(parse_date(match[2]))}" if match[2] else ""
+        return f"uppdra till {match[1]}{due}"
+    return f"uppdra till {text[match.start(1) :].rstrip('.')}"
 
 
 def is_attested(_actor: Actor | None, obj: object | None) -> bool:

@@ -14,6 +14,7 @@ from app.association.register.services import records as register_records
 from app.decisions.assignments import domain, queries
 from app.decisions.assignments.domain import CommissionRow
 from app.decisions.assignments.models import Commission
+from app.decisions.matters.queries.findings import find_frozen_row
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -24,6 +25,8 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.corrections.domain import list_paragraph_texts
+from app.meetings.corrections.queries import map_corrections_by_paragraph
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.decision import compute_decision
@@ -106,12 +109,12 @@ def correct_commission(
 ) -> None:
     """Correct a commission that is not yet reported, and the matter that says that it is due.
 
-    Until the lock its att-sats follows. After the attestation the wording changes only to enter a rättelse
-    of the att-sats. The person who follows it up is no part of the decision, and can always be changed.
+    Until the lock its att-sats follows. After the attestation the wording changes only as a pending rättelse
+    says. The person who follows it up is no part of the decision, and can always be changed.
 
     Raises:
         DomainError: ``commission.reported``, ``commission.locked``, ``commission.needs_correction``,
-            or as :func:`give_commission`.
+            ``commission.not_as_corrected``, or as :func:`give_commission`.
     """
     commission = queries.lock_commission(session, commission_id)
     row = queries.get_commission(session, commission_id)
@@ -122,12 +125,11 @@ def correct_commission(
     clause = _set_terms(session, commission, row.meeting_on, what, to_words, person_id, due_on)
     if commission.to_words == row.to_words:
         commission.named_person_id = row.named_person_id
-    commission.correction_id = row.pending_correction_id or row.correction_id
-    if clause != row.clause and not commission.correction_id:
-        if row.stands:
-            raise DomainError("commission.needs_correction")
-        if not _reword_clause(session, actor, row, clause):
-            raise DomainError("commission.locked")
+    if row.stands:
+        is_handover = clause == row.clause and person_id != row.person_id
+        commission.correction_id = _find_entered_correction_id(session, row, clause, is_handover=is_handover)
+    elif clause != row.clause and not _reword_clause(session, actor, row, clause):
+        raise DomainError("commission.locked")
     session.flush()
     corrected = queries.get_commission(session, commission_id)
     if corrected == row:
@@ -137,6 +139,32 @@ def correct_commission(
     if matter := agenda_queries.find_matter_by_origin(session, Origin(commission_id=row.id)):
         matter.not_before = due_on
         agenda_services.reword_matter(session, actor, matter, **_word_matter(corrected))
+
+
+def _find_entered_correction_id(session: Session, row: CommissionRow, clause: str, *, is_handover: bool) -> int | None:
+    """Return the latest rättelse that a signed commission follows with this att-sats; refuse any other wording."""
+    if row.pending_correction_id:
+        wordings = _list_corrected_wordings(session, row)
+        if domain.read_wording(f"att {clause}.") in wordings:
+            return row.pending_correction_id
+        if not is_handover:  # a change of the person alone leaves the rättelse pending
+            raise DomainError("commission.not_as_corrected", wording=wordings[0])
+    elif clause != row.clause:
+        raise DomainError("commission.needs_correction")
+    return row.correction_id
+
+
+def _list_corrected_wordings(session: Session, row: CommissionRow) -> list[str]:
+    """List the att-satser that would enter the commission's pending rättelser."""
+    corrections = map_corrections_by_paragraph(session, [row.paragraph_id])[row.paragraph_id]
+    entered = [(each.was, each.should_be) for each in corrections if each.id <= (row.correction_id or 0)]
+    pending = [(each.was, each.should_be) for each in corrections if each.id > (row.correction_id or 0)]
+    meeting_id = minutes_queries.get_paragraph(session, row.paragraph_id).meeting_id
+    draft = minutes_queries.load_minutes(session, meeting_id).by_id(row.paragraph_id).draft
+    signed = next((clause.text for clause in draft.clauses if clause.key == row.clause_key), row.clause)
+    texts = list_paragraph_texts(db.require(find_frozen_row(session, row.paragraph_id)))
+    other_texts = [text for text in texts if signed not in text]
+    return list(map(domain.read_wording, domain.list_corrected_wordings(row.clause, entered, pending, other_texts)))
 
 
 def _reword_clause(session: Session, actor: Actor | None, row: CommissionRow, clause: str) -> bool:

@@ -130,6 +130,36 @@ def test_the_old_wording_is_not_acted_on_until_the_rattelse_is_entered(db_sessio
     assert [row.what for row in queries.list_due_unqueued(db_session, kernel_clock.today())] == ["ta fram en rutin"]
 
 
+@pytest.mark.parametrize(
+    "wrong", [{}, {"what": "köpa en bil"}, {"what": "ta fram en rutin", "due_on": "2017-06-01"}, {"to_words": "LSG"}]
+)
+def test_a_signed_wording_changes_only_by_what_its_rattelse_says(db_session, world, meeting, office, as_user, wrong):
+    commission_id = give(db_session, office, meeting, due_on=DUE)
+    attest(db_session, world, meeting)
+    rectify(db_session, world, meeting, as_user, "en plan", "en rutin")
+    url = f"/uppdrag/{commission_id}/ratta"
+
+    assert save(office, url, **wrong).status_code == 422
+    assert save(office, url, person=world.chair.person_id).status_code == 303
+    assert list_task_links(office) == [url]
+    assert save(office, url, what="ta fram en rutin").status_code == 303
+    assert save(office, url, **(wrong or {"what": "ta fram en plan"})).status_code == 422
+
+    row = queries.get_commission(db_session, commission_id)
+    assert (row.what, row.to_words, row.due_on) == ("ta fram en rutin", "kansliet", date(2016, 11, 30))
+
+
+def test_a_second_rattelse_of_the_same_words_replaces_the_first(db_session, world, meeting, office, as_user):
+    commission_id = give(db_session, office, meeting, due_on=DUE)
+    attest(db_session, world, meeting)
+
+    for should_be, due_on in (("1 december 2016", "2016-12-01"), ("2016-12-15", "2016-12-15")):
+        rectify(db_session, world, meeting, as_user, "30 november 2016", should_be)
+        assert save(office, f"/uppdrag/{commission_id}/ratta", due_on=due_on).status_code == 303
+
+    assert queries.get_commission(db_session, commission_id).due_on == date(2016, 12, 15)
+
+
 def test_the_item_that_says_that_it_is_due_follows_where_nobody_has_edited_it(
     db_session, world, meeting, office, as_user
 ):
