@@ -69,24 +69,32 @@ def list_recusals(session: Session, case_ids: Collection[int | None], on: date |
     entries = db.fetch_all(session, _Entry, _select_entries(case_ids=ids)) if ids else []
     # On the same day, a recusal sorts after a dismissal and so overrides it.
     entries.sort(key=lambda entry: (entry.day, not entry.is_dismissed, entry.name))
-    latest = {}
-    for case_id, related_ids in related.items():
-        for entry in entries:
-            if entry.case_id in related_ids and (on is None or entry.day <= on):
-                latest[case_id, entry.person_id] = entry
-    releases = list_releases(session, related) if latest else ()
+    releases = list_releases(session, related) if entries else ()
     recusals = []
-    for (case_id, person_id), entry in latest.items():
-        is_released = any(row.case_id in related[case_id] and _is_released(entry, row, on) for row in releases)
-        if not (entry.is_dismissed or is_released):
-            recusals.append(Recusal(case_id, person_id, entry.name, entry.day))
+    for case_id, related_ids in related.items():
+        own_releases = [row for row in releases if row.case_id in related_ids]
+        latest = {}
+        for entry in entries:
+            is_mistake = any(_is_mistake(entry, row) for row in own_releases)
+            if entry.case_id in related_ids and (on is None or entry.day <= on) and not is_mistake:
+                latest[entry.person_id] = entry
+        recusals += [
+            Recusal(case_id, entry.person_id, entry.name, entry.day)
+            for entry in latest.values()
+            if not (entry.is_dismissed or any(_has_ceased(entry, row, on) for row in own_releases))
+        ]
     return recusals
 
 
-def _is_released(entry: _Entry, release: RecusalRelease, on: date | None) -> bool:
+def _is_mistake(entry: _Entry, release: RecusalRelease) -> bool:
+    """Return whether the office says that this day's recusal was recorded by mistake. An earlier one then stands."""
+    is_same = (release.person_id, release.recorded_through) == (entry.person_id, entry.day)
+    return is_same and release.ceased_on is None and not entry.is_dismissed
+
+
+def _has_ceased(entry: _Entry, release: RecusalRelease, on: date | None) -> bool:
     """Return whether the office has ended the recusal. A release covers those recorded up to ``recorded_through``."""
-    # A release without ``ceased_on`` says that the recusal was recorded by mistake, so it was never in force.
-    has_ceased = on is None or release.ceased_on is None or release.ceased_on <= on
+    has_ceased = release.ceased_on is not None and (on is None or release.ceased_on <= on)
     return release.person_id == entry.person_id and entry.day <= release.recorded_through and has_ceased
 
 

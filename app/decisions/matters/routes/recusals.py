@@ -43,7 +43,7 @@ def index(case_id: int) -> ViewResponse:
     form = ReleaseForm()
     form.person_id.choices = {str(recusal.person_id): recusal.name for recusal in recorded}
     if form.run_on_submit(recusals.release_recusal, case_id=case.id):
-        return flash_and_redirect("Jävet hindrar inte längre.", "recusals.index", case_id=case.id)
+        return flash_and_redirect("Det är registrerat att jävet inte gäller.", "recusals.index", case_id=case.id)
     releases = [(accounts.get_person(session, row.person_id).name, row) for row in list_releases(session, [case.id])]
     return form.render("decisions/matters/recusals.html", case=case, recusals=recorded, releases=releases)
 

@@ -261,6 +261,19 @@ def test_a_recusal_follows_a_grant_and_all_its_changes(db_session, world, record
     assert list_recusals(db_session, case_ids) == []
 
 
+@pytest.mark.parametrize(("ceased_on", "days"), [(None, [date(2017, 1, 20)]), (HELD, [])])
+def test_a_mistake_in_a_change_leaves_the_grants_earlier_recusal_standing(db_session, world, ceased_on, days):
+    grant = board.create_ready_application(db_session, world)
+    change = create_change(db_session, world, grant)
+    recuse(db_session, world, grant.case_id, world.chair, day=date(2017, 1, 20))
+    recuse(db_session, world, change.case_id, world.chair)
+    release = {"person_id": world.chair.person_id, "ceased_on": ceased_on, "reason": "Utrett."}
+
+    release_recusal(db_session, actor=cycle.office(world), case_id=change.case_id, **release)
+
+    assert [row.recorded_on for row in list_recusals(db_session, [grant.case_id])] == days
+
+
 def test_a_recusal_in_a_grant_stops_a_question_per_capsulam_about_its_change(db_session, world):
     db_session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
     grant = board.create_ready_application(db_session, world)
