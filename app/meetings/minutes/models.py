@@ -177,6 +177,11 @@ class Adjournment(Base):
     # it never resumed, so the meeting ended here
     is_called_off: Mapped[bool] = mapped_column(default=False, server_default=false())
 
+    @property
+    def is_expected(self) -> bool:
+        """Whether people were notified of the resumption, or have not been notified that it is called off."""
+        return self.is_known != self.is_called_off
+
 
 class Room(Base):
     """Which § is dealt with right now, and since when: what the wall and the timer show."""

@@ -39,6 +39,7 @@ def _email_summoned(session: Session, actor: Actor | None, meeting: Meeting, res
         first_day=format_day_with_weekday(meeting.held_on),
         resumed_at=f"{format_day_with_weekday(resumption.day)} kl. {format_time(resumption.at)}",
         is_called_off=resumption.is_called_off,
+        has_items=bool(resumption.item_ids),
         remote_link=meeting.digital_link,
         link=absolute_url(MEETING_PATH.format(day=meeting.day.slug)),
     )

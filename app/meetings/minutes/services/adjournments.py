@@ -10,11 +10,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.text.swedish import format_time
+from app.meetings.agenda.domain.change_notices import Resumption
 from app.meetings.agenda.services.agenda import syncing_previous_minutes
 from app.meetings.agenda.services.planning import advance_calendar_sequence
+from app.meetings.agenda.services.resumption import announce_resumption
 from app.meetings.minutes.domain import outcomes, sittings
 from app.meetings.minutes.domain.facts import Break
 from app.meetings.minutes.models import Adjournment, Minutes
@@ -74,7 +77,7 @@ def _format_adjournment(row: Adjournment) -> str:
 
 
 def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meeting, adjournment_id: int) -> None:
-    """Take an adjournment out of the minutes.
+    """Take an adjournment out of the minutes, and e-mail the summoned if they expect a coming resumption.
 
     Raises:
         NotFound: when it is another meeting's.
@@ -85,10 +88,16 @@ def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meetin
     if adjournment is None or adjournment.meeting_id != meeting.id:
         raise NotFound
     paragraph = get_editable_paragraph(session, meeting, adjournment.paragraph_id)
+    day_adjournments = writing.list_day_adjournments(session, [meeting.id])
     delete_adjournment(session, meeting, adjournment)
     if adjournment.resumes_on:
         sentence = f"tog bort ajourneringen till {sittings.format_moment(adjournment.resumes_on, adjournment.ends_at)}"
         audit_roster_change(session, actor, meeting, "day_break_removed", sentence)
+        if adjournment.is_expected and adjournment.resumes_on > clock.today():
+            number = day_adjournments.index(adjournment) + 2  # the first resumption is day 2
+            moment = (adjournment.resumes_on, adjournment.ends_at)
+            news = Resumption(*moment, item_ids=frozenset(), is_called_off=True, is_emailed=True, day_number=number)
+            announce_resumption(session, actor=actor, meeting=meeting, resumption=news)
     else:
         sentence = f"tog bort ajourneringen {_format_adjournment(adjournment)}"
         record_audit(session, actor, paragraph, "break_removed", sentence)

@@ -68,9 +68,7 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     if any(row.number is not None for row in rows):  # rule NUM; nothing is signed or sent without a number
         return DomainError("opening.numbered")
     for adjournment in writing.list_adjournments(session, meeting.id):
-        # People expect a resumption if they were notified of it, or have not been notified that it is called off.
-        is_expected = adjournment.is_known != adjournment.is_called_off
-        if is_expected and adjournment.resumes_on and adjournment.resumes_on >= clock.today():
+        if adjournment.is_expected and adjournment.resumes_on and adjournment.resumes_on >= clock.today():
             return DomainError("opening.resumption_stands", day=f"den {format_day(adjournment.resumes_on)}")
     annexes = item_queries.list_annex_entities(session, meeting.id)
     ids_with_files = {annex.paragraph_id for annex in annexes}

@@ -257,6 +257,18 @@ def test_opening_stands_while_people_expect_the_second_day(sitting, outbox) -> N
     assert sitting.meeting.state == "summoned"
 
 
+@pytest.mark.parametrize("is_announced", [False, True])
+def test_removing_an_adjournment_cancels_the_day_for_those_who_were_told(sitting, outbox, is_announced) -> None:
+    before = len(outbox())
+    row = act(sitting, adjourning.adjourn_to_day, **build_values(sitting, tell=is_announced))
+    told = outbox()[before:]
+
+    act(sitting, remove_adjournment, adjournment_id=row.id)
+
+    cancelled = [(mail.recipient, mail.calendar_method) for mail in outbox()[before + len(told) :]]
+    assert (bool(told), cancelled) == (is_announced, [(mail.recipient, "CANCEL") for mail in told])
+
+
 def test_days_between_show_the_resumption_and_not_today(sitting, world, as_user, clock) -> None:
     act(sitting, adjourning.adjourn_to_day, **build_values(sitting, resumes_at=time(16)))
     clock.stop(cycle.AFTERNOON + timedelta(days=5))
