@@ -33,14 +33,14 @@ def is_shared(_actor: Actor | None, obj: object | None) -> bool:
 def is_summoned_ahead(actor: Actor | None, obj: object | None) -> bool:
     """Return whether the actor's future term covers the meeting, and it is summoned.
 
-    Also accepts list rows.
+    Also accepts list rows. One without the summons's sequence number is of a meeting that has been held.
     """
     if actor is None or not actor.coming_seats:
         return False
     if obj is None:
         return True
     meeting: Any = obj  # a Meeting or a row of one
-    if getattr(meeting, "body_id", None) is None or getattr(meeting, "held_on", None) is None:
+    if not hasattr(meeting, "calendar_sequence"):
         return False
     return is_agenda_shared(meeting.state, meeting.calendar_sequence) and any(
         seat.covers(meeting.body_id, meeting.held_on) for seat in actor.coming_seats

@@ -18,8 +18,6 @@ from app.kernel.mail.outbox import OutboxMessage
 from tests.support import demonstration, people
 from tests.support.html_client import Page
 
-pytestmark = pytest.mark.thorough(reason="it follows every link; CI has the rights table")
-
 STARTS = ("/oversikt", "/oversikt/att-gora")
 DIRECTOR = "helena@klubba.example"
 OFFICE = {DIRECTOR, "jonas@klubba.example"}
@@ -130,6 +128,7 @@ def signed_in(app: Flask, session: Session, user: User) -> FlaskClient:
     return client
 
 
+@pytest.mark.thorough(reason="it follows every link; CI follows one of each kind")
 def test_users_may_open_every_link_in_their_tasks_and_emails(demonstrated):
     # Signed in first: within an application context every request would be by the same person.
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
@@ -169,8 +168,10 @@ def test_emails_contain_no_relative_urls(demonstrated):
     assert [relative_url for body in bodies for relative_url in re.findall(r"(?<!\S)/\w+/\S*", body)] == []
 
 
-@pytest.mark.parametrize("who", ["margareta", "karin", "lena", "fatima"])
-def test_no_page_links_to_what_its_reader_may_not_open(demonstrated, who):
+@pytest.mark.parametrize(
+    "who", ["helena", "jonas", "ingrid", "osten", "karin", "rolf", "lena", "david", "margareta", "fatima"]
+)
+def test_every_login_can_open_every_kind_of_page_that_it_is_offered(demonstrated, who):
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         user = session.scalars(select(User).where(User.email == f"{who}@klubba.example")).one()
         client = signed_in(demonstrated, session, user)
