@@ -22,7 +22,7 @@ bind = f"[{_address}]:{_port}" if ":" in _address else f"{_address}:{_port}"
 worker_class = "gthread"
 # Each process parses the annexes and renders their pages for itself, so one association is served best by one.
 workers = _parse_worker_count(os.environ.get("WEB_WORKERS", ""), default=2 if _is_fleet else 1)
-threads = 96 if _is_fleet else 48  # most only wait: see app.kernel.http.admission
+threads = 96  # most only wait: see app.kernel.http.admission
 preload_app = True
 timeout = 60
 graceful_timeout = 20

@@ -41,7 +41,7 @@ SHARED = {
     """,
     "a pure function: the result follows from the arguments": """
         association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in
-        documents/letterhead/__init__:apply_branding documents/pdf/libreoffice:_cached_preview
+        documents/letterhead/__init__:apply_branding documents/pdf/libreoffice:to_preview_pdf
         documents/word/prose:merge_run_props documents/word/renderer:_compile_template
         funding/applications/domain/tailoring:list_sections
         funding/applications/forms/section:_get_cached_form_class kernel/ops/startup:_find_misspelt

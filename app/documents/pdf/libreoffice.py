@@ -13,7 +13,8 @@ from contextlib import suppress
 from functools import cache, lru_cache
 from itertools import chain
 from pathlib import Path
-from threading import Lock
+
+from flask import has_request_context
 
 from app.config import ROOT
 from app.documents.pdf import sandbox
@@ -24,6 +25,7 @@ from app.documents.pdf.sheet_fitting import fit_sheets
 from app.documents.pdf.spans import join_spans
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
+from app.kernel.core.workload import Workload, announce
 from app.kernel.database import storage
 from app.kernel.health import conditions
 from app.kernel.health.conditions import CheckResult, HealthState
@@ -65,7 +67,6 @@ _FONT_PAIR_XML = (
 _LAST_LATIN_1 = "\xff"
 _INVISIBLE = {"Cf", "Mn", "Zl", "Zp", "Zs"}  # joiners, variation selectors and spaces
 _CODE_POINT_SPAN = re.compile(r"([0-9a-f]+)(?:-([0-9a-f]+))?")  # as fontconfig prints a charset
-_PREVIEW_LOCK = Lock()
 _PROFILE_XML = (
     '<?xml version="1.0" encoding="UTF-8"?>\n'
     '<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>\n'
@@ -161,6 +162,7 @@ def _require_program(suffix: str) -> str:
 
 def _convert(program: str, content: bytes, suffix: str, timeout: float, target: str) -> bytes:
     """Return LibreOffice's output unchecked, or raise the error that says whose fault it is."""
+    announce(Workload.CONVERSION)
     error = ConversionError("documents.pdf_failed")
     for _ in range(2):  # the first run may have been ended by a restart
         try:
@@ -170,6 +172,8 @@ def _convert(program: str, content: bytes, suffix: str, timeout: float, target: 
             error = killed
         except _ConversionTimeoutError:
             error = ConversionTimeoutError("documents.pdf_too_slow")
+            if has_request_context():  # the probe would make the person wait as long again
+                raise error from None
             break
     raise error if _is_working(program) else ConverterUnavailableError("documents.pdf_program_down")
 
@@ -267,18 +271,13 @@ def has_font(name: str) -> bool:
     return bool(({name} | _METRIC_COMPATIBLE.get(name, ("", set()))[1]) & _installed_fonts())
 
 
+@lru_cache(maxsize=8)
 def to_preview_pdf(content: bytes) -> bytes:
     """Convert a small Word file during a request. The last few results are cached.
 
     Raises:
         ConversionError: as :func:`to_pdf`.
     """
-    with _PREVIEW_LOCK:  # a document's pages are requested concurrently; convert it once
-        return _cached_preview(content)
-
-
-@lru_cache(maxsize=8)
-def _cached_preview(content: bytes) -> bytes:
     return to_pdf(content, suffix=".docx", timeout=_SHORT_TIMEOUT)
 
 

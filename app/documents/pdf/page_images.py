@@ -8,6 +8,8 @@ from io import BytesIO
 from threading import Lock
 from typing import TYPE_CHECKING
 
+from app.kernel.core.workload import Workload, announce
+
 if TYPE_CHECKING:
     from pypdfium2 import PdfDocument
 
@@ -30,6 +32,7 @@ def open_pdfs(*contents: bytes, with_forms: bool = True) -> Iterator[list[PdfDoc
     """
     from pypdfium2 import PdfDocument  # noqa: PLC0415 -- loaded only where it is needed
 
+    announce(Workload.PARSING)
     with PDFIUM_LOCK, ExitStack() as stack:
         documents = [stack.enter_context(closing(PdfDocument(content))) for content in contents]
         for document in documents:

@@ -14,6 +14,7 @@ from app.documents.pdf import libreoffice
 from app.documents.pdf.completeness import read_pdf_text
 from app.documents.word.exhibits import PROBE_MARKS
 from app.kernel.core.app_state import get_state
+from app.kernel.core.workload import Workload, announce
 
 log = logging.getLogger(__name__)
 
@@ -31,6 +32,7 @@ def read_page_numbers(probe: bytes) -> list[str]:
     key = hashlib.sha256(probe).digest()
     if (numbers := cache.get(key)) is not None:
         return numbers
+    announce(Workload.CONVERSION)
     if not _LOCK.acquire(timeout=_TIMEOUT):
         return []
     try:

@@ -4,7 +4,6 @@ A file is parsed when it is first shown, and the result is cached in the process
 without parsing any, and the browser then asks for it again until it has every text. Each request has a time budget.
 """
 
-import threading
 import time
 from collections.abc import Mapping
 from contextlib import suppress
@@ -18,7 +17,7 @@ from markupsafe import Markup
 from app.documents import file_text
 from app.documents.file_text.domain.uploads import NOT_READ_YET, FileText, ScannedText
 from app.documents.files import domain as files
-from app.kernel.core.app_state import get_state
+from app.kernel.core.workload import Workload, announce
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.queries import AnnexRow
@@ -65,11 +64,11 @@ def _find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> File
     leaves covered words out, unless the whole copy could be read and nothing in it is covered.
     """
     with suppress(OSError, ValueError):  # the file is missing or broken
-        text = _read_once(_Source(annex.sha256, annex.media_type, deadline))
+        text = _read(_Source(annex.sha256, annex.media_type, deadline))
         if text and not text.may_be_covered:
             return text
         is_tracked = bool(text and text.has_tracked_changes)
-        copy = _read_once(_Source(pdf_sha256, files.PDF, deadline, is_tracked)) if pdf_sha256 else None
+        copy = _read(_Source(pdf_sha256, files.PDF, deadline, is_tracked)) if pdf_sha256 else None
         is_nothing_covered = copy and not (copy.has_covered_words or copy.has_scans or copy.is_cut or copy.problem)
         if text and is_nothing_covered:
             return text
@@ -77,21 +76,11 @@ def _find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> File
     return None
 
 
-def _read_once(source: _Source) -> FileText | None:
-    """Parse one file at a time, so that members who ask together share the result. A cached text needs no lock."""
-    try:
-        return _read(replace(source, deadline=_NO_TIME))
-    except _OutOfTimeError:
-        if time.thread_time() > source.deadline:
-            raise
-    with get_state(_read_once, threading.Lock):
-        return _read(source)
-
-
 @lru_cache(maxsize=_CACHE_SIZE)
 def _read(source: _Source) -> FileText | None:
     if time.thread_time() > source.deadline:
         raise _OutOfTimeError  # unlike a result, it is not cached
+    announce(Workload.PARSING)
     from app.documents.file_text import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
 
     text = documents.read_file(get_storage().get(source.sha256), source.media_type)

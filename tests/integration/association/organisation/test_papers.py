@@ -33,7 +33,7 @@ CUSTOM_TEMPLATE = made.replace_in_part(
 @pytest.fixture
 def without_libreoffice(monkeypatch):
     monkeypatch.setenv("PATH", "")
-    libreoffice._cached_preview.cache_clear()  # an earlier test may have converted the same example
+    libreoffice.to_preview_pdf.cache_clear()  # an earlier test may have converted the same example
 
 
 def upload(client, address=PAGE, **files):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import math
+import time
 from concurrent.futures import ThreadPoolExecutor
 from io import BytesIO
 from itertools import pairwise
@@ -10,6 +10,7 @@ from itertools import pairwise
 import docx
 import pikepdf
 import pytest
+from werkzeug import Client
 
 from app.documents.file_text import documents
 from app.documents.files import services as files
@@ -17,6 +18,9 @@ from app.documents.files.domain import DOCX
 from app.documents.files.services import copies
 from app.documents.files.services.templates import load_sample
 from app.documents.kinds import BEREDNINGSUNDERLAG, KINDS
+from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.kernel.http.admission import Admission
+from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.reader.routes import file_texts
 from app.records.erasure.domain import Ground, GroundKind
@@ -293,18 +297,29 @@ def test_a_page_is_shown_before_a_long_annex_is_parsed(db_session, place, office
     assert (office.get(path).words.count(WORD), len(parsed)) == (11, 1)
 
 
-def test_members_who_ask_together_have_an_annex_parsed_once(app, db_session, place, parsed):
-    annex = annexes.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(*[WORD] * 40), **place)
-    source = file_texts._Source(annex.file_version.sha256, annex.file_version.media_type, deadline=math.inf)
+@pytest.mark.parametrize("path", [f"{PAGE}?vanta=1", f"{DAY}/bilaga/1/sida/2.webp"])
+def test_members_who_ask_together_share_one_result_and_hold_up_no_other_page(
+    app, db_session, place, office, parsed, path
+):
+    annexes.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(path, *[WORD] * 39), **place)
+    office.get("/oversikt")
+    queues, cookie = Admission(app), office.get_cookie(app.config["SESSION_COOKIE_NAME"])
+    drawn_before = annex_pages._render_page_image.cache_info().currsize
 
-    def read(_):
-        with app.app_context():
-            return file_texts._read_once(source)
+    def ask(url):
+        return Client(queues, use_cookies=False).get(url, headers={"Cookie": f"{cookie.key}={cookie.value}"})
 
-    with ThreadPoolExecutor(4) as pool:
-        texts = set(pool.map(read, range(4)))
+    with ThreadPoolExecutor(9) as pool:
+        with PDFIUM_LOCK:  # as while another annex is parsed
+            members = [pool.submit(ask, path) for _ in range(8)]
+            deadline = time.monotonic() + 30
+            while len(queues._parsing._turns) < len(members) and time.monotonic() < deadline:
+                time.sleep(0.01)
+            assert pool.submit(ask, "/anslagstavla").result(30).status_code == 200
+        answers = [member.result() for member in members]
 
-    assert (len(texts), len(parsed)) == (1, 1)
+    drawn = annex_pages._render_page_image.cache_info().currsize - drawn_before
+    assert ([answer.status_code for answer in answers], len(parsed) + drawn) == ([200] * 8, 1)
 
 
 @pytest.mark.tesseract
