@@ -195,17 +195,13 @@ def test_a_kind_that_nobody_knows_is_development_as_it_was_in_release_1(written)
     assert (settings.production, settings.unknown_kind) == (False, written)
 
 
-def test_an_installation_that_wrote_prod_keeps_what_it_was_started_with(tmp_path, monkeypatch):
-    """Release 1 took it for development, so the secret may be short and mail unprotected."""
-    monkeypatch.setattr(config, "ROOT", tmp_path)
-    prod = {"KLUBBA_ENV": "prod", "SMTP_SECURITY": "none"}
+@pytest.mark.parametrize("written", ["production", "prod", "Produktion", " PRODUCTION "])
+@pytest.mark.parametrize(("name", "value"), [("SECRET_KEY", "kort"), ("SECRET_KEY", ""), ("SMTP_SECURITY", "none")])
+def test_every_spelling_of_production_refuses_the_same(tmp_path, written, name, value):
+    Settings.from_env({"KLUBBA_HOME": str(tmp_path)})  # a trial has left its secret there
 
-    assert Settings.from_env({**prod, "SECRET_KEY": "kort"}).secret_key == "kort"
-    with pytest.raises(SettingsError, match="SECRET_KEY"):
-        Settings.from_env(prod)
-    assert not (tmp_path / "var").exists()
-    saved_secret = Settings.from_env({}).secret_key
-    assert Settings.from_env(prod).secret_key == saved_secret
+    with pytest.raises(SettingsError, match=name):
+        Settings.from_env({**PRODUCTION, "KLUBBA_HOME": str(tmp_path), "KLUBBA_ENV": written, name: value})
 
 
 def test_the_port_is_part_of_the_address_that_mails_link_to():

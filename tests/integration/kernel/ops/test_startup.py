@@ -72,7 +72,7 @@ def test_a_new_installation_is_refused_with_the_name_and_what_to_write(valid_env
 
 
 def test_all_problems_and_likely_misspellings_are_reported_together(valid_env):
-    incomplete_env = {"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": valid_env["DATABASE_URL"]}
+    incomplete_env = {"KLUBBA_ENV": "prod", "SECRET_KEY": "a" * 32, "DATABASE_URL": valid_env["DATABASE_URL"]}
     with pytest.raises(SettingsError) as refused:
         start_app({**incomplete_env, "KLUBBA_FILE": "/srv"})
 
@@ -100,7 +100,7 @@ def test_a_missing_secret_hides_no_other_fault():
 def test_an_installation_that_has_data_starts_and_is_warned(valid_env, app, db_session, caplog):
     people.make_association(db_session)
     db_session.commit()
-    start_app({"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": valid_env["DATABASE_URL"]})
+    start_app({"KLUBBA_ENV": "prod", "SECRET_KEY": "a" * 32, "DATABASE_URL": valid_env["DATABASE_URL"]})
 
     log_text = "\n".join(caplog.messages)
     assert "KLUBBA_URL saknas" in log_text
