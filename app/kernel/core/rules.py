@@ -597,8 +597,8 @@ FINANCE: tuple[Rule, ...] = (
     ),
     Rule(
         "F22",
-        "Årsredovisningen undertecknas av de ordinarie ledamöterna, med funktion i styrelsen. Den "
-        "vars uppdrag har upphört väntas inte in. En tjänstgörande ersättare kan underteckna på papper.",
+        "Årsredovisningen undertecknas av de ordinarie ledamöterna, med funktion i styrelsen. För den "
+        "som har avgått kan efterträdaren underteckna. En tjänstgörande ersättare kan underteckna på papper.",
         "praxis",
         (E,),
         "reporting.annual_report.services",

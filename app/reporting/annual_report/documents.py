@@ -1,6 +1,6 @@
 """Build the printable form of a year document: draft, frozen proposal or final version."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 
@@ -23,7 +23,6 @@ ATTESTATION = (
 # Edition 3 had other rows for a grant's amounts, and compared a grant from the frame with a budget of 0.
 EDITION = 4
 _SPARE_LINES = 1  # for a seat that is filled after the lock
-TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
 
 
 def build_paper(
@@ -72,12 +71,10 @@ def _format_subtitle(document: YearDocument, draft: Draft) -> str:
     return f"Räkenskapsåret 1 januari–31 december {document.year}"
 
 
-def build_final_paper(
-    document: YearDocument, frozen: WholeDocument, regulars: Sequence[Signatory], answered_ids: Collection[int]
-) -> WholeDocument:
+def build_final_paper(document: YearDocument, frozen: WholeDocument, regulars: Sequence[Signatory]) -> WholeDocument:
     """Add the adoption decision and each signature's details to the frozen document.
 
-    ``regulars`` are those of the day of the decision. Nobody is awaited now, so one without an answer has left.
+    ``regulars`` are those of the day of the decision, and give the order.
     """
     adopted_on, sha256 = db.require(document.adopted_on), db.require(document.frozen).sha256
     decision_text = domain.format_decision_reference(document.paragraph_label, adopted_on)
@@ -94,8 +91,6 @@ def build_final_paper(
         DocumentSigner(signature.name, _format_function(signature), describe_signature(signature))
         for signature in signatures
     )
-    departed = [regular for regular in regulars if regular.person_id not in answered_ids]
-    signers += tuple(DocumentSigner(regular.name, _format_function(regular), TERM_ENDED_TEXT) for regular in departed)
     return replace(frozen, state=state, signers=signers, signing=_format_signing_note(sha256) if signers else "")
 
 
@@ -114,7 +109,7 @@ def _format_signing_note(sha256: str) -> str:
     )
 
 
-def _format_function(signer: Signatory | YearSignature) -> str:
+def _format_function(signer: YearSignature) -> str:
     """Return the signer's board role; a ledamot does not sign for her member (rule F22)."""
     return capfirst(signer.function)
 

@@ -23,8 +23,8 @@ _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in 
 
 
 def build_signature_request(session: Session, document: YearDocument, signers: Iterable[Signatory]) -> ReminderEmail:
-    """Build the e-mail asking for signatures."""
-    people = [accounts.get_person(session, signer.person_id) for signer in signers]
+    """Build the e-mail asking for signatures, to those who can sign in Klubba."""
+    people = [accounts.get_person(session, signer.person_id) for signer in signers if not signer.has_left]
     email = render_email("reporting/annual_report/email/signature_request.txt", document=document)
     return ReminderEmail([(person.name, person.email) for person in people], email)
 

@@ -37,5 +37,4 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(routes.list_document_tasks)
     may_read_pdf.subscribe(routes.may_read_pdf)
     awaited.subscribe(notifications.list_awaited)
-    worker.periodic_tasks.subscribe(worker.throttle(signing.finish_after_ended_terms))
     worker.periodic_tasks.subscribe(worker.throttle(sending.close_fully_answered_documents))

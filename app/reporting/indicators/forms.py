@@ -3,7 +3,7 @@
 from collections.abc import Collection, Mapping, Sequence
 
 from wtforms import HiddenField, SelectMultipleField
-from wtforms.validators import DataRequired, Length
+from wtforms.validators import DataRequired
 
 from app.funding.figures.domain import Gender
 from app.kernel.database import editing
@@ -33,7 +33,7 @@ class PasteForm(Form):
         [
             forms.no_control_characters,
             DataRequired("Klistra in tabellen."),
-            Length(max=forms.MAX_TEXT_LENGTH, message=forms.PASTE_TOO_LONG),
+            forms.MaxLength(forms.MAX_TEXT_LENGTH, forms.PASTE_TOO_LONG),
         ],
         plain="rows",
     )

@@ -1,7 +1,7 @@
 """The state machine, permissions and error messages of a year document. Pure."""
 
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
 
@@ -168,24 +168,39 @@ class Signatory:
     name: str
     function: str
     member: str = ""
-    replaces_id: int | None = None  # the person whom a substitute served for
+    replaces_id: int | None = None  # the person whom a substitute served for, or whose seat a successor has taken
+    has_left: bool = False  # no longer a regular, so she can sign only on paper
 
 
 def list_awaited_signers(
-    regulars_at_adoption: Collection[Signatory],
+    holders: Collection[Signatory],
     current_regulars: Collection[Signatory],
     answered_ids: Collection[int],
-    signature_count: int,
+    successors_members: Collection[str],
 ) -> list[Signatory]:
-    """List the regulars at adoption who are still regulars and have not signed (rule F22).
+    """List one person for each seat that has neither a signature nor a recorded absence (rule F22).
 
-    A member whose term has ended is not waited for. If that leaves no signature at all, today's
-    board signs.
+    ``holders`` had the seats on the day of the decision. For one who has left, a new regular of the same member is
+    awaited, or she herself if there is none. ``successors_members`` has the member of each successor who has answered.
     """
-    adopter_ids = {regular.person_id for regular in regulars_at_adoption}
-    unanswered = [regular for regular in current_regulars if regular.person_id not in answered_ids]
-    remaining_adopters = [regular for regular in unanswered if regular.person_id in adopter_ids]
-    return remaining_adopters if remaining_adopters or signature_count else unanswered
+    known_ids = {*answered_ids, *(holder.person_id for holder in holders)}
+    newcomers = [regular for regular in current_regulars if regular.person_id not in known_ids]
+    sitting = {regular.person_id: regular for regular in current_regulars}
+    answered_members = list(successors_members)
+    awaited = []
+    for holder in holders:
+        if holder.person_id in answered_ids:
+            continue
+        if holder.person_id in sitting:
+            awaited.append(sitting[holder.person_id])
+        elif holder.member in answered_members:
+            answered_members.remove(holder.member)
+        elif successor := next((newcomer for newcomer in newcomers if newcomer.member == holder.member), None):
+            newcomers.remove(successor)
+            awaited.append(replace(successor, replaces_id=holder.person_id))
+        else:
+            awaited.append(replace(holder, has_left=True))
+    return awaited
 
 
 def is_frozen(_actor: Actor | None, obj: object | None) -> bool:

@@ -13,7 +13,7 @@ from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import load_minutes
 from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import PaperKind, Signatory, SignatureAnswer
+from app.reporting.annual_report.domain import PaperKind, Signatory
 from app.reporting.annual_report.models import YearDocument
 
 
@@ -44,17 +44,6 @@ def _list_serving_substitutes(session: Session, document: YearDocument) -> list[
     return substitutes
 
 
-def collect_answered_ids(session: Session, document: YearDocument, regulars: list[Signatory]) -> set[int]:
-    """Return the ids of all who have signed or are excused, and of regulars whose serving substitute has signed."""
-    answered = {signature.person_id for signature in document.signatures}
-    if answered <= {regular.person_id for regular in regulars}:  # no substitute has signed, so skip the minutes
-        return answered
-    for substitute in _list_serving_substitutes(session, document):
-        if substitute.person_id in answered and substitute.replaces_id:
-            answered.add(substitute.replaces_id)
-    return answered
-
-
 def _is_being_signed(document: YearDocument) -> bool:
     return document.kind is PaperKind.ANNUAL and document.adopted_on is not None and document.signed_on is None
 
@@ -64,12 +53,29 @@ def list_awaited_signers(session: Session, document: YearDocument) -> list[Signa
     if not _is_being_signed(document):
         return []
     regulars = list_board_regulars(session, db.require(document.adopted_on))
+    answered_ids = {signature.person_id for signature in document.signatures}
+    successor_ids = answered_ids - {regular.person_id for regular in regulars}
+    if successor_ids:  # some may be substitutes instead, which only the minutes tell
+        for substitute in _list_serving_substitutes(session, document):
+            if substitute.person_id in successor_ids and substitute.replaces_id:
+                successor_ids.remove(substitute.person_id)
+                answered_ids.add(substitute.replaces_id)
     return domain.list_awaited_signers(
-        regulars_at_adoption=regulars,
+        holders=regulars,
         current_regulars=list_board_regulars(session, clock.today()),
-        answered_ids=collect_answered_ids(session, document, regulars),
-        signature_count=sum(signature.way is not SignatureAnswer.EXCUSED for signature in document.signatures),
+        answered_ids=answered_ids,
+        successors_members=[row.member for row in document.signatures if row.person_id in successor_ids],
     )
+
+
+def list_excusable_signers(session: Session, document: YearDocument) -> list[Signatory]:
+    """List the people whose absence can be recorded: those who are awaited, and the regulars whom they succeed."""
+    awaited = list_awaited_signers(session, document)
+    succeeded_ids = {signer.replaces_id for signer in awaited}
+    return [
+        *awaited,
+        *(signer for signer in list_paper_signers(session, document) if signer.person_id in succeeded_ids),
+    ]
 
 
 def list_paper_signers(session: Session, document: YearDocument) -> list[Signatory]:

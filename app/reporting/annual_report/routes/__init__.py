@@ -294,8 +294,8 @@ def _build_frozen_context(session: Session, year_document: YearDocument) -> dict
         "is_public": secrecy.is_public(session, year_document),
         "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,
-        "no_login": join_words(signer.name for signer in awaited if signer.person_id not in ids_with_login),
-        "may_sign": any(signer.person_id == actor.person_id for signer in awaited),
+        "no_login": join_words(s.name for s in awaited if s.person_id not in ids_with_login and not s.has_left),
+        "may_sign": any(signer.person_id == actor.person_id and not signer.has_left for signer in awaited),
         "describe_signature": documents.describe_signature,
         "letter_of": outbox.get_status,
         "changed": services.find_changes_since_freeze(session, year_document),
@@ -382,6 +382,11 @@ def _find_office_task(session: Session, year_document: YearDocument) -> Task | N
     if is_undecided and services.find_changes_since_freeze(session, year_document):
         text = f"{year_document.title}: se över siffrorna, som har ändrats efter låsningen"
         return Task(text, year_document.path, year_document.meeting_on)
+    if year_document.state is DocumentState.ADOPTED:
+        awaited = queries.list_awaited_signers(session, year_document)
+        if not awaited or any(signer.has_left or signer.replaces_id for signer in awaited):
+            text = f"{year_document.title}: följ upp underskrifterna efter ändringen i styrelsen"
+            return Task(text, f"{year_document.path}#underskrifter")
     step = progress.next_step(queries.load_progress(session, year_document))
     if not step.page or step.stage is progress.Stage.AUDIT:
         return None

@@ -1,6 +1,6 @@
 """The signatures under an årsredovisning (rule F22), and the final, sealed document."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from datetime import date
 
@@ -27,7 +27,7 @@ from app.meetings.calendar.services import mark_duty
 from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind, Signatory, SignatureAnswer
 from app.reporting.annual_report.models import YearDocument, YearSignature
-from app.reporting.annual_report.queries.signers import collect_answered_ids, list_board_regulars, list_paper_signers
+from app.reporting.annual_report.queries.signers import list_board_regulars, list_excusable_signers, list_paper_signers
 from app.reporting.annual_report.services import (
     Upload,
     record_audit,
@@ -36,14 +36,18 @@ from app.reporting.annual_report.services import (
     transition,
 )
 
+_TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
+
 
 def _lock_with_signers(
-    session: Session, document_id: int, person_ids: Collection[int], *, on_paper: bool = False
+    session: Session,
+    document_id: int,
+    person_ids: Collection[int],
+    list_allowed: Callable[[Session, YearDocument], list[Signatory]],
 ) -> tuple[YearDocument, list[Signatory]]:
-    """Lock a document and return it with the given signers, who must be awaited or may sign ``on_paper``."""
+    """Lock a document and return it with the given signers, who must be among the allowed."""
     document = queries.get_document(session, document_id, locked=True)
-    allowed = list_paper_signers(session, document) if on_paper else queries.list_awaited_signers(session, document)
-    signers = [signer for signer in allowed if signer.person_id in person_ids]
+    signers = [signer for signer in list_allowed(session, document) if signer.person_id in person_ids]
     if not signers or len(signers) != len(set(person_ids)):
         raise DomainError("year_document.not_awaited")
     return document, signers
@@ -79,7 +83,7 @@ def sign_document(session: Session, /, *, actor: Actor, document_id: int, sha256
     Raises:
         DomainError: ``year_document.not_awaited``, ``.other_bytes``; what strong login refuses.
     """
-    document, (signer,) = _lock_with_signers(session, document_id, [actor.person_id])
+    document, (signer,) = _lock_with_signers(session, document_id, [actor.person_id], queries.list_awaited_signers)
     if sha256 != db.require(document.frozen).sha256:
         raise DomainError("year_document.other_bytes")
     statement = f"Jag undertecknar årsredovisningen för {document.year}"
@@ -104,7 +108,7 @@ def sign_on_paper(
     Raises:
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
     """
-    document, signers = _lock_with_signers(session, document_id, person_ids, on_paper=True)
+    document, signers = _lock_with_signers(session, document_id, person_ids, list_paper_signers)
     require_day_in_range(day, db.require(document.adopted_on))
     if validate_upload(file.filename, file.content) not in SCAN_TYPES:
         raise DomainError("year_document.not_scan", field="file")
@@ -126,7 +130,7 @@ def excuse_signer(session: Session, *, actor: Actor, document_id: int, person_id
     Raises:
         DomainError: ``year_document.not_awaited``, ``.nobody_signs``; on ``reason``.
     """
-    document, (signer,) = _lock_with_signers(session, document_id, [person_id])
+    document, (signer,) = _lock_with_signers(session, document_id, [person_id], list_excusable_signers)
     if not reason.strip():
         raise DomainError("year_document.no_reason", field="reason")
     _add_signature(document, signer, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
@@ -156,7 +160,7 @@ def _list_signing_dates(document: YearDocument) -> list[date]:
     return [signature.signed_on for signature in document.signatures if signature.way is not SignatureAnswer.EXCUSED]
 
 
-def _finalize_if_fully_signed(session: Session, actor: Actor | None, document: YearDocument) -> None:
+def _finalize_if_fully_signed(session: Session, actor: Actor, document: YearDocument) -> None:
     """Finalize the årsredovisning if no signer is awaited, and mark the duty done (rule F20)."""
     if not _list_signing_dates(document) or queries.list_awaited_signers(session, document):
         return
@@ -174,13 +178,11 @@ def _finalize_if_fully_signed(session: Session, actor: Actor | None, document: Y
     record_arrival(session, actor=actor, about=document, text=f"{document.title} är undertecknad.", path=document.path)
 
 
-def finish_after_ended_terms(session: Session) -> None:
-    """Finalize documents that only awaited signers whose terms ended (rule F22, worker)."""
-    for candidate in queries.list_documents_in_state(session, DocumentState.ADOPTED):
-        if _list_signing_dates(candidate) and not queries.list_awaited_signers(session, candidate):
-            document = queries.get_document(session, candidate.id, locked=True)
-            if document.state is DocumentState.ADOPTED:
-                _finalize_if_fully_signed(session, None, document)
+def finish_signing(session: Session, *, actor: Actor, document_id: int) -> None:
+    """Finalize a document that lacks no signature, now that the board's seats have been corrected (rule F22)."""
+    document = queries.get_document(session, document_id, locked=True)
+    if document.state is DocumentState.ADOPTED:
+        _finalize_if_fully_signed(session, actor, document)
 
 
 def make_final(session: Session, actor: Actor | None, document: YearDocument) -> None:
@@ -188,8 +190,7 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     frozen = db.require(document.frozen)
     adopted_on = db.require(document.adopted_on)
     regulars = list_board_regulars(session, adopted_on) if document.kind is PaperKind.ANNUAL else []
-    answered_ids = collect_answered_ids(session, document, regulars)
-    paper = documents.build_final_paper(document, queries.load_frozen_paper(document), regulars, answered_ids)
+    paper = documents.build_final_paper(document, queries.load_frozen_paper(document), regulars)
     scan_ids = [signature.paper_id for signature in document.signatures if signature.paper_id]
     if differences := describe_confirmed_differences(session, scan_ids):
         paper = replace(paper, signing=f"{paper.signing}\nUnderskrifter på papper: {' '.join(differences)}")
@@ -228,6 +229,6 @@ def _list_integrity_problems(document: YearDocument) -> Iterator[str]:
     if document.final is not None:
         stored = {(signature.name, documents.describe_signature(signature)) for signature in document.signatures}
         printed = {(row["namn"], row["undertecknat"]) for row in db.require(document.final.data)["underskrifter"]}
-        # A member who left without signing is printed, but has no signature stored.
-        if stored - printed or any(text != documents.TERM_ENDED_TEXT for _, text in printed - stored):
+        # Files from 1.3.0 and earlier print a member who left without signing, for whom nothing is stored.
+        if stored - printed or any(text != _TERM_ENDED_TEXT for _, text in printed - stored):
             yield "har andra underskrifter än de som står i den färdiga filen"

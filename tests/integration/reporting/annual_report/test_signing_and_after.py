@@ -6,10 +6,8 @@ from datetime import date
 from io import BytesIO
 
 import pytest
-from sqlalchemy import select
 
 from app.association.accounts import queries as accounts
-from app.association.organisation.models import Seat
 from app.association.register import queries as register
 from app.decisions.matters.services import find_matter
 from app.documents.sealing import services as sealing
@@ -72,21 +70,6 @@ def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_s
     scan = chair.get(f"{REPORT}/filer/{document.signatures[1].paper_id}")
     assert scan.data == make.SCAN.content
     assert chair.get(f"{REPORT}/filer/999").status_code == 404
-
-
-def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock):
-    document = make.create_adopted_report(db_session, world)
-    make.sign_on_paper(db_session, world, document, slice(4))
-    signing.finish_after_ended_terms(db_session)
-    assert [reminder.who for reminder in notifications.list_awaited(db_session, TODAY)] == ["Mats Lundvall"]
-    last = db_session.scalars(select(Seat).filter_by(person_id=world.board_users[4].person_id))
-    last.one().valid_to = TODAY
-    clock.move(days=1)
-    signing.finish_after_ended_terms(db_session)
-    assert (document.state, document.signed_on) == (DocumentState.SIGNED, TODAY)
-    gone = document.final.data["underskrifter"][-1]
-    assert gone["namn"] == "Mats Lundvall"
-    assert gone["undertecknat"] == "Skriver inte under: uppdraget har upphört"
 
 
 def test_paper_signatures_and_excuses_are_validated_and_can_be_undone(office, db_session, world, director, refusal):
@@ -351,16 +334,6 @@ def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, d
     sending.record_discharge(db_session, answer=sending.DischargeAnswer(later, granted=True), **member)
     sending.remove_discharge(db_session, **member)
     assert (document.state, document.discharges) == (DocumentState.AUDITED, [])
-
-
-def test_worker_does_not_finish_already_finished_document(db_session, world, monkeypatch):
-    document = make.create_signed_report(db_session, world)
-    final = document.final_id
-    monkeypatch.setattr(queries, "list_documents_in_state", lambda *_: [document])  # as it was read a moment ago
-
-    signing.finish_after_ended_terms(db_session)
-
-    assert (document.state, document.final_id) == (DocumentState.SIGNED, final)
 
 
 def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_session, world):

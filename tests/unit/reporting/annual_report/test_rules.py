@@ -23,13 +23,26 @@ FIELDS = {
 TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Unit.ORE),)),))
 
 
-def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
-    former_member, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
-    assert domain.list_awaited_signers([former_member, stays], [stays, new], answered_ids=[], signature_count=0) == [
-        stays
-    ]
-    assert domain.list_awaited_signers([former_member, stays], [stays, new], answered_ids=[1], signature_count=1) == []
-    assert domain.list_awaited_signers([former_member], [new], answered_ids=[], signature_count=0) == [new]
+@pytest.mark.parametrize(
+    ("sitting", "answered", "successors_members", "expected"),
+    [
+        ([1, 2, 3], [1], [], [(2, False), (3, False)]),
+        ([1], [1], [], [(2, True), (3, True)]),
+        ([1, 4, 5], [1], [], [(4, False), (5, False)]),
+        ([1, 4, 6], [], [], [(1, False), (4, False), (3, True)]),
+        ([1, 4, 5], [1, 5], ["regionen"], [(4, False)]),
+        ([1], [1, 2, 4], ["regionen"], []),
+    ],
+)
+def test_rule_f22_every_seat_awaits_its_holder_or_her_successor(sitting, answered, successors_members, expected):
+    members = {1: "kommunen", 2: "regionen", 3: "regionen", 4: "regionen", 5: "regionen", 6: "kommunen"}
+    people = {number: Signatory(number, f"Namn {number}", "ledamot", member) for number, member in members.items()}
+
+    awaited = domain.list_awaited_signers(
+        [people[1], people[2], people[3]], [people[number] for number in sitting], answered, successors_members
+    )
+
+    assert [(signer.person_id, signer.has_left) for signer in awaited] == expected
 
 
 def test_fields_are_filled_however_they_are_typed():
