@@ -273,6 +273,14 @@ def parse_euro(text: str) -> int:
 _EMAIL = re.compile(r"[^@\s,;<>\"]+@[^@\s,;<>\".]+(?:\.[^@\s,;<>\".]+)+")
 _EMAIL_HINT = "Skriv e-postadressen med @ och punkt, till exempel anna@kommunen.se."
 _EMAIL_PADDING = " \t\n<>'\"’‘”“,;.()[]|/"
+_BESIDE_ADDRESS = re.compile(
+    r"""(?: (?<![^,;\n]) [^@,;.<>\n]{1,60}, | (?<![^\s,;<>(\[]) )  # the start of a word, or a surname and its comma
+        [^@,;<>\n]{1,200} (?= : | [<(\[][^@<(\[]*@ )  # a name before a bracketed address, or a label such as "mailto:"
+    | \([^@()]*\)  # a remark in brackets
+    | \?\S*  # the query of a mailto link
+    | \s(?:och|samt)\s""",
+    re.VERBOSE,
+)
 
 
 def parse_email(text: str) -> str:
@@ -284,13 +292,17 @@ def parse_email(text: str) -> str:
 
 
 def parse_emails(text: str) -> list[str]:
-    """Extract one or more addresses, each once."""
-    normalized = fold_for_search(text).casefold()  # Word turns hyphens into dashes
-    tokens = [token.strip(_EMAIL_PADDING) for token in re.split(r"[\s,;:<>()\[\]]+|\?\S*", normalized)]
-    addresses = list(dict.fromkeys(token for token in tokens if "@" in token))
-    if not addresses or not all(map(_EMAIL.fullmatch, addresses)):
+    """Extract one or more addresses, each once. Any other word is refused, since it may be a mistyped address."""
+    normalized = fold_for_search(text.replace("\t", ":")).casefold()  # Word turns hyphens into dashes
+    addresses = []
+    for part in re.split(r"[,;\n]", _BESIDE_ADDRESS.sub(" ", normalized)):
+        tokens = list(filter(None, (token.strip(_EMAIL_PADDING) for token in re.split(r"[\s:<>()\[\]]", part))))
+        if not all(map(_EMAIL.fullmatch, tokens)):
+            raise ParseError(f"”{part.strip(_EMAIL_PADDING)}” är ingen e-postadress. {_EMAIL_HINT}")
+        addresses += tokens
+    if not addresses:
         raise ParseError(_EMAIL_HINT)
-    return addresses
+    return list(dict.fromkeys(addresses))
 
 
 _ORG_NUMBER_LABEL = re.compile(r"^(?:org|moms|vat)[a-zåäö]*\.?\s*-?(?:nr|no|nummer)?[.:]*\s*")

@@ -257,6 +257,13 @@ def test_invalid_integer_is_rejected(text):
         "e-post:h@x.se",
         "mailto:h@x.se?subject=Hej",
         "h@x.se/",
+        "Rosvall, Helena (Kommunen) <h@x.se>",
+        '"Rosvall, H." <h@x.se>',
+        "Helena Rosvall [mailto:h@x.se]",
+        "Helena Rosvall (h@x.se)",
+        "Helena Rosvall\th@x.se",
+        "h@x.se (Helena Rosvall)",
+        "h@x.se<mailto:h@x.se>",
     ],
 )
 def test_an_address_is_found_in_what_was_copied(text):
@@ -265,6 +272,21 @@ def test_an_address_is_found_in_what_was_copied(text):
 
 def test_a_hyphen_that_word_has_made_is_an_ordinary_one_in_an_address():
     assert parsing.parse_email("anna\u2011karin@x.se") == "anna-karin@x.se"
+
+
+@pytest.mark.parametrize("separator", [", ", ";", " ", "\n", " och "])
+def test_every_address_in_a_list_is_kept(separator):
+    parts = ["Lind, Anna <anna@x.se>", "cia@x.se", "dan@x.se", "Eva Ek <eva@x.se>"]
+
+    assert parsing.parse_emails(separator.join(parts)) == ["anna@x.se", "cia@x.se", "dan@x.se", "eva@x.se"]
+
+
+@pytest.mark.parametrize(
+    "slip", ["cia. lind@x.se", "cia lind@x.se", "dan.x.se", "dan@x. se", "dan@kommun.x se", "dan @x.se", "dan(at)x.se"]
+)
+@pytest.mark.parametrize("pattern", ["{}", "anna@x.se, {}", "{}; Eva Ek <eva@x.se>", "{}, Eva Ek <eva@x.se>"])
+def test_a_mistyped_address_is_refused_and_never_cut_or_dropped(slip, pattern):
+    assert slip[:3] in get_parse_error(parsing.parse_emails, pattern.format(slip))
 
 
 def test_two_email_addresses_or_none_are_rejected():
