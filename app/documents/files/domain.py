@@ -155,6 +155,9 @@ SENTENCES = {
     ),
     "documents.pdf_too_slow": "Filen tog för lång tid att göra om till PDF.",
     "documents.pdf_killed": "Omvandlingen till PDF avbröts på servern. Minnet kan ha tagit slut.",
+    "documents.template_omits": (
+        "Er egen mall för {kind} skriver inte ut fältet ”{path}”. Rätta mallen, eller gå tillbaka till standardmallen."
+    ),
     "documents.pdf_failed": ("Filen gick inte att göra om till PDF. Den kan vara skadad eller skyddad med lösenord."),
     "documents.pdf_text_missing": (
         "En del av texten föll bort när filen gjordes om till PDF, så PDF-filen används inte. Word-filen är "

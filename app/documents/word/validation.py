@@ -244,6 +244,18 @@ def iter_texts(value: Value) -> Iterable[str]:
             yield from iter_texts(child)
 
 
+def iter_field_texts(value: Value, path: str) -> Iterator[str]:
+    """Yield the texts that a context has at a field's path. A plain string in a list is its row's ``text``."""
+    if isinstance(value, (list, tuple)):
+        for row in value:
+            yield from iter_field_texts(row, path)
+    elif isinstance(value, Mapping) and path:
+        name, _, rest = path.partition(".")
+        yield from iter_field_texts(value.get(name), rest)
+    else:
+        yield from iter_texts(value)
+
+
 def find_missing_texts(texts: Iterable[str], *, document: bytes, reference: bytes) -> list[str]:
     """Return the texts that the reference document contains and the other one lacks."""
     document_text, reference_text = _extract_text(document), _extract_text(reference)

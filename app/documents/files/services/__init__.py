@@ -27,6 +27,7 @@ from app.documents.files.services.rendering import (
     render_document,
     render_example,
     render_for_meeting,
+    require_whole_template,
 )
 from app.documents.files.services.templates import (
     TEMPLATES,

@@ -13,6 +13,7 @@ from app.documents.files import domain, queries
 from app.documents.files.models import Stationery
 from app.documents.files.services.templates import (
     find_folder_template,
+    list_conditional_faults,
     list_template_errors,
     read_delivered_template,
     read_disk_template,
@@ -114,6 +115,8 @@ def _clean_template(kind_name: str, filename: str, uploaded: bytes, branding: le
     with _upload_errors("template", filename, uploaded):
         cleaned = uploads.clean_template(uploaded)
         _validate_with_branding(kind, cleaned, letterhead.Branding(""))
+        if faults := list_conditional_faults(kind, cleaned):
+            raise uploads.UnusableFileError(*faults)
         letterhead.apply_branding(cleaned, read_delivered_template(kind), branding)
     return filename, cleaned
 

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.documents.files import domain, queries
 from app.documents.files.models import FileVersion
 from app.documents.files.services.branding import read_branded_template, read_custom_template
-from app.documents.files.services.templates import load_sample, read_delivered_template
+from app.documents.files.services.templates import list_unprinted_fields, load_sample, read_delivered_template
 from app.documents.files.services.versions import read_content, store
 from app.documents.kinds import DocumentKind
 from app.documents.word import Properties, Rendered, Value, find_missing_texts, iter_texts, marks, render
@@ -127,6 +127,13 @@ def list_omitted_texts(
     properties = kind.properties(context, clock.now())
     custom = render_document(session, kind, context, properties, mark=marks.EXAMPLE)
     return find_missing_texts(iter_texts(among), document=custom.content, reference=render_delivered(kind, context))
+
+
+def require_whole_template(session: Session, kind: DocumentKind, context: Mapping[str, Value]) -> None:
+    """Refuse an own template that leaves a required field out of this document. One in the folder passes no upload."""
+    custom = read_custom_template(queries.get_current_stationery(session), kind)
+    if custom and (paths := list_unprinted_fields(kind, custom, context)):
+        raise DomainError("documents.template_omits", kind=kind.title.lower(), path=paths[0])
 
 
 def is_field_omitted(session: Session, kind: DocumentKind, path: str) -> bool:

@@ -4,13 +4,16 @@ import errno
 import json
 import os
 import shutil
+from collections.abc import Mapping
 from pathlib import Path
 
 from app.config import ROOT
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.letterhead import checksums
-from app.documents.word import Value, validate_template
-from app.documents.word.validation import list_omitted_fields
+from app.documents.word import Value, find_missing_texts, render, validate_template
+from app.documents.word.validation import iter_field_texts, list_omitted_fields
+from app.documents.word.vocabulary import Flag
+from app.kernel.core import clock
 from app.kernel.core.settings import get_home
 from app.kernel.database.storage import fsync_directory, make_directory, write_file
 
@@ -89,6 +92,31 @@ def list_template_errors(kind: DocumentKind, docx: bytes | None = None) -> list[
         signed_footer=kind.signed_footer,
         sample=load_sample(kind),
     )
+
+
+def list_unprinted_fields(kind: DocumentKind, docx: bytes, context: Mapping[str, Value]) -> list[str]:
+    """Return the required fields that the delivered template prints for this context, and ``docx`` leaves out."""
+    properties = kind.properties(context, clock.now())
+    document, reference = (
+        render(template, context, properties=properties, vocabulary=kind.vocabulary).content
+        for template in (docx, read_delivered_template(kind))
+    )
+    paths_by_text = {text: path for path in kind.required for text in iter_field_texts(context, path)}
+    missing = find_missing_texts(paths_by_text, document=document, reference=reference)
+    return list(dict.fromkeys(paths_by_text[text] for text in missing))
+
+
+def list_conditional_faults(kind: DocumentKind, docx: bytes) -> list[str]:
+    """Report the required fields that a valid template leaves out of the sample, with each flag on or off."""
+    sample = load_sample(kind)
+    flags = [name for name, entry in kind.fields.items() if isinstance(entry, Flag)]
+    contexts = [sample, *(sample | {flag: not sample.get(flag)} for flag in flags)]
+    paths = dict.fromkeys(path for context in contexts for path in list_unprinted_fields(kind, docx, context))
+    return [
+        f"fältet {{{{{path}}}}} är obligatoriskt men står bara i block som inte alltid skrivs ut – "
+        "behåll det på alla ställen där standardmallen har det"
+        for path in paths
+    ]
 
 
 def list_template_warnings(kind: DocumentKind) -> list[str]:

@@ -388,6 +388,7 @@ def make_extract(
     version, context = prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     meeting_row = agenda_queries.get_meeting(session, meeting.id)
     span = str(context["paragrafspann"])
+    files.require_whole_template(session, kinds.PROTOKOLLSUTDRAG, context)
     file_version = register_records.register_document(
         session,
         kinds.PROTOKOLLSUTDRAG,

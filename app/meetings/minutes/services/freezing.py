@@ -426,6 +426,7 @@ def freeze_immediate(
         context,
         label=paragraph_facts.label,
     )
+    files.require_whole_template(session, OMEDELBAR_JUSTERING, context)
     _pin_wording(session, paragraph_facts)
     _note_no_ruling(session, paragraph_facts)
     new_version = _add_version(
