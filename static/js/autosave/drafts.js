@@ -12,8 +12,9 @@ import { setSaveStatus } from "./status.js";
 
 /**
  * `writer` is the page load that stored it; drafts of earlier releases have none. `refused` names the fields that the
- * server has answered that it would not save.
- * @typedef {import("./restore-draft.js").Values & {saved: string, to?: string, writer?: string, refused?: string[]}} Draft
+ * server has answered that it would not save. `page` is the title and address of the page that it was written on.
+ * @typedef {{saved: string, to?: string, writer?: string, refused?: string[], page?: [string, string]}} DraftFacts
+ * @typedef {import("./restore-draft.js").Values & DraftFacts} Draft
  */
 /** @typedef {{key: string, subject: string, isOwn: boolean, draft: Draft}} StoredDraft */
 
@@ -65,6 +66,12 @@ export function listDrafts() {
     return draft ? [{ key, subject, isOwn: person === (document.body.dataset.person ?? ""), draft }] : [];
   });
 }
+
+/** @returns {StoredDraft[]} those of link-drafts.js, which belong to no login */
+export const listLinkDrafts = () =>
+  Object.entries(localStorage)
+    .filter(([key]) => key.startsWith(`${prefixOf()}link-draft:`))
+    .map(([key, text]) => ({ key, subject: "", isOwn: true, draft: JSON.parse(text) }));
 
 /** @param {string} text @returns {Draft | null} null for other things with the same prefix, such as bookmarks */
 function parseDraft(text) {
@@ -157,7 +164,8 @@ export const isSameAs = (draft, form) => normalizeFields(draft.fields) === norma
 export function saveDraft(form, refused) {
   if (isStale || "forgotten" in document.documentElement.dataset) return false;
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
-  const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER, refused };
+  const page = [document.title, location.href];
+  const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER, refused, page };
   try {
     const earlier = draftsOf(form);
     const foreign = earlier.find((stored) => stored.key === keyOf(form) && stored.draft.writer !== WRITER);

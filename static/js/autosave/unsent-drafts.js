@@ -1,11 +1,12 @@
 /**
  * Names the rows of a document that have a draft on this device, and holds back the page's final step (send, lock,
- * submit) until each is saved or discarded. Only the browser knows of these drafts.
+ * submit) and the logout until each is saved or discarded. Only the browser knows of these drafts.
  */
 import { closestTo, query, queryAll } from "../core/dom.js";
-import { DRAFTS_CHANGED, isDraftOf, isSameAs, listDrafts, removeDraft, subjectOf } from "./drafts.js";
+import { DRAFTS_CHANGED, isDraftOf, isSameAs, listDrafts, listLinkDrafts, removeDraft, subjectOf } from "./drafts.js";
 
 const FINAL_STEP = "form[data-final-step]";
+const LOGOUT_NOTICE = "osparat-vid-utloggning";
 const TIMEOUT_MS = 5000;
 
 /** @typedef {import("./drafts.js").StoredDraft} StoredDraft */
@@ -46,26 +47,53 @@ function renderRow({ stored, label, href }) {
   );
   discard.addEventListener("click", () => removeDraft(stored.key));
   return stored.isOwn
-    ? create("li", {}, create("a", { href }, label), `, skrivet ${savedAt} `, discard)
+    ? create("li", {}, href ? create("a", { href }, label) : label, `, skrivet ${savedAt} `, discard)
     : create("li", {}, `${label}, skrivet ${savedAt} av en annan användare, som behöver logga in här `, discard);
 }
 
-/** @param {HTMLElement} notice @param {Unsent[]} unsent */
-function render(notice, unsent) {
-  const advice = query(document, FINAL_STEP)
-    ? "Öppna och spara texten, eller ta bort kopian. Sedan kan du fortsätta här."
-    : "Öppna och spara texten, eller ta bort kopian.";
+/** @param {HTMLElement} notice @param {Unsent[]} unsent @param {string} next what can be done afterwards */
+function render(notice, unsent, next) {
   const content = create(
     "div",
     { className: "notice-text" },
     create("p", { className: "notice-heading" }, "Text på den här enheten är inte sparad"),
     create("ul", {}, ...unsent.map(renderRow)),
-    create("p", {}, advice),
+    create("p", {}, `Öppna och spara texten, eller ta bort kopian. ${next}`.trim()),
   );
   if (notice.contains(document.activeElement)) (unsent.length ? notice : query(document, "main")).focus();
   notice.hidden = !unsent.length;
   notice.replaceChildren(...(unsent.length ? [content] : []));
-  for (const element of queryAll(document, "[data-unless-unsent]")) element.hidden = !notice.hidden;
+}
+
+/** @returns {Unsent[]} every draft that a logout would delete */
+const listAll = () => [
+  ...listDrafts().map((stored) => {
+    const [label, href] = (stored.isOwn && stored.draft.page) || ["En text", ""];
+    return { stored, label, href };
+  }),
+  ...listLinkDrafts().map((stored) => ({ stored, label: "Ett yttrande via länk", href: "" })),
+];
+
+/**
+ * Stops a logout while the device has drafts, and names them. It goes on if they all turn out to be saved.
+ * @param {SubmitEvent} event
+ * @param {HTMLFormElement} form
+ */
+export async function holdLogout(event, form) {
+  if (!listAll().length) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  const comparable = listAll().filter(({ href }) => href);
+  await Promise.allSettled(comparable.map(removeIfStored));
+  if (!listAll().length) return form.requestSubmit();
+  const notice = create("div", { id: LOGOUT_NOTICE, className: "notice notice-warning", role: "status", tabIndex: -1 });
+  const update = () => render(notice, listAll(), "Sedan kan du logga ut.");
+  addEventListener(DRAFTS_CHANGED, update);
+  update();
+  document.getElementById(LOGOUT_NOTICE)?.remove();
+  query(document, "main").prepend(notice);
+  form.closest("nav").hidePopover?.();
+  notice.focus();
 }
 
 /** @param {HTMLElement} notice */
@@ -89,7 +117,10 @@ export function start(notice) {
     if (!notice.isConnected) return listening.abort();
     const unsent = listUnsent();
     const keys = JSON.stringify(unsent.map(({ stored }) => stored.key));
-    if (keys !== shown) render(notice, unsent);
+    if (keys !== shown) {
+      render(notice, unsent, query(document, FINAL_STEP) ? "Sedan kan du fortsätta här." : "");
+      for (const element of queryAll(document, "[data-unless-unsent]")) element.hidden = !notice.hidden;
+    }
     shown = keys;
   }
 

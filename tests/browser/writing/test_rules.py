@@ -147,6 +147,40 @@ def test_a_second_tab_leaves_the_draft_of_the_first(open_desk):
     assert desk.find_on_device() == set()
 
 
+def test_a_logout_waits_for_a_draft_and_leads_to_it(open_desk):
+    desk = open_desk()
+    desk.do(("open", 0), ("go_offline",), ("type", "background"))
+    page = desk.page.context.new_page()
+    desk.page.close()
+    desk.tabs, desk.page = [page], page
+    desk.go_online()
+    page.goto("/oversikt")
+
+    page.locator(".site-person").click()
+    page.get_by_role("button", name="Logga ut").click()
+    page.locator("#osparat-vid-utloggning a").click()
+    desk.settle()
+
+    assert len(desk.row_of) == 1
+    assert desk.find_stored() == desk.row_of.keys()
+    page.locator(".site-person").click()
+    page.get_by_role("button", name="Logga ut").click()
+    page.wait_for_url("**/logga-in*")
+
+
+def test_a_paste_over_the_limit_stays_whole_and_is_refused(open_desk):
+    desk, address = open_desk(), f"{AGENDA}/andra"
+    stored = desk.colleague.get(address).value("place")
+    desk.page.goto(address)
+    desk.page.locator("#place").fill("")
+
+    desk.page.keyboard.insert_text("Biblioteket " * 50 + "slut")
+    desk.page.locator("#place").press("Enter")
+
+    expect(desk.page.locator("#place[aria-invalid]")).to_have_value("Biblioteket " * 50 + "slut")
+    assert desk.colleague.get(address).value("place") == stored
+
+
 def load_submitted_application(session):
     create_application_in_preparation(session, create_world(session))
 
