@@ -52,12 +52,20 @@ def no_control_characters(_form: Any, field: Field) -> None:
         )
 
 
+class MaxLength(Length):
+    """Limits a text on the server only. With the attribute ``maxlength``, a browser would cut a paste in silence."""
+
+    def __init__(self, limit: int, message: str = "") -> None:
+        super().__init__(max=limit, message=message or f"Texten är för lång. Skriv högst {limit} tecken.")
+        self.field_flags = {}
+
+
 class _CleanedTextField(StringField):
     """Text that is normalized on input. Whitespace alone counts as empty."""
 
     default_limit: int  # characters; ``limit`` overrides it
     normalize: Callable[[str], str]
-    length_validator: type[Length] = Length
+    length_validator: type[MaxLength] = MaxLength
 
     def __init__(
         self,
@@ -68,10 +76,9 @@ class _CleanedTextField(StringField):
         validators: Sequence[Any] = (),
         **kwargs: Any,
     ) -> None:
-        limit = limit or self.default_limit
+        self.limit = limit or self.default_limit
         presence = DataRequired(required) if required else Optional(strip_whitespace=True)
-        max_length = self.length_validator(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
-        chain = [no_control_characters, presence, max_length, *validators]
+        chain = [no_control_characters, presence, self.length_validator(self.limit), *validators]
         super().__init__(label, chain, filters=[lambda text: text and self.normalize(text)], **kwargs)
 
 
@@ -208,7 +215,7 @@ class RequiredPasswordField(PasswordField):
 
     def __init__(self, label: str, required: str, **kwargs: Any) -> None:
         too_long = f"Lösenordet är för långt. Skriv högst {MAX_PASSWORD_LENGTH} tecken."
-        validators = [InputRequired(required), Length(max=MAX_PASSWORD_LENGTH, message=too_long)]
+        validators = [InputRequired(required), MaxLength(MAX_PASSWORD_LENGTH, too_long)]
         super().__init__(label, validators, **kwargs)
 
 

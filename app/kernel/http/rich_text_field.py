@@ -4,9 +4,9 @@ import json
 from typing import Any
 
 from wtforms.utils import unset_value
-from wtforms.validators import Length, StopValidation, ValidationError
+from wtforms.validators import StopValidation, ValidationError
 
-from app.kernel.http.fields import LongTextField
+from app.kernel.http.fields import LongTextField, MaxLength
 from app.kernel.text import cleaning, editor_tree
 from app.kernel.text.notation import Block, Notation
 from app.kernel.text.rich_text import RichText, has_words
@@ -24,7 +24,7 @@ _TOO_LARGE = (
 _TOO_MANY_FORMATS = "Ett stycke eller en tabell har för mycket formatering. Dela upp texten."
 
 
-class _VisibleLength(Length):
+class _VisibleLength(MaxLength):
     """Limits the characters that the writer sees."""
 
     def __call__(self, _form: Any, field: Any) -> None:
@@ -46,7 +46,6 @@ class RichTextField(LongTextField):
 
     def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
         super().__init__(label, required, **kwargs)
-        self.limit: int = kwargs.get("limit") or self.default_limit
         self.filters = ()  # they would return the words alone
         self._posted_tree = self._problem = ""
 

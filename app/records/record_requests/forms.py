@@ -1,5 +1,7 @@
 """Forms of a request for a public record."""
 
+from types import MappingProxyType
+
 from wtforms import RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired, Optional
 
@@ -57,6 +59,8 @@ class _DeliveryForm(Form):
 
 
 class AnswerForm(_DeliveryForm):
+    choice_field = "outcome"
+    used_with = MappingProxyType({"provision": {outcome for outcome in domain.Outcome if outcome.withholds}})
     outcome = EnumRadioField("Svar", domain.ANSWER_LABELS, "Välj ett svar.")
     record_ids = MultiCheckboxField("Handlingar som lämnas ut i sin helhet", coerce=coerce_id)
     file = UploadsField(

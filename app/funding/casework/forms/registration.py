@@ -21,6 +21,7 @@ from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Application
 from app.funding.casework.domain.registration import Destination, GivenPosition, GivenProposal, Registration, Routing
 from app.funding.casework.services.received import Received
+from app.funding.rulings.domain import GRANTING, REASONED
 from app.funding.rulings.queries import find_applied_end
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -90,6 +91,8 @@ class RegistrationForm(NumbersForm):
 
     # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
     keeps_no_wordings = "every version of the facts is kept as a submission"
+    choice_field = "proposal"
+    used_with = MappingProxyType({"conditions": GRANTING, "reasons": REASONED})
     years: range  # those that have fields for amounts
     extends_id: int | None = None  # the granted application that this one would change
     stored: Content = MappingProxyType({})  # the answers that are amended

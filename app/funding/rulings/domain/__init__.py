@@ -59,6 +59,7 @@ SHARED_COSTS = "Del av övriga kostnader"
 SHARED = 1000
 """The position of the part of the costs that are paid together: after the costs of its own."""
 GRANTING = frozenset({DecisionKind.GRANT, DecisionKind.GRANT_IN_PART})
+REASONED = frozenset({DecisionKind.REJECT, DecisionKind.GRANT_IN_PART})  # the kinds that state reasons
 OUTCOMES: Mapping[DecisionKind, ApplicationOutcome] = {
     DecisionKind.GRANT: ApplicationOutcome.GRANTED,
     DecisionKind.GRANT_IN_PART: ApplicationOutcome.GRANTED_IN_PART,
@@ -303,7 +304,7 @@ def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
         kind=kind,
         amounts=amounts,
         conditions=split_att_clauses(ruling.conditions) if kind in GRANTING else (),
-        reasons=ruling.reasons.strip() if kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART} else "",
+        reasons=ruling.reasons.strip() if kind in REASONED else "",
         refer_to=ruling.refer_to.strip() if kind is DecisionKind.REFER_BACK else "",
         table_to=ruling.table_to if kind is DecisionKind.TABLE else None,
         ends_on=ruling.ends_on if kind in GRANTING else None,
@@ -412,7 +413,7 @@ def describe_unfunded_end(ruling: Ruling, subject: Subject, lines: Sequence[Appl
 
 def build_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
     """Word a ruling for the agenda and the minutes: its att-satser, then the paragraphs Skäl and Villkor."""
-    has_reasons = ruling.reasons.strip() and ruling.kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
+    has_reasons = ruling.reasons.strip() and ruling.kind in REASONED
     reasons = [format_reasons_paragraph(ruling.reasons)] if has_reasons else []
     conditions = [format_labelled(CONDITION_LABEL, text) for text in ruling.conditions if ruling.kind in GRANTING]
     subject = replace(

@@ -10,7 +10,7 @@ from typing import Any
 
 from flask import request
 from wtforms import RadioField
-from wtforms.validators import Optional
+from wtforms.validators import Optional, ValidationError
 
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling, RuledMatter, TermField, TermType, Verdict
 from app.association.register.domain.wording import word_as_release_4
@@ -91,13 +91,23 @@ class RulingFields:
 
     def _build_field(self, term: TermField) -> Any:
         if term.type is TermType.TEXT:
-            return forms.LongTextField(term.label, plain="clause", limit=_TEXT_LIMIT, description=term.help)
+            return forms.LongTextField(
+                term.label, plain="clause", limit=_TEXT_LIMIT, description=term.help, validators=[self._refuse_dropped]
+            )
         if term.type is TermType.DATE:
             return forms.DateField(term.label, description=term.help)
         proposed = self._hinted.terms.get(term.name) if self._hinted else None
         proposed = term.default if term.is_change else proposed
         note = f"\nFöreslaget {format_kronor(proposed)}" if isinstance(proposed, int) else ""
         return forms.MoneyField(term.label, validators=[_unless_unchosen], description=(term.help + note).strip())
+
+    def _refuse_dropped(self, form: forms.Form, field: Any) -> None:
+        """Refuse a new text that the verdict shows a field for, but that the ruling then leaves out."""
+        ruling = None if field.data == field.object_data or form[VERDICT_FIELD].errors else self.read(form)
+        if ruling and ruling.verdict is Verdict.ADOPT and ruling.terms.get(field.name.removeprefix(FIELD_PREFIX)) == "":
+            raise ValidationError(
+                f"”{field.label.text}” används inte när allt beviljas. Sänk beloppet eller flytta texten."
+            )
 
     @property
     def data(self) -> dict[str, Any]:

@@ -29,7 +29,7 @@ from app.meetings.minutes.services.session import close_meeting
 from tests.factories import board, cycle, immediately
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body
-from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
+from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold, hold_on_application
 from tests.integration.funding.initiatives.test_audit import import_grant
 from tests.support.people import actor_of
 
@@ -310,3 +310,14 @@ def test_an_untouched_paragraph_about_a_withdrawn_application_is_signed_without_
     [paragraph] = (p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id == about["case_id"])
     assert (paragraph.stored_draft, application.state) == (None, ApplicationState.WITHDRAWN)
     assert audit.list_findings(db_session) == []
+
+
+def test_reasons_beside_a_full_grant_are_refused_and_kept_beside_a_partial_one(db_session, world, office):
+    application, meeting = hold_on_application(db_session, world)
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+
+    refused = office.post(sitting.editor, data=sitting.read_form() | {"ruling_reasons": "Behovet är stort."})
+    assert refused.tree.xpath("//*[@aria-invalid]/@name") == ["ruling_reasons"]
+
+    sitting.save(**grant(100_000), ruling_reasons="Ramen räcker inte.")
+    assert sitting.paragraph.ruling.terms["reasons"] == "Ramen räcker inte."

@@ -367,3 +367,33 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(office, clock, appl
     page = office.get(url, follow_redirects=True)
     assert [parse_ore(page.value(f"ore_{year}_0")) for year in (2017, 2018)] == saved
     assert page.value("conditions") == "Rapport."
+
+
+@pytest.mark.parametrize(
+    ("kind", "field", "text"),
+    [
+        ("grant", "reasons", "Insatsen når en grupp som saknar stöd."),
+        ("grant", "refer_to", "till gruppen"),
+        ("grant", "table_to", "2017-05-05"),
+        ("table", "conditions", "Insatsen redovisar varje kvartal."),
+    ],
+)
+def test_a_text_that_the_outcome_does_not_use_is_refused_and_handed_back(
+    office, db_session, application, kind, field, text
+):
+    url = f"/ansokningar/{application.id}/forslag"
+    form = office.get(url).form() | {"do": "save"}
+
+    refused = office.post(url, data=form | {"kind": kind, field: text})
+
+    assert (refused.status_code, refused.form()[field]) == (422, text)
+    assert refused.tree.xpath("//*[@aria-invalid]/@name") == [field]
+    assert office.post(url, data=form | {"kind": kind}).status_code == 303
+
+
+def test_stored_reasons_do_not_hold_up_a_change_of_outcome(office, db_session, application):
+    url = f"/ansokningar/{application.id}/forslag"
+    office.post(url, data=office.get(url).form() | {"do": "save", "kind": "reject", "reasons": "Medlen räcker inte."})
+
+    assert office.post(url, data=office.get(url).form() | {"do": "save", "kind": "grant"}).status_code == 303
+    assert (office.get(url).form()["kind"], office.get(url).form()["reasons"]) == ("grant", "")
