@@ -10,6 +10,7 @@ from app.association.accounts.models import User
 from app.association.register.services import cases as register_cases
 from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
+from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services as agenda_services
@@ -20,6 +21,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import MinutesVersion
+from app.meetings.minutes.routes import notes
 from app.meetings.minutes.services import confirm_text, freezing, writing
 from app.meetings.minutes.services.duties import set_duties
 from app.meetings.minutes.services.session import close_meeting, open_meeting
@@ -98,10 +100,18 @@ def open_with_duties(session: Session, world: World, meeting: Meeting) -> None:
 
 
 def close(session: Session, world: World, meeting: Meeting) -> Meeting:
-    """Read every decision and close the meeting at 14.00."""
+    """Take the roll, read every decision and close the meeting at 14.00."""
+    take_roll(session, world, meeting)
     read_every_decision(session, world, meeting)
     close_meeting(session, actor=office(world), meeting=meeting, closed_at=time(14))
     return meeting
+
+
+def take_roll(session: Session, world: World, meeting: Meeting) -> None:
+    """Store what a roll call stores, so that the lock does not ask about the attendance."""
+    facts = load_minutes_facts(session, meeting)
+    value = notes._summarize_board(facts)
+    confirm(session, actor=office(world), subject=notes.build_subject(facts), key=notes._ROLL_TAKEN, value=value)
 
 
 def read_every_decision(session: Session, world: World, meeting: Meeting) -> None:

@@ -42,6 +42,7 @@ from tests.conftest import build_settings, prepare_app
 from tests.support import people, releases
 from tests.support.html_client import HtmlClient, Page, form_values
 from tests.support.installations import empty_app, run
+from tests.support.paper import confirm_attendance
 
 pytestmark = releases.OLDER
 ARCHIVE = Path(__file__).parent / "decisions" / "2.tar.xz"
@@ -403,6 +404,7 @@ def test_a_paragraph_attested_at_once_takes_effect_only_once(upgrade):
     before = site.query(records)
 
     site.close_meeting()
+    confirm_attendance(site.office, f"{MEETING}/las")
     submit(site.office, f"{MEETING}/las")
     site.sign_on_paper()
 
@@ -435,6 +437,7 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
         submit(site.office, path, **{field: token})
     assert site.list_obstacles() == {(5, "freeze.unconfirmed")}
     submit(site.office, fifth, do="confirm")
+    confirm_attendance(site.office, lock)
     submit(site.office, lock)
     site.sign_on_paper()
 

@@ -54,3 +54,10 @@ def map_answered(page: str) -> dict[str, tuple[str, dict[str, str]]]:
     """Map each key under "Besvarade" to the URL and the fields that take its answer back."""
     rows = html.fromstring(page).xpath("//*[@data-answered]")
     return {row.get("data-answered"): _read_press(row.find(".//form")) for row in rows}
+
+
+def confirm_attendance(client, lock_url: str) -> None:
+    """Answer the lock page's question about the attendance, if it is asked."""
+    if note := map_notes(client.get(lock_url).text).get("attendance"):
+        url, fields = note.presses["Det stämmer"]
+        assert client.post(url, data=fields).status_code == 303

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from flask import Blueprint, flash, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
@@ -23,12 +23,12 @@ from app.kernel.core.todo import Task
 from app.kernel.database import db, secrecy
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to, sanitize_redirect_url
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.terms import ParagraphPanel
+from app.meetings.minutes.domain.terms import ClauseSource, ParagraphPanel
 from app.meetings.minutes.policies import FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES
 
 pages = Blueprint("commissions", __name__)
@@ -179,7 +179,7 @@ def take_back(commission_id: int) -> ViewResponse:
 @pages.route("/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def give(day: date, place: int) -> ViewResponse:
-    """Give a commission at a §; its att-sats is written into the decision."""
+    """Give a commission at a §. Its att-sats is written into the decision, instead of any that ``attsats`` names."""
     session = db.session()
     meeting = agenda_queries.get_meeting_on(session, day)
     authorize(WRITE_MINUTES, meeting)
@@ -190,12 +190,15 @@ def give(day: date, place: int) -> ViewResponse:
         raise NotFound
     paragraph = facts.paragraph(request.form.get("paragraph", 0, type=int)) or facts.at(place)
     form = CommissionForm.of(accounts.list_people(session))
-    if form.run_on_submit(services.give_commission, meeting=meeting, paragraph_id=paragraph.id):
-        message = "Uppdraget är inskrivet i beslutet."
-        return flash_and_redirect(
-            message, "minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}"
-        )
-    return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=paragraph)
+    key = request.args.get("attsats", type=int)
+    typed = next((c for c in paragraph.draft.clauses if (c.key, c.source) == (key, ClauseSource.FREE)), None)
+    if form.run_on_submit(
+        services.give_commission, meeting=meeting, paragraph_id=paragraph.id, replaced_key=typed.key if typed else None
+    ):
+        flash("Uppdraget är inskrivet i beslutet.", "success")
+        editor_url = url_for("minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}")
+        return redirect(sanitize_redirect_url(request.args.get("next"), editor_url), 303)
+    return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=paragraph, typed=typed)
 
 
 def build_paragraph_panel(

@@ -52,11 +52,12 @@ def give_commission(
     to_words: str = "",
     person_id: int | None = None,
     due_on: date | None = None,
+    replaced_key: int | None = None,
 ) -> Commission:
     """Give a commission at a §, and write its att-sats into the decision.
 
     ``to_words`` is what the decision calls the assignee ("förbundschefen"), by default the person's
-    name. The commission takes effect once its § is attested.
+    name. The commission takes effect once its § is attested. ``replaced_key`` is that of a typed att-sats to remove.
 
     Raises:
         DomainError: ``commission.no_what`` on ``what``, ``commission.no_one`` on ``to_words``,
@@ -64,6 +65,8 @@ def give_commission(
     """
     commission = Commission(paragraph_id=paragraph_id, given_at=clock.now(), given_by=actor.name)
     clause = _set_terms(session, commission, meeting.held_on, what, to_words, person_id, due_on)
+    if replaced_key:
+        minutes.remove_clause(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, key=replaced_key)
     commission.clause_key = minutes.add_clause(
         session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, clause=clause, source=ClauseSource.ASSIGNMENT
     )

@@ -10,7 +10,7 @@ _COUNTS = ("En", "Två", "Tre", "Fyra", "Fem", "Sex", "Sju", "Åtta", "Nio", "Ti
 
 
 class NoteKind(StrEnum):
-    """Why a passage is marked. Only a blocking note prevents the next step, such as locking or sending.
+    """Why a passage is marked. A blocking note prevents the next step, such as locking or sending, until it is fixed.
 
     A remark is only shown. It cannot be confirmed, and is not counted as an unanswered question.
     """
@@ -64,6 +64,7 @@ class Note:
     value: str = ""
     confirms_last: bool = False  # show the confirm button after the answers, since one of them is likelier
     is_named_at_button: bool = False  # while it is open, its title is repeated at the page's submit button
+    is_required: bool = False  # the next step waits until it is fixed or confirmed
     subject: str = ""
     confirmed: Confirmed | None = None
 
@@ -78,6 +79,10 @@ class Note:
     @property
     def is_open(self) -> bool:
         return self.confirmed is None
+
+    @property
+    def is_awaited(self) -> bool:
+        return self.is_required and self.is_open
 
 
 def digest_value(value: str) -> str:

@@ -182,6 +182,7 @@ SENTENCES = {
     "outcome.no_quorum": (
         "{body} är inte beslutsför i ärendet. Det kan bara bordläggas eller antecknas som information."
     ),
+    "freeze.unanswered": "Svara först på {questions} i marginalen.",
     "outcome.no_reason": "Skriv till vem eller varför ärendet återremitteras.",
     "outcome.day_passed": (
         "Ange en dag efter sammanträdet den {day}, eller lämna dagen tom: då kommer ärendet upp "

@@ -1,8 +1,8 @@
 """Search the typed text of a § for things to ask about before the minutes are locked. Pure.
 
-There are two searches. One finds leftover working notes, such as "XX kr". The other finds sentences in which a board
-member declares jäv (a conflict of interest), leaves or arrives, although the attendance does not record it. That
-matters because only the attendance decides who served and whether there was a quorum.
+One search finds leftover working notes, such as "XX kr", and one att-satser that only read as an outcome. The third
+finds sentences in which a board member declares jäv (a conflict of interest), leaves or arrives, although the
+attendance does not record it. Only the attendance decides who served and whether there was a quorum.
 
 Regular expressions give the kind of event, names in the sentence give the people, and the attendance at the § is then
 checked for each of them. A ``place`` is a §'s position in the minutes.
@@ -13,11 +13,12 @@ from dataclasses import dataclass
 
 from app.kernel.text.swedish import mentions_name
 from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.decision_result import Clause, Decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.movements import is_attending
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.roster import list_recusals_at
-from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
+from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind, ClauseSource, Outcome
 
 _SENTENCE_BREAK = re.compile(r"\n|(?<=[.!?]) (?=[A-ZÅÄÖ])")
 _LEFTOVER = re.compile(
@@ -52,6 +53,13 @@ _NO_RECUSAL = re.compile(
 _DECLARED_RECUSAL = re.compile(
     r"\b(?:anmäl(?:er|de|t|s|des) (?:sig )?|på grund av |p\.?g\.?a\.? |är |var )jäv", re.IGNORECASE
 )
+_FIRST_WORD = re.compile(r"\W*(?:att\s+)?(\w*)")
+_SOURCE_BY_VERB = {
+    "bordlägga": ClauseSource.TABLING,
+    "återremittera": ClauseSource.REFERRAL,
+    "uppdra": ClauseSource.ASSIGNMENT,
+    "uppdraga": ClauseSource.ASSIGNMENT,
+}
 _CITED_NUMBER = re.compile(r"§\s?(\d+)")
 _CHAIR = re.compile(r"\b(vice )?ordföranden?\b", re.IGNORECASE)
 
@@ -78,6 +86,25 @@ def list_sentences(paragraph: ParagraphFacts) -> list[str]:
 def list_leftovers(paragraph: ParagraphFacts) -> list[str]:
     """List the sentences that look unfinished, such as "för högt??" or "XX kr"."""
     return [sentence for sentence in list_sentences(paragraph) if _LEFTOVER.search(sentence)]
+
+
+def list_unrecorded_outcomes(decision: Decision) -> list[tuple[Clause, ClauseSource]]:
+    """List the free att-satser that table, refer back or give an uppdrag only in words, each with what it reads as."""
+    recorded = {
+        ClauseSource.TABLING if postponement.ending.outcome is Outcome.TABLED else ClauseSource.REFERRAL
+        for postponement in decision.postponements
+    }
+    found = []
+    for clause in dict.fromkeys(decision.clauses):
+        source = _SOURCE_BY_VERB.get(_FIRST_WORD.findall(clause.text.casefold())[0])
+        if source is None or source in recorded:
+            continue
+        # An uppdrag replaces the typed att-sats that it is entered from, but a motion's words stay beside it.
+        if clause.source is ClauseSource.FREE or (
+            clause.source is ClauseSource.MOTION and source not in decision.sources
+        ):
+            found.append((clause, source))
+    return found
 
 
 def list_unrecorded_events(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[UnrecordedEvent]:

@@ -413,6 +413,7 @@ def _save_roll_call_answer(meeting: Meeting, facts: MinutesFacts, people: list[A
         return redirect_to("minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare")
     if index + 1 < len(people):
         return redirect_to("minutes.call", day=meeting.day, attendance_id=people[index + 1].id)
+    confirm_roll(require_actor(), facts)
     table = queries.load_minutes(db.session(), meeting.id).table
     return flash_and_redirect(
         f"Uppropet är klart: {table.quorum(1).text}." if table.places else "Uppropet är klart.",

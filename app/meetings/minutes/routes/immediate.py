@@ -33,7 +33,7 @@ from app.meetings.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries.frozen import WaitingRow
 from app.meetings.minutes.routes import pages
-from app.meetings.minutes.routes.notes import build_subject, list_notes
+from app.meetings.minutes.routes.notes import build_subject, list_notes, require_answers
 from app.meetings.minutes.services import access, freezing
 
 if TYPE_CHECKING:
@@ -178,7 +178,10 @@ def freeze_immediate(day: date, number: int) -> ViewResponse:
     meeting, facts, paragraph, version = _load_immediate_paragraph(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = FreezeForm()
-    if form.validate_on_submit() and form.run_service(
+    is_answered = form.validate_on_submit() and form.run_service(
+        require_answers, meeting_id=meeting.id, paragraph_id=paragraph.id
+    )
+    if is_answered and form.run_service(
         freezing.freeze_immediate,
         actor=require_actor(),
         meeting=meeting,

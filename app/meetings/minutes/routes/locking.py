@@ -21,7 +21,7 @@ from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.freezing import SignerFacts, filter_blocking, format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
-from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes
+from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes, require_answers
 from app.meetings.minutes.routes.quick_actions import run_or_flash
 from app.meetings.minutes.services import access, freezing
 from app.meetings.minutes.services.closing import close_and_freeze, correct_opening
@@ -50,7 +50,8 @@ def do_freeze(day: date) -> ViewResponse:
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     form = _build_freeze_form(meeting)
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
-    if form.run_on_submit(service, meeting=meeting):
+    is_answered = form.validate_on_submit() and form.run_service(require_answers, meeting_id=meeting.id)
+    if is_answered and form.run_on_submit(service, meeting=meeting):
         return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
     if isinstance(form, CloseAndFreezeForm) and form.opened_at.raw_data and form.opened_at.data and not form.errors:
         # The lock was refused. Save the corrected opening time anyway, since fixing the problems may depend on it.

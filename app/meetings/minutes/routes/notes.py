@@ -21,11 +21,12 @@ from app.documents.confirmations.queries import is_confirmed, list_with_answers
 from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.http.authz import url_if_allowed
 from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
-from app.kernel.text.swedish import capfirst, format_day, format_time
+from app.kernel.text.swedish import capfirst, format_day, format_time, join_words
 from app.meetings.agenda.domain.linking import list_granting_clauses
 from app.meetings.agenda.routes.linking import build_unregistered_note
 from app.meetings.minutes.domain import assumed
@@ -38,6 +39,7 @@ from app.meetings.minutes.domain.roster import build_roster, list_recusals_at
 from app.meetings.minutes.domain.sentences import closing_sentence
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
+from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.frozen import list_items_left_out
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 from app.meetings.minutes.routes.problems import build_fix_url
@@ -103,6 +105,15 @@ def list_notes(
         if assumed.notes_unnamed_information(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
+
+
+def require_answers(session: Session, *, meeting_id: int, paragraph_id: int | None = None) -> None:
+    """Refuse to lock the minutes, or one § by itself, while a required question is open (rule K6)."""
+    facts = load_minutes(session, meeting_id)
+    paragraphs = [facts.by_id(paragraph_id)] if paragraph_id else facts.paragraphs
+    titles = dict.fromkeys(f"”{note.title}”" for note in list_notes(session, facts, (), paragraphs) if note.is_awaited)
+    if titles and facts.writable:
+        raise DomainError("freeze.unanswered", questions=join_words(titles))
 
 
 def confirm_roll(actor: Actor, facts: MinutesFacts) -> None:
@@ -205,6 +216,7 @@ def _build_roster_note(facts: MinutesFacts) -> Note:
         ),
         confirm_label=_CONFIRM,
         value=assumed.summarize_roster(facts),
+        is_required=True,
     )
 
 

@@ -34,7 +34,8 @@ def tick_presence(day: date) -> ViewResponse:
     if not changed_ids:  # the form does not name them, so compare with the ticks that the page was shown with
         changed_ids = present_ids ^ set(request.form.getlist("was_present", type=int))
     if "paragraph" not in request.form:
-        run_or_flash(attendance.mark_presence, meeting, marks=_list_marks(facts, changed_ids, present_ids))
+        if run_or_flash(attendance.mark_presence, meeting, marks=_list_marks(facts, changed_ids, present_ids)):
+            confirm_roll(require_actor(), facts)
         return redirect_to_editor(facts, "narvaro")
 
     paragraph = db.or_404(routes.find_posted_paragraph(facts))

@@ -1,21 +1,22 @@
 """Build the notes about a §'s text that are shown in the margin before the minutes are locked.
 
-They concern a recusal, arrival or departure that only the text mentions, leftover working notes, a decision that may
-only reword its proposal, and a newly elected chair who is not recorded as chairing.
+They concern a recusal, arrival, departure or outcome that only the text mentions, leftover working notes, a decision
+that may only reword its proposal, and a newly elected chair who is not recorded as chairing.
 """
 
 from typing import Any
 
-from flask import url_for
+from flask import request, url_for
 
 from app.kernel.text.notes import Answer, Note, NoteKind, digest_value
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain import typed_text
 from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision_result import Clause
 from app.meetings.minutes.domain.duties import find_elected_chair_not_leading
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.proposals import list_printed_proposal, may_be_reworded
-from app.meetings.minutes.domain.terms import ChangeKind, label_to_anchor
+from app.meetings.minutes.domain.terms import ChangeKind, ClauseSource, Outcome, label_to_anchor
 from app.meetings.minutes.forms.attendance import TO_THE_END
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 
@@ -23,6 +24,10 @@ from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 def list_text_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
     notes = [
         _build_event_note(facts, paragraph, event) for event in typed_text.list_unrecorded_events(facts, paragraph)
+    ]
+    notes += [
+        _build_outcome_note(facts, paragraph, clause, source)
+        for clause, source in typed_text.list_unrecorded_outcomes(compute_decision(facts, paragraph))
     ]
     if leftovers := typed_text.list_leftovers(paragraph):
         notes.append(_build_leftover_note(facts, paragraph, leftovers))
@@ -65,6 +70,41 @@ def _build_event_note(facts: MinutesFacts, paragraph: ParagraphFacts, event: typ
         confirms_last=True,
         value=event.sentence,
         is_named_at_button=True,
+        is_required=event.kind is ChangeKind.RECUSED,
+    )
+
+
+def _build_outcome_note(facts: MinutesFacts, paragraph: ParagraphFacts, clause: Clause, source: ClauseSource) -> Note:
+    """Ask about an att-sats that reads as a tabling, a referral back or an uppdrag, but has no such effect."""
+    url_args = {"day": facts.held_on, "place": paragraph.place}
+    if source is ClauseSource.ASSIGNMENT:
+        title = f"Ska uppdraget i {paragraph.label} följas upp?"
+        text = "Det står bara i texten, och kommer inte med i uppdragslistan."
+        answer = Answer(
+            "Skriv in uppdraget", url_for("commissions.give", attsats=clause.key, next=request.path, **url_args)
+        )
+        confirm_label = "Följ inte upp uppdraget"
+    else:
+        is_tabling = source is ClauseSource.TABLING
+        title = f"{'Bordlades' if is_tabling else 'Återremitterades'} ärendet i {paragraph.label}?"
+        text = "Det står bara i texten. Ärendet kommer tillbaka till ett senare sammanträde bara om utfallet anges."
+        outcome = Outcome.TABLED if is_tabling else Outcome.REFERRED_BACK
+        answer = Answer(
+            "Ange utfallet", url_for("minutes.outcome", utfall=outcome, **url_args, **_get_return_args(paragraph))
+        )
+        confirm_label = "Ärendet ska inte komma tillbaka"
+    return Note(
+        key=f"outcome:{paragraph.id}:{digest_value(clause.text)[:8]}",
+        kind=NoteKind.WARNING,
+        title=title,
+        text=text,
+        passages=(clause.text,),
+        within=label_to_anchor(paragraph.label),
+        answers=(answer,),
+        confirm_label=confirm_label,
+        confirms_last=True,
+        value=clause.text,
+        is_required=True,
     )
 
 

@@ -107,6 +107,7 @@ class Sitting:
             assert self.office.get(self.editor, follow_redirects=True).tree.find(f".//*[@id='{field}']") is not None
 
     def _lock(self):
+        cycle.take_roll(self.session, self.world, self.meeting)
         version = freezing.compute_fingerprint(self.session, self.facts)
         return self.office.post(f"{self.home}/las", data={"version": version})
 

@@ -13,7 +13,6 @@ from app.association.organisation.models import Setting
 from app.association.register.domain import RecusalHint
 from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
-from app.kernel.text.notes import format_unanswered
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Capacity
@@ -23,7 +22,7 @@ from app.meetings.minutes.services import access, writing
 from tests.factories import cycle
 from tests.factories.minutes import mark_present
 from tests.support.page_lint import text_of
-from tests.support.paper import map_notes
+from tests.support.paper import confirm_attendance, map_notes
 
 pytestmark = pytest.mark.slow
 
@@ -53,12 +52,13 @@ def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_sessi
     assert shown["closed_at"].title == "Sluttiden är klockan just nu"
     assert shown["closed_at"].marked == ("Plats och tid", closing, f"Ordföranden avslutar sammanträdet kl. {closing}.")
     assert page.form()["closed_at"] == closing
-    assert f"{format_unanswered(2)} Visa den första Avsluta sammanträdet, lås" in page.words
+    assert page.tree.xpath("//*[@data-final-button]//*[self::a or self::button]/@href") == ["#attendance"]
     cover_marks = page.tree.xpath("//*[@class='document-present']//mark[@data-marks='attendance']")
     assert len(cover_marks) == len(page.tree.xpath("//*[@class='document-present']//tbody/tr")) + 1  # and the heading
     assert "closed_at" not in press(office, shown["closed_at"], "Det stämmer")
     assert f"Ordföranden avslutar sammanträdet kl. {closing}." in office.get(LOCK).words
     assert "attendance" not in press(office, shown["attendance"], "Det stämmer")
+    assert office.get(LOCK).tree.xpath("//*[@data-final-button]//button")
 
     db_session.execute(update(Attendance).where(Attendance.capacity == Capacity.REGULAR).values(present=False))
     db_session.commit()
@@ -116,6 +116,7 @@ def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sig
 
     assert "arbetar hos sökanden" not in client.get(f"{DAY}/protokoll").words
     key = f"recusal:{paragraph_id}:{ulla.id}"
+    confirm_attendance(client, LOCK)
     note = map_notes(client.get(LOCK).text)[key]
     assert note.title == "Även Ulla kan vara jävig"
     assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."

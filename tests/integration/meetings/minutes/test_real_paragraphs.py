@@ -19,6 +19,7 @@ from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 from tests.support.page_lint import text_of
+from tests.support.paper import confirm_attendance
 from tests.support.snapshots import snapshot
 
 DAY = "/sammantraden/2016-11-18"
@@ -332,6 +333,7 @@ def test_a_paragraph_attested_at_once_is_not_locked_while_it_goes_against_its_vo
     assert problems[1].sentence in browser.get(address).words
     assert browser.post(address).status_code == 422
     secretary.press("Ångra")
+    confirm_attendance(browser, address)
     assert browser.post(address, data=browser.get(address).form()).status_code == 303
     assert secretary.paragraph.clauses[0] == "avslå förslaget"
 

@@ -143,6 +143,7 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(db_session, 
     create_member_boards(db_session, world)
     meeting = cycle.create_summoned_meeting(db_session, world)
     cycle.open_with_duties(db_session, world, meeting)
+    cycle.take_roll(db_session, world, meeting)
     cycle.read_every_decision(db_session, world, meeting)
 
     def press(page, action, **values):

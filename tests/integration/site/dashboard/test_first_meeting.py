@@ -100,6 +100,7 @@ def write_and_lock_minutes(director):
     director.press("Spara justeraren", attester=director.find_option("Kjell Asp"))
     director.press("Besluta enligt förslagen")
     director.follow("Lås protokollet")
+    director.press("Det stämmer")  # the attendance
     director.press(".*ås protokollet och numrera")
 
 

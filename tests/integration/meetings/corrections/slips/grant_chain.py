@@ -102,6 +102,7 @@ class GrantChain(Visitor):
     def locked(self):
         self.submit_if_offered(f"{MEETING}/protokoll/skriv", "Besluta enligt")
         self.submit_if_offered(f"{MEETING}/narvaro/avsluta", "Avsluta sammanträdet", closed_at="12.00")
+        self.submit_if_offered(f"{MEETING}/las", "Det stämmer")
         self.submit(self.open(f"{MEETING}/las"), "Lås")
 
     def decided(self):

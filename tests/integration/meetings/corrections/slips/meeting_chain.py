@@ -196,6 +196,7 @@ class MeetingChain(Visitor):
         self.submit_if_offered(f"{url}/protokoll/skriv", "Besluta enligt")
         self.submit_if_offered(f"{url}/narvaro/avsluta", "Avsluta sammanträdet", closed_at="12.00")
         self.submit_if_offered(f"{url}/las", "Ange att ingen")
+        self.submit_if_offered(f"{url}/las", "Det stämmer")
         self.submit(self.open_meeting("/las"), "Lås")
 
     def signed(self):
