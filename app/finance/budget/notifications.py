@@ -55,10 +55,11 @@ def queue_contribution_reminder(
         year=contributions.year,
         giro=contributions.giro,
         ore=ore,
+        is_attached=not file.is_erased,
     )
     _require_reachable(session, address)
-    people = [(request["mottagare"], address)]
-    queue_reminder_email(session, ReminderEmail(people, email, attachments=[to_attachment(file)]), contributions)
+    people, attachments = [(request["mottagare"], address)], [] if file.is_erased else [to_attachment(file)]
+    queue_reminder_email(session, ReminderEmail(people, email, attachments=attachments), contributions)
 
 
 def queue_contribution_withdrawn(

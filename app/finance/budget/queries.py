@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal, TypeVar
 
-from sqlalchemy import Integer, Select, case, cast, extract, func, literal, null, select, union, union_all
+from sqlalchemy import Integer, Select, Subquery, case, cast, extract, func, literal, null, select, union, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
@@ -218,43 +218,59 @@ def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
     )
 
 
-def _select_years_to_request(year: int, month: int) -> Select[*tuple[Any, ...]]:
-    """Select the years in which a member's requests and payments cover only the months that have passed.
-
-    Last year counts only for a member with an entry, since others were handled outside Klubba.
-    """
+def _select_shares(today: date) -> Subquery:
+    """Select each member's sums of each year, as ``MemberShare`` has them, for those who cannot load every year."""
     entry = models.ContributionEntry
+    signed = case((entry.kind == EntryKind.RECEIVED, entry.ore), else_=-entry.ore)
+    ahead = func.sum(signed).over(partition_by=entry.contribution_id, order_by=(entry.dated, entry.id))
+    entries = select(entry, ahead.label("ahead")).where(entry.struck_on.is_(None)).subquery()
+    ore, is_request = entries.c.ore, entries.c.kind == EntryKind.REQUESTED
     decided = func.coalesce(Contribution.own_ore, Contribution.by_key_ore)
-    months_passed = (year - ContributionYear.year) * 12 + month - 1
-    is_own_entry = (entry.contribution_id == Contribution.id) & entry.struck_on.is_(None)
-    is_left_over = (ContributionYear.year + 1 == year) & select(entry.id).where(is_own_entry).exists()
-    statement = select(literal("request"), ContributionYear.year, literal(""), null()).join_from(
-        ContributionYear, Contribution
+    advance = func.max(case((entries.c.ahead > 0, entries.c.ahead), else_=0))
+    asked = func.sum(case((is_request, ore), else_=0)) + advance
+    covered = case((asked < decided, asked), else_=decided)
+    statement = select(
+        Contribution.id,
+        ContributionYear.year,
+        Contribution.member_id,
+        decided.label("decided"),
+        covered.label("covered"),
+        (covered - func.sum(case((~is_request, ore), else_=0))).label("unpaid"),
+        func.sum(case((entries.c.due_on >= today, ore), else_=0)).label("not_yet_due"),
+        func.max(case((entries.c.due_on < today, entries.c.due_on))).label("due_on"),
     )
-    for kind in EntryKind:
-        ore = select(func.coalesce(func.sum(entry.ore), 0)).where(is_own_entry, entry.kind == kind).scalar_subquery()
-        statement = statement.where(ore < decided, ore * 12 <= decided * months_passed)
-    return statement.where((ContributionYear.year == year) | is_left_over).group_by(ContributionYear.year)
+    statement = statement.join_from(ContributionYear, Contribution).outerjoin(entries)
+    return statement.group_by(Contribution.id, ContributionYear.year).subquery()
+
+
+def select_unpaid_request_files() -> Select[*tuple[int | None]]:
+    """Select the request letters of the members that have not paid all that is requested for that year."""
+    entry, shares = models.ContributionEntry, _select_shares(clock.today())
+    letters = select(entry.file_version_id).join(shares, shares.c.id == entry.contribution_id)
+    return letters.where(entry.file_version_id.is_not(None), entry.struck_on.is_(None), shares.c.unpaid > 0)
 
 
 @prepared
 def _select_pending_matters(*, today: date, year: int, month: int) -> Statement:
-    entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
-    owed = case((entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0)
-    due_on = func.max(case((entry.due_on < today, entry.due_on))).label("due_on")
+    shares, paragraph_reference = _select_shares(today), Budget.heard["reference"].as_string()
     late = (
-        select(literal("overdue").label("kind"), ContributionYear.year, MemberOrganisation.name, due_on)
-        .join_from(entry, Contribution)
-        .join(ContributionYear)
-        .join(MemberOrganisation)
-        .where(entry.struck_on.is_(None))
-        .group_by(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
-        .having(func.sum(owed) > 0)
+        select(literal("overdue").label("kind"), shares.c.year, MemberOrganisation.name, shares.c.due_on)
+        .join_from(shares, MemberOrganisation, MemberOrganisation.id == shares.c.member_id)
+        .where(shares.c.unpaid > shares.c.not_yet_due)
+    )
+    # Last year counts only for a member with an entry, since others were handled outside Klubba.
+    is_current = (shares.c.year == year) | ((shares.c.year + 1 == year) & (shares.c.covered > 0))
+    months_passed = (year - shares.c.year) * 12 + month - 1
+    to_request = (
+        select(literal("request"), shares.c.year, literal(""), null())
+        .where(is_current, shares.c.covered < shares.c.decided)
+        .where(shares.c.covered * 12 <= shares.c.decided * months_passed)
+        .group_by(shares.c.year)
     )
     unstated = select(literal("ruling"), Budget.year, paragraph_reference, null()).where(
         paragraph_reference.is_not(None)
     )
-    return union_all(late, unstated, _select_years_to_request(year, month)).order_by("year", "name")
+    return union_all(late, unstated, to_request).order_by("year", "name")
 
 
 def list_members(session: Session, year: int) -> list[Member]:
@@ -290,6 +306,7 @@ def build_member_share(contribution_year: ContributionYear, contribution: Contri
     member = _to_member(contribution.member)
     payers = [_to_member(other.member) for other in contribution_year.contributions if other.by_key_ore]
     requests = contribution.list_active_entries(EntryKind.REQUESTED)
+    by_date = sorted(contribution.entries, key=lambda entry: entry.dated)  # and then as they were entered
     return MemberShare(
         member_id=member.id,
         name=member.name,
@@ -299,6 +316,7 @@ def build_member_share(contribution_year: ContributionYear, contribution: Contri
         received=sum(entry.ore for entry in contribution.list_active_entries(EntryKind.RECEIVED)),
         line=member.line,
         requests=tuple((entry.due_on or entry.dated, entry.ore) for entry in requests),
+        advance=sharing.compute_advance((entry.kind, entry.ore) for entry in by_date if not entry.struck_on),
     )
 
 

@@ -1,11 +1,12 @@
 """Split the contributions between members, and track requests and payments. Pure, in öre."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
 from enum import StrEnum
+from itertools import accumulate
 
 from app.association.organisation.domain import PartyType
 from app.finance.books.domain.book_tables import kronor_cell
@@ -158,6 +159,14 @@ def describe_share(member: Member, key: int, basis: Basis, members: Sequence[Mem
     return f"{format_key(key, basis)} {connector} {owner_word} fjärdedel"
 
 
+def compute_advance(entries: Iterable[tuple[EntryKind, int]]) -> int:
+    """Return the most that the payments have been ahead of the requests, given both by date.
+
+    A later request asks for another part of the share, so that money does not pay it.
+    """
+    return max(accumulate((ore if kind is EntryKind.RECEIVED else -ore for kind, ore in entries), initial=0))
+
+
 @dataclass(frozen=True, slots=True)
 class MemberShare:
     """One member's contribution of one year; ``requests`` are (last day to pay, öre)."""
@@ -171,6 +180,7 @@ class MemberShare:
     received: int
     line: str  # of the books
     requests: tuple[tuple[date, int], ...] = ()
+    advance: int = 0  # the part of ``received`` that came without being requested: see ``compute_advance``
 
     @property
     def requested(self) -> int:
@@ -178,9 +188,19 @@ class MemberShare:
         return sum(ore for _, ore in self.requests)
 
     @property
+    def covered(self) -> int:
+        """The öre that are requested or paid in advance. An advance that the requests overlook pays them."""
+        return min(max(self.requested + self.advance, self.received), self.decided)
+
+    @property
     def to_request(self) -> int:
         """The öre that is neither requested nor already received."""
-        return max(self.decided - max(self.requested, self.received), 0)
+        return self.decided - self.covered
+
+    @property
+    def unpaid(self) -> int:
+        """The öre that is requested and not yet received."""
+        return max(self.covered - self.received, 0)
 
     @property
     def to_receive(self) -> int:
@@ -189,7 +209,7 @@ class MemberShare:
 
     def overdue(self, today: date) -> int:
         """Return the öre that was due before a day and is still unpaid."""
-        return max(sum(ore for due_on, ore in self.requests if due_on < today) - self.received, 0)
+        return max(self.unpaid - sum(ore for due_on, ore in self.requests if due_on >= today), 0)
 
     def tag(self, today: date) -> tuple[str, str]:
         """Return the style and label of the payment status tag."""
@@ -197,7 +217,7 @@ class MemberShare:
             return "done", "Betalt"
         if self.overdue(today):
             return "late", "Försenat"
-        if self.requested > self.received:
+        if self.unpaid:
             return "current", "Begärt"
         return ("current", "Delvis betalt") if self.received else ("coming", "Inte begärt")
 

@@ -151,7 +151,7 @@ def _render_member_page(year: int, member_id: int, form: forms.ReceiveForm | Non
     contribution_year = _get_contribution_year_or_404(year)
     contribution = queries.get_contribution(contribution_year, member_id)
     share = queries.build_member_share(contribution_year, contribution)
-    expected_ore = max(share.requested - share.received, 0) or share.to_receive
+    expected_ore = share.unpaid or share.to_receive
     return _render_with_current_version(
         form or forms.ReceiveForm(ore=expected_ore, day=clock.today()),
         year,

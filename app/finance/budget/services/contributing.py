@@ -42,13 +42,12 @@ def _record_change(
     _record_audit(session, actor, contribution_year, action, message)
 
 
-def _require_decided_covers_entries(
-    contribution_year: ContributionYear, contribution: Contribution, field: str
-) -> None:
-    """Reject a decided amount that is below what is already requested or received."""
-    share = queries.build_member_share(contribution_year, contribution)
-    if (committed_ore := max(share.requested, share.received)) > share.decided:
-        raise DomainError("contribution.below", field=field, member=share.name, taken=format_kronor(committed_ore))
+def _require_decided_covers_entries(contribution: Contribution, covered: int, field: str) -> None:
+    """Reject a decided amount that is below what was already ``covered`` by requests and payments."""
+    if covered > contribution.ore:
+        raise DomainError(
+            "contribution.below", field=field, member=contribution.member.name, taken=format_kronor(covered)
+        )
 
 
 def split_contributions(
@@ -61,6 +60,7 @@ def split_contributions(
     """
     contribution_year = _lock_contribution_year(session, year, version) or ContributionYear(year=year, version_id=0)
     shares = sharing.split_contributions(ore, queries.list_members(session, year), basis, keys)
+    covered = {share.member_id: share.covered for share in queries.list_member_shares(contribution_year)}
     nearest_year = queries.find_nearest_contribution_year(session, year)
     contribution_year.ore, contribution_year.basis, contribution_year.giro = (
         ore,
@@ -79,7 +79,7 @@ def split_contributions(
     session.add(contribution_year)
     session.flush()
     for contribution in contribution_year.contributions:
-        _require_decided_covers_entries(contribution_year, contribution, "total")
+        _require_decided_covers_entries(contribution, covered.get(contribution.member_id, 0), "total")
     shares_text = ", ".join(
         f"{share.name} {format_kronor(share.by_key)}" for share in queries.list_member_shares(contribution_year)
     )
@@ -103,8 +103,9 @@ def record_member_decision(
         raise DomainError("contribution.total", field="decided")
     if decided != contribution.by_key_ore and not reference:
         raise DomainError("contribution.why", field="reference")
+    covered = queries.build_member_share(contribution_year, contribution).covered
     contribution.own_ore, contribution.reference = (None if decided == contribution.by_key_ore else decided, reference)
-    _require_decided_covers_entries(contribution_year, contribution, "decided")
+    _require_decided_covers_entries(contribution, covered, "decided")
     message = f"registrerade att {contribution.member.name} bidrar med {format_kronor(decided)}"
     _record_change(session, actor, contribution_year, "decided", f"{message}: {reference}" if reference else message)
     services.sync_draft_contributions(session, actor, year)
