@@ -88,6 +88,7 @@ class AccountPost(NamedTuple):
     ore: int
     activity: Activity | None = None  # The activity that its object or account is placed on.
     object_name: str = ""
+    account_line: str = ""  # The account's own line, if an object may have chosen another.
 
     @property
     def purpose(self) -> Activity | None:
@@ -108,7 +109,8 @@ class AccountPost(NamedTuple):
         """Return the post as an entry of the ledger."""
         purpose, line = self.purpose, self.line.key
         href = accounts_path(year, purpose) or f"/bokforing/{year}/rader/{line}"
-        return Entry(Stage.BOOKED, purpose, year, self.ore, f"Konto {self.full_label}", href=href, line=line)
+        entry = Entry(Stage.BOOKED, purpose, year, self.ore, f"Konto {self.full_label}", href=href, line=line)
+        return entry._replace(account_line=self.account_line or line)
 
 
 @dataclass(frozen=True)
@@ -219,7 +221,9 @@ class BookMapping:
                 object_placement.activity or account_placement.activity or self.line_activities.get(object_line.key)
             )
             object_name = self.names.get(key) or key.partition(":")[2]
-            yield AccountPost(account, name, object_line, line.section.sign * object_ore, activity, object_name)
+            yield AccountPost(
+                account, name, object_line, line.section.sign * object_ore, activity, object_name, line.key
+            )
 
     def _choose_object_line(self, placement: LinePlacement, account_line: BookLine) -> BookLine:
         """Choose the line for an object's share of an account.

@@ -8,8 +8,10 @@ from app.funding.ledger.domain import Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import Activity, EarlyEnd
 from app.funding.ledger.domain.year_cost import compute_cost_so_far, compute_year_cost
 from app.funding.reports.domain.acceptance import compute_accepted
+from app.kernel.core.money import sum_by_key
 
 OVERLAP_TEXT = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
+_ON_PROJECTS_TEXT = "Bokfört på projekt utan egen budget, och räknas på deras rader"
 
 
 def _compute_from_budget(row: LedgerRow, year: int) -> tuple[int, str]:
@@ -141,6 +143,20 @@ def find_overlaps(
             yield row, ore
 
 
+def find_spent_by_projects(rows: Sequence[LedgerRow]) -> Iterator[tuple[LedgerRow, int]]:
+    """Yield how much of a line's remaining budget is booked on projects that have neither a budget nor a grant.
+
+    Those costs count on the projects' rows. The office's own forecast for a line is left as it is.
+    """
+    projects = [row for row in rows if row.item.activity and not (row.budget or row.entries_at(Stage.GRANTED))]
+    spent = sum_by_key((entry.account_line, entry.ore) for row in projects for entry in row.entries_at(Stage.BOOKED))
+    for row in rows:
+        if not (row.item.activity or row.is_unallocated or row.entries_at(Stage.OFFICE_ESTIMATE)):
+            remaining = (row.budget or 0) - (row.sum(Stage.BOOKED) or 0)
+            if row.budget and (ore := min(spent[row.line.key], remaining)) > 0:
+                yield row, ore
+
+
 def add_forecast(rows: Sequence[LedgerRow], ledger: Ledger, year: int, *, is_closed: bool) -> None:
     """Give each row its entries at the forecast stage. ``is_closed``: the whole year is booked."""
 
@@ -151,3 +167,6 @@ def add_forecast(rows: Sequence[LedgerRow], ledger: Ledger, year: int, *, is_clo
         add(row, *_compute_forecast(row, ledger, year, is_closed=is_closed))
     for row, ore in list(find_overlaps(rows, lambda row: row.sum(Stage.FORECAST))):
         add(row, -ore, OVERLAP_TEXT)
+    if not is_closed:
+        for row, ore in find_spent_by_projects(rows):
+            add(row, -ore, _ON_PROJECTS_TEXT)

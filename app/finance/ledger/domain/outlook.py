@@ -18,7 +18,7 @@ from app.finance.ledger.domain import (
     is_booked_per_initiative,
     list_unbudgeted,
 )
-from app.finance.ledger.domain.forecast import OVERLAP_TEXT, add_forecast, find_overlaps
+from app.finance.ledger.domain.forecast import OVERLAP_TEXT, add_forecast, find_overlaps, find_spent_by_projects
 from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
@@ -159,7 +159,8 @@ class Outlook:
     def ungranted(self) -> int:
         """The öre of the budget's unallocated funds that the forecast leaves out, since nobody has them yet."""
         rows = [row for row in self.rows if row.is_unallocated or (row.item.activity and row.budget is None)]
-        return max(sum((row.budget or 0) - (row.sum(Stage.FORECAST) or 0) for row in rows), 0)
+        from_other_lines = sum(ore for _, ore in find_spent_by_projects(self.rows))
+        return max(sum((row.budget or 0) - (row.sum(Stage.FORECAST) or 0) for row in rows) + from_other_lines, 0)
 
     @property
     def budget_name(self) -> str:

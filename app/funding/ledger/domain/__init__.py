@@ -111,6 +111,7 @@ class Entry(NamedTuple):
     overspent_lines: tuple[str, ...] = ()  # the costs of ``beyond_lines``
     is_in_doubt: bool = False  # whether a later report includes what the claim disallows is not known
     request_number: int | None = None
+    account_line: str = ""  # of what is booked: its account's line, which a project's own may replace as ``line``
 
     def counts_on(self, as_of: date | None, known_on: date | None = None) -> bool:
         """Return whether it applied on ``as_of``, by what Klubba knew when ``known_on`` ended; None means now."""

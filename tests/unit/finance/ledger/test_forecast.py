@@ -5,9 +5,14 @@ from datetime import date
 
 import pytest
 
+from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
+from app.finance.books.domain.outcome import BookMapping, LinePlacement
+from app.finance.books.domain.parsed import Balances
+from app.finance.budget.domain.plan import BudgetItem
+from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain import Entry, Measure, Stage
-from app.funding.ledger.domain.activities import EarlyEnd
-from tests.unit.finance.ledger.test_outlook import AUTUMN, STEPS, YEAR_END, outlook
+from app.funding.ledger.domain.activities import EarlyEnd, build_project_activity
+from tests.unit.finance.ledger.test_outlook import AUTUMN, LINES, PLAN, STEPS, YEAR_END, build_entries, outlook
 
 
 def entry(stage, kronor, month, **facts):
@@ -58,3 +63,34 @@ def test_an_early_end_leaves_the_days_that_were_run():
     assert forecast([OUTCOME], end) == 170
     assert forecast([], end, as_of=date(2026, 8, 1)) == 184
     assert forecast([], EarlyEnd(date(2025, 1, 1), date(2025, 10, 31), YEAR_END)) == 0
+
+
+def read_costs(account_line, *, coded, line=(), project=()):
+    """Return (forecast costs, ungranted) in kronor. 400 kr is booked on an account, ``coded`` of it on a project."""
+    activity = build_project_activity("Kunskapsspridning", 3, InitiativeDirection.STRUCTURAL)
+    places = {"6550": LinePlacement(account_line), "6:71": LinePlacement(STRUCTURAL, activity)}
+    balances = Balances(results={"6550": 400_00}, parts={"6:71": {"6550": 100 * coded}})
+    posts = BookMapping(places, LINES, {}, "6").build_posts(balances)
+    entries = [
+        *(post.to_entry(2026) for post in posts),
+        *build_entries(BudgetItem(account_line), **{"budget": 560} | dict(line)),
+        *build_entries(BudgetItem.of(activity), **dict(project)),
+        *build_entries(BudgetItem(INDIVIDUAL), budget=1_000),
+    ]
+    year = outlook(entries, AUTUMN, PLAN)
+    return year.total(StatementSection.COST) // 100, year.ungranted // 100
+
+
+@pytest.mark.parametrize("account_line", ["administration", "staff", "other_cost"])
+@pytest.mark.parametrize(("budget", "costs"), [(560, 560), (100, 400)])
+def test_a_project_code_on_a_budgeted_cost_leaves_the_forecast(account_line, budget, costs):
+    forecasts = [read_costs(account_line, coded=coded, line={"budget": budget})[0] for coded in (0, 370)]
+
+    assert forecasts == [costs, costs]
+
+
+def test_a_project_takes_from_a_line_only_without_a_budget_or_a_forecast_for_the_line():
+    assert read_costs("staff", coded=370) == (560, 1_000)
+    assert read_costs("staff", coded=370, project={"office_estimate": 500}) == (690, 870)
+    assert read_costs("staff", coded=370, project={"budget": 500}) == (1_060, 1_000)
+    assert read_costs("staff", coded=370, line={"office_estimate": 100}) == (470, 630)
