@@ -156,7 +156,7 @@ def build_money_statements(
         exhibits["overview"] = (operations.build_overview_table([*years.values()]), *filter(None, [history]))
     statements = domain.Statements(kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits})
     lines = books.load_lines(session)
-    prose_fields = [*fields.build_book_fields(statements.tables)]
+    prose_fields = [*fields.build_book_fields(statements.tables, None if is_annual else _build_same_period(year_books))]
     prose_fields += fields.build_expected_fields("Budget", budgeted.operations(lines) if budgeted else {})
     if is_annual:
         prose_fields += fields.build_annual_report_fields(statements.tables)
@@ -180,6 +180,14 @@ def build_money_statements(
             *_list_possible_duplicates(session, plan, year_books),
         ),
     )
+
+
+def _build_same_period(year_books: Books | None) -> list[Table]:
+    """Build the resultaträkning and the driftredovisning of the same part of last year, if it is imported."""
+    if not (year_books and year_books.same_period):
+        return []
+    earlier = Books(year_books.same_period, None, year_books.lines)
+    return [income_statement.build_table(earlier), operations.build_operating_table(earlier, None, None)]
 
 
 def _prepare_for_print(exhibit: domain.Exhibit) -> domain.Exhibit:

@@ -17,7 +17,6 @@ from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.models import Document, FileVersion
 from app.finance.books.domain.lines import INDIVIDUAL, StatementSection
 from app.finance.books.domain.outcome import whole_kronor
-from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
 from app.funding.figures.domain import Gender, display, prose, secrecy, snapshots
@@ -115,17 +114,25 @@ class Sources:
         return list_unreported_names(self.schedules, self.year)
 
     @property
+    def _indexes_participants(self) -> bool:
+        gender_sources = (gender.SOURCES.get(measure.source) for measure in self.plan.measures)
+        return any(source and source.origin == goals.REPORTS for source in gender_sources)
+
+    @property
     def _counts_participants(self) -> bool:
-        origins = {goal.aim.yardstick.origin for goal in self.plan.goals}
-        if any(goal.measure == "index" for goal in self.plan.goals):
-            gender_sources = (gender.SOURCES.get(measure.source) for measure in self.plan.measures)
-            origins |= {source.origin for source in gender_sources if source}
-        return goals.REPORTS in origins
+        has_index = self._indexes_participants and any(goal.measure == "index" for goal in self.plan.goals)
+        return has_index or any(goal.aim.yardstick.origin == goals.REPORTS for goal in self.plan.goals)
 
     @property
     def reach_note(self) -> str:
         """What a table of the results must say if a goal counts participants whose reports end early."""
-        return reports.describe_reach(self.schedules, self.year, self.as_of) if self._counts_participants else ""
+        note = f"{reports.describe_reach(self.schedules, self.year, self.as_of)} {self.awaited_note}"
+        return note.strip() if self._counts_participants else ""
+
+    @property
+    def awaited_note(self) -> str:
+        names = "" if self.as_of else join_words(self.awaited)
+        return f"Alla rapporter för året har inte kommit in från {names}." if names else ""
 
     @property
     def unaccepted_note(self) -> str:
@@ -144,6 +151,8 @@ class Sources:
     @cached_property
     def key_figures(self) -> dict[str, KeyFigure]:
         """Return the surveys' results by the key of the measure."""
+        if self.as_of and not indicators.is_answered_by(self.session, self.as_of):
+            return {}
         year_figures = indicators.list_key_figures(self.session, self.year)
         return {
             SURVEY_PREFIX + figure.ask.key: figure for figure in year_figures if figure.genders
@@ -174,7 +183,7 @@ class Sources:
     def _find_gender_counts(self, measure: models.GenderMeasure) -> gender.Pair | None:
         """Return a measure's counts: entered by hand, or from a survey."""
         if measure.women is not None:
-            return db.from_row(gender.Pair, measure)
+            return None if self.as_of else db.from_row(gender.Pair, measure)
         if figure := self.key_figures.get(measure.source):
             women, men = (figure.genders.get(each_gender) for each_gender in (Gender.WOMEN, Gender.MEN))
             if women and men:
@@ -191,14 +200,18 @@ class Sources:
             goals.BOOKS: self._read_books,
             goals.OWN: self._read_own_follow_up,
         }
-        readings_by_key: dict[str, Reading] = {}
+        # A part of a year leaves out what is typed or has no date, since it may be from a later time.
+        undated = [
+            goal.measure for goal in self.plan.goals if goal.aim.yardstick.origin in {goals.TYPED, goals.SURVEYS}
+        ]
+        readings_by_key = dict.fromkeys(undated if self.as_of else (), goals.AT_YEAR_END)
         for origin in origins & readers_by_origin.keys():
             readings_by_key |= readers_by_origin[origin]()
         return readings_by_key
 
     def _read_reports(self) -> dict[str, Reading]:
         readings = self.participants.readings() if self.participants else {}
-        return {key: replace(reading, early=self.runs) for key, reading in readings.items()}
+        return {key: replace(reading, early=self.runs or bool(self.awaited)) for key, reading in readings.items()}
 
     def _read_surveys(self) -> dict[str, Reading]:
         """Return the survey results as the indicator report prints them, small groups hidden."""
@@ -208,7 +221,9 @@ class Sources:
             if share is None:
                 return replace(goals.TOO_FEW, of=question_text)
             numbers = share.part, share.whole
-            return Reading(display.format_share(*numbers, "svarande"), *numbers, of=question_text)
+            return Reading(
+                display.format_share(*numbers, "svarande"), *numbers, early=bool(self.as_of), of=question_text
+            )
 
         return {key: to_reading(key_figure) for key, key_figure in self.key_figures.items()}
 
@@ -229,13 +244,14 @@ class Sources:
             return Reading(display.format_share(part, whole, f"kr i {whole_label}"), part, whole)
 
         individual = sum(row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL)
-        contributed = sum(ore for key, ore in booked.lines.items() if is_contribution(key))
         readings = {
             "individual": share_reading(individual, costs, "kostnader"),
             "initiatives": share_reading(
                 outlook.ledger.sum_for_initiatives(Measure.BOOKED, self.year), costs, "kostnader"
             ),
-            "equity": share_reading(booked.equity, contributed, "medlemsbidrag"),
+            "equity": share_reading(
+                booked.equity, outlook.contributions, "medlemsbidrag" if booked.whole_year else "årets medlemsbidrag"
+            ),
         }
         if plan:
             used, allowed = (
@@ -249,10 +265,16 @@ class Sources:
     def _read_own_follow_up(self) -> dict[str, Reading]:
         """Return the readings for the gender index, examples and helårsekvivalenter."""
         example_count, has_unjudged = (len(self.examples), any(measure.even is None for measure in self.measures))
-        trend = equivalents.compute_trend_reading(self.equivalents[0], list_kommun_names(self.session), self.year)
+        lacks_reports = self._indexes_participants and bool(self.runs or self.awaited)
+        is_index_early = bool(self.as_of) or lacks_reports or (self.runs and has_unjudged)
+        last_month = (self.year, self.as_of.month if self.as_of else 12)
+        months = {key: counts for key, counts in self.equivalents[0].items() if key[2:] <= last_month}
+        trend = equivalents.compute_trend_reading(months, list_kommun_names(self.session), self.year)
         return {
-            "index": replace(gender.compute_index(self.measures), early=self.runs and has_unjudged),
-            "examples": Reading(str(example_count), example_count, early=self.runs),
+            "index": replace(gender.compute_index(self.measures), early=is_index_early),
+            "examples": goals.AT_YEAR_END
+            if self.as_of
+            else Reading(str(example_count), example_count, early=self.runs),
             "equivalents": replace(trend, early=self.runs),
         }
 
@@ -352,9 +374,11 @@ def _build_participant_parts(sources: Sources) -> list[str | Table]:
     if year_participants is None:
         return []
     names = {schedule.initiative.id: schedule.initiative.name for schedule in sources.schedules}
-    sentences = [year_participants.results.summary(), "Den som deltar i två insatser räknas i båda."]
-    if sources.awaited:
-        sentences.append(f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}.")
+    sentences = [
+        year_participants.results.summary(),
+        "Den som deltar i två insatser räknas i båda.",
+        sources.awaited_note,
+    ]
     return [" ".join(sentences).strip(), *year_participants.tables(names)]
 
 
@@ -398,7 +422,7 @@ def build_draft_paper(sources: Sources, document: GoalDocument, goal_areas: Sequ
     """Build a goal document from today's figures, with secret names masked (rule O3)."""
     session, year, kind = sources.session, sources.year, DOCUMENT_LABELS[document]
     if document is GoalDocument.SCORECARD:
-        document_chapters = chapter_rules.build_scorecard(goal_areas, year)
+        document_chapters = chapter_rules.build_scorecard(goal_areas, year, sources.reach_note)
     else:
         fields = build_prose_fields(sources, goal_areas)
         document_chapters = list(
@@ -460,7 +484,8 @@ def list_public_chapters(session: Session, year: int, document: GoalDocument) ->
 def is_outdated(session: Session, goal_year: GoalYear) -> bool:
     """Return whether a final year's socialt bokslut would differ if computed today."""
     sources = Sources(session, goal_year)
-    current_paper = build_draft_paper(sources, GoalDocument.ACCOUNTS, compute_areas(sources))
+    areas = goals.keep_verdicts(compute_areas(sources), _load_frozen_areas(goal_year))
+    current_paper = build_draft_paper(sources, GoalDocument.ACCOUNTS, areas)
     return list(current_paper.chapters) != list_public_chapters(session, goal_year.year, GoalDocument.ACCOUNTS)
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import fields
+from datetime import date
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -15,7 +16,7 @@ from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import Results, aggregate_results
 from app.reporting.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
 from app.reporting.surveys import queries as surveys
-from app.reporting.surveys.domain import SurveyState
+from app.reporting.surveys.domain import COUNTED_STATES, SurveyState
 from app.reporting.surveys.domain.counting import Counted
 
 
@@ -85,6 +86,13 @@ def build_report(session: Session, year: int, *, exact: bool = False, public: bo
 def list_key_figures(session: Session, year: int) -> list[KeyFigure]:
     """Return the year's key figures as they may be shown outside the office (rule SMALL)."""
     return [figure for figure in compute_results(session, year).figures.values() if figure.ask.positive]
+
+
+def is_answered_by(session: Session, day: date) -> bool:
+    """Return whether all of a year's results are known to be from before a day. Entered figures have no date."""
+    counted = (survey for survey in surveys.list_surveys(session) if survey.state in COUNTED_STATES)
+    last_days = [survey.last_day or date.max for survey in counted if survey.year == day.year]
+    return max(last_days, default=day) <= day and not load_entries(session, day.year, Source.OWN)
 
 
 def list_surveyed_keys(session: Session, year: int) -> set[str]:

@@ -156,6 +156,12 @@ class Outlook:
         return self.result() if self.closed or (self.plan and has_income) else None
 
     @property
+    def contributions(self) -> int:
+        """The members' contributions for the whole year: those forecast, or without a forecast those decided."""
+        stage = Stage.GRANTED if self.expected_result is None else Stage.FORECAST
+        return sum(row.sum(stage) or 0 for row in self.rows if plan.is_contribution(row.line.key))
+
+    @property
     def ungranted(self) -> int:
         """The öre of the budget's unallocated funds that the forecast leaves out, since nobody has them yet."""
         rows = [row for row in self.rows if row.is_unallocated or (row.item.activity and row.budget is None)]

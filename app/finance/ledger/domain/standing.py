@@ -11,7 +11,6 @@ from functools import cached_property
 from typing import NamedTuple
 
 from app.finance.books.domain.outcome import KeyFigures, format_whole_kronor, whole_kronor
-from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain.outlook import Outlook
 from app.finance.ledger.domain.pace import compute_least_deviation, count_year_elapsed
 from app.funding.ledger.domain import Stage
@@ -103,10 +102,7 @@ class Standing:
 
     @cached_property
     def equity_limit(self) -> int | None:
-        # The limit is a percentage of the members' contributions for the whole year. Without a forecast, use the
-        # decided contributions, since those booked so far would give too low a limit.
-        stage = Stage.GRANTED if self.outlook.expected_result is None else Stage.FORECAST
-        contributions = sum(row.sum(stage) or 0 for row in self.outlook.rows if is_contribution(row.line.key))
+        contributions = self.outlook.contributions
         return compute_equity_limit(contributions, self.equity_percent) if contributions > 0 else None
 
     @cached_property

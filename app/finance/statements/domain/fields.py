@@ -69,14 +69,19 @@ def _format_share(part: int | None, whole: int | None, suffix: str = "") -> str 
     return f"{format_count(compute_percent(part, whole))}{NBSP}% {suffix}".strip()
 
 
-def build_book_fields(tables: Iterable[Table]) -> Iterator[ProseField]:
-    """Yield the prose fields for the booked amounts of the year and the year before."""
-    cells = Cells(tables)
+def build_book_fields(tables: Iterable[Table], same_period: Iterable[Table] | None = None) -> Iterator[ProseField]:
+    """Yield the prose fields for the booked amounts of the year and the year before.
+
+    A part of a year has the tables of the ``same_period`` last year. Its balances are compared with 31 December.
+    """
+    cells, period_cells = Cells(tables), Cells(same_period or ())
     for name, cell, description in _BOOKED_FIELDS:
         yield ProseField(name, description, _format_money(_get_signed_ore(cells, cell, 0)))
-        yield ProseField(
-            f"{name}.i_fjol", f"{description} året innan", _format_money(_get_signed_ore(cells, cell, LAST_YEAR))
-        )
+        if same_period is None or cell.startswith("balance_sheet"):
+            when, ore = "året innan", _get_signed_ore(cells, cell, LAST_YEAR)
+        else:
+            when, ore = "samma period året innan", _get_signed_ore(period_cells, cell, 0)
+        yield ProseField(f"{name}.i_fjol", f"{description} {when}", _format_money(ore))
     equity, assets, initiatives, cost = (
         _get_signed_ore(cells, name, 0)
         for name in ("balance_sheet.equity", "balance_sheet.assets", "-operating.initiatives", "-income_statement.cost")

@@ -5,10 +5,12 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
+from fractions import Fraction
 
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Measure
 from app.funding.figures.domain.display import compute_percent, format_count, format_share
+from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day
 
 
@@ -120,15 +122,26 @@ def parse_result(text: str) -> GoalResult:
 
 
 def meets_target(target: str, result: GoalResult) -> bool | None:
-    """Return whether a result meets "40 %" or "högst 85"; None if a person must judge."""
+    """Return whether a result meets "40 %" or "högst 85", unrounded; None if a person must judge."""
     target_match = _TARGET.fullmatch(target.strip().lower())
     if target_match is None or result.value is None or result.whole == 0:
         return None
     if bool(target_match[3]) is (result.whole is None):
         return None
-    value = compute_percent(result.value, result.whole) if result.whole else result.value
+    value = Fraction(100 * result.value, result.whole) if result.whole else result.value
     limit = _parse_int(target_match[2])
     return value <= limit if target_match[1] in {"högst", "max"} else value >= limit
+
+
+def format_result(target: str, result: GoalResult) -> str:
+    """Return a result's words, with decimals where the whole percentage would seem to meet a target that it misses."""
+    if not (result.value and result.whole) or meets_target(target, result) is not False:
+        return result.words
+    percent, exact = compute_percent(result.value, result.whole), 100 * result.value / result.whole
+    if not meets_target(target, GoalResult("", percent, 100)):
+        return result.words
+    decimals = next(count for count in range(1, 12) if round(exact, count) != percent)
+    return result.words.replace(f"({percent}{NBSP}%)", f"({exact:.{decimals}f}{NBSP}%)".replace(".", ","))
 
 
 def recompute_goal(goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]) -> JudgedGoal:
@@ -141,9 +154,8 @@ def recompute_goal(goal: JudgedGoal, counts: Collection[FigureCount], choices: I
     if crossed and verdict is not GoalVerdict.OPEN:
         verdict = GoalVerdict.REACHED if met else GoalVerdict.MISSED
     comment = f"Omräknat efter en rättelse. Rapporten angav {goal.result}.\n{goal.comment}".strip()
-    return replace(
-        goal, result=current.words, value=current.value, whole=current.whole, verdict=verdict, comment=comment
-    )
+    words = format_result(goal.target, current)
+    return replace(goal, result=words, value=current.value, whole=current.whole, verdict=verdict, comment=comment)
 
 
 def describe_counted_time(goals: Sequence[JudgedGoal], year: int, *, starts_on: date, reported_from: date) -> str:

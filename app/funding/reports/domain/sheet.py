@@ -334,7 +334,7 @@ class Sheet:
             indicator=goal.get("indicator") or "",
             target=goal.get("target") or "",
             measure=self.text(f"{key}-measure"),
-            result=result.words,
+            result=goal_rules.format_result(goal.get("target") or "", result),
             value=result.value,
             whole=result.whole,
             verdict=GoalVerdict(verdict) if verdict in self.questions[f"{key}-verdict"].choices else None,

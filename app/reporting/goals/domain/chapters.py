@@ -71,10 +71,10 @@ def format_comments(goals: Sequence[JudgedGoal], *, include_reached: bool = Fals
     return ("\n".join(lines),) if lines else ()
 
 
-def build_scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
+def build_scorecard(areas: Sequence[Area], year: int, remark: str = "") -> list[Chapter]:
     """Return the styrkort: one chapter with one table."""
     goals = flatten_goals(areas)
-    table = build_goals_table(areas, year, results=True)
+    table = replace(build_goals_table(areas, year, results=True), remark=remark)
     return [Chapter(table.caption, (summarize_goals(goals), table, *format_comments(goals)))] if goals else []
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from operator import attrgetter
 
 from app.funding.figures.domain import goals
 from app.funding.figures.domain.display import format_count, reveals_persons
@@ -86,6 +87,7 @@ class Reading:
 
 
 NO_READING = Reading("Uppgift saknas")
+AT_YEAR_END = Reading("Följs upp vid årets slut")  # for a part of a year, in place of a result without a date
 TOO_FEW = Reading("För få för att redovisas", hidden=True)
 
 
@@ -155,7 +157,7 @@ def build_persons_reading(goal_result: GoalResult, min_group_size: int, *, hidde
 
 def parse_entered_result(goal: Aim, min_group_size: int) -> Reading:
     """Parse a result entered by hand; percentages are computed, never entered (rule SHARE)."""
-    if not goal.result:
+    if not goal.result or goal.yardstick.origin != TYPED:
         return NO_READING
     if goal.yardstick.scale is Scale.YES:
         return Reading(goal.result, int(goal.result == "Ja"))
@@ -182,23 +184,23 @@ def _parse_count(text: str) -> Reading:
 
 
 def judge_goal(goal: Aim, readings: Mapping[str, Reading], min_group_size: int) -> JudgedGoal:
-    """Compare a goal's result with its target, as both are printed."""
-    is_manual = goal.yardstick.origin == TYPED
-    reading = parse_entered_result(goal, min_group_size) if is_manual else readings.get(goal.measure, NO_READING)
+    """Compare a whole, unrounded result with its goal's target. One among ``readings`` replaces a typed one."""
+    reading = readings.get(goal.measure) or parse_entered_result(goal, min_group_size)
+    result = GoalResult(reading.words, reading.value, reading.whole)
     is_early = reading.early and reading.value is not None
     if reading.value is None or is_early:
         is_met = None
     elif goal.bound is Bound.YES:
         is_met = bool(reading.value)
     else:
-        is_met = goals.meets_target(goal.target_words, GoalResult("", reading.value, reading.whole))
+        is_met = goals.meets_target(goal.target_words, result)
     printable = replace(reading, value=None, whole=None) if reading.hidden else reading
     return JudgedGoal(
         text=goal.text,
         indicator=reading.of or goal.indicator,
         target=goal.target_words,
         measure=goal.measure,
-        result=f"Hittills: {reading.words}" if is_early else reading.words,
+        result=f"Hittills: {reading.words}" if is_early else goals.format_result(goal.target_words, result),
         value=printable.value,
         whole=printable.whole,
         verdict={True: GoalVerdict.REACHED, False: GoalVerdict.MISSED, None: GoalVerdict.OPEN}[is_met],
@@ -219,3 +221,10 @@ def describe_missing_input(goal: JudgedGoal) -> str:
 def flatten_goals(areas: Iterable[Area]) -> list[JudgedGoal]:
     """Return the goals of all areas."""
     return [goal for area in areas for goal in area.goals]
+
+
+def keep_verdicts(areas: Iterable[Area], locked: Iterable[Area]) -> list[Area]:
+    """Return the areas with a locked year's goals wherever the numbers are the same, however they are judged today."""
+    numbers = attrgetter("text", "target", "value", "whole")
+    same = {numbers(goal): goal for goal in flatten_goals(locked) if goal.value is not None}
+    return [replace(area, goals=tuple(same.get(numbers(goal), goal) for goal in area.goals)) for area in areas]

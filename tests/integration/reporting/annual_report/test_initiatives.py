@@ -21,6 +21,7 @@ from app.reporting.goals.queries import build_goals_table
 from tests.factories import year_documents as make
 from tests.factories.reports import create_initiative, send_report
 
+MISSING = "Alla rapporter för året har inte kommit in från Bron."
 UNACCEPTED = "Deltagaruppgifterna från Bron är medräknade, men inte godkända av förbundet ännu."
 
 
@@ -62,7 +63,9 @@ def test_unaccepted_participants_are_pointed_out_wherever_they_stand(office, db_
     document = make.create_written_document(db_session, world, PaperKind.INTERIM)
 
     reach = "Deltagarna i Bron är bara räknade till och med 30 juni 2016."
-    assert " ".join(build_goals_table(db_session, 2016, results=True).remark.split()) == f"{reach} {UNACCEPTED}"
+    assert (
+        " ".join(build_goals_table(db_session, 2016, results=True).remark.split()) == f"{reach} {MISSING} {UNACCEPTED}"
+    )
     assert build_goals_table(db_session, 2016, results=True, as_of=date(2016, 6, 30)).remark == UNACCEPTED
     assert reach in " ".join(read_annex(db_session)[0].split())
     assert build_goals_table(db_session, 2016, results=False).remark == ""
@@ -90,7 +93,7 @@ def test_goals_say_how_far_they_reach_and_a_new_result_reopens_their_text(office
     goal_year.frozen = goal_queries.serialize_snapshot(sources, goal_queries.compute_areas(sources))
     goal_year.final_at = clock.now()
     remark = build_goals_table(db_session, 2016, results=True).remark
-    assert " ".join(remark.split()) == "Deltagarna i Bron är bara räknade till och med 30 juni 2016."
+    assert " ".join(remark.split()) == f"Deltagarna i Bron är bara räknade till och med 30 juni 2016. {MISSING}"
 
 
 def test_a_small_share_is_printed_once_the_report_says_that_it_counts_things(office, db_session, director):

@@ -74,14 +74,30 @@ def test_the_goals_of_2024_are_counted_as_they_were_printed(printed):
         (("number", 85, "84 st", MOST), GoalVerdict.REACHED),
         (("number", 85, "86", MOST), GoalVerdict.MISSED),
         (("number", 1200, "1 200"), GoalVerdict.REACHED),
-        (("share", 66, "131 av 200 möten"), GoalVerdict.REACHED),  # 65,5 is printed as 66
-        (("share", 66, "130 av 200 möten"), GoalVerdict.MISSED),
+        (("share", 66, "132 av 200 möten"), GoalVerdict.REACHED),
+        (("share", 66, "131 av 200 möten"), GoalVerdict.MISSED),
         (("share", 66), GoalVerdict.OPEN),
         (("work", 40), GoalVerdict.OPEN),
     ],
 )
-def test_a_result_is_held_against_its_target_as_both_are_printed(goal, verdict):
+def test_a_result_is_held_against_its_target_unrounded(goal, verdict):
     assert judge_goal(*goal).verdict is verdict
+
+
+@pytest.mark.parametrize(
+    ("result", "bound", "percent", "verdict"),
+    [
+        ("111 av 131", LEAST, "84,7", GoalVerdict.MISSED),
+        ("8 499 av 10 000", LEAST, "84,99", GoalVerdict.MISSED),
+        ("111 av 131", MOST, "85", GoalVerdict.REACHED),
+        ("112 av 131", MOST, "85,5", GoalVerdict.MISSED),
+        ("100 av 131", LEAST, "76", GoalVerdict.MISSED),
+    ],
+)
+def test_a_share_that_misses_by_its_decimals_is_printed_with_them(result, bound, percent, verdict):
+    outcome = judge_goal("share", 85, f"{result} möten", bound)
+
+    assert (plain(outcome.result), outcome.verdict) == (f"{result} möten ({percent} %)", verdict)
 
 
 def test_a_part_of_a_year_is_not_judged():
