@@ -52,7 +52,7 @@ def list_own_clauses(session: Session, decision: ApplicationDecision, paragraph:
     """List the att-satser to quote to the applicant: the whole §, or only the ruling if the § names another grant."""
     clauses = get_clauses(decision, paragraph)
     applied = list_applied(session, paragraph.case_id, paragraph.record_id)
-    ruled = next((row.content["clauses"] for row in reversed(applied) if row.content), [])
+    ruled: list[str] = next((row.content["clauses"] for row in reversed(applied) if row.content), [])
     typed = [clause for clause in clauses if clause not in ruled]
     if not typed:
         return clauses

@@ -163,7 +163,7 @@ def select_guest_invitations(after: date) -> Select[*tuple[Any, ...]]:
 
 
 def select_office_invitations(after: date) -> Select[*tuple[Any, ...]]:
-    is_official = Seat.role.in_(sorted(OFFICE_ROLES)) & _is_valid_at_meeting(Seat)
+    is_official = Seat.role.in_(sorted(OFFICE_ROLES)) & _is_valid_at_meeting(Seat, Seat.valid_to)
     official = select(Seat.person_id, Meeting.id).join(Meeting, is_official).distinct().subquery()
     is_invited = (official.c.id == Meeting.id) & select_part(official.c.person_id).is_not(None)
     return _select_coming(official.c.person_id, after).where(is_invited)
