@@ -37,6 +37,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.sensitive import truncated_personal_numbers
 from app.kernel.text.stored_text import pack_texts, spell_out_links
+from app.meetings.agenda.services.reporting import replace_unsent_report
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -166,6 +167,7 @@ def send_report(session: Session, *, actor: Actor, initiative: Initiative, numbe
     _transition(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
     if previous_version:
         corrections.pass_on_correction(session, schedule, row)
+        replace_unsent_report(session, previous_version.file_version_id, document.id)
     if initiative.is_own:
         _mark_accepted(session, actor, row)
         return

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_board
-from app.association.register.models import RecordFile
+from app.association.register.models import Record, RecordFile
 from app.kernel.core import clock
 from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.domain.reported import describe_report
@@ -22,6 +22,11 @@ def lock_reports(session: Session, record_ids: Collection[int]) -> Sequence[Wait
     """Lock and return the records' waiting matters, including those whose report has been cancelled."""
     statement = select(WaitingMatter).where(WaitingMatter.record_id.in_(record_ids)).order_by(WaitingMatter.id)
     return session.scalars(statement.with_for_update().execution_options(populate_existing=True)).all()
+
+
+def list_records_of_file(session: Session, file_id: int) -> Sequence[Record]:
+    statement = select(Record).join(RecordFile).where(RecordFile.file_version_id == file_id)
+    return session.scalars(statement.order_by(Record.id)).all()
 
 
 def map_meetings(session: Session, record_ids: Collection[int]) -> dict[int, Meeting | None]:

@@ -22,7 +22,7 @@ from app.meetings.agenda import queries
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, ItemKind, WaitingReason, reported
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
-from app.meetings.agenda.queries.reported import lock_reports
+from app.meetings.agenda.queries.reported import list_records_of_file, lock_reports
 from app.meetings.agenda.services import reported_item, waiting
 
 if TYPE_CHECKING:
@@ -78,6 +78,17 @@ def take_back_report(session: Session, *, actor: Actor | None, record: Record) -
             _record_audit(
                 session, actor, record.case, "taken_back", f"återkallade anmälan av handlingen {record.number}"
             )
+
+
+def replace_unsent_report(session: Session, former_file_id: int, file_id: int) -> None:
+    """Report a corrected file's record in place of the former one's, unless a summons has already carried that."""
+    former_ids = [record.id for record in list_records_of_file(session, former_file_id)]
+    for matter in lock_reports(session, former_ids):
+        item = _lock_item(session, matter)
+        if matter.dropped_at is None and (item is None or item.meeting.state in UNSENT):
+            meeting_id = item.meeting_id if item else None
+            report_record(session, actor=None, record=list_records_of_file(session, file_id)[0], meeting_id=meeting_id)
+            _drop(session, None, matter, item)
 
 
 def on_records_ended(session: Session, actor: Actor | None, record_ids: Collection[int]) -> None:

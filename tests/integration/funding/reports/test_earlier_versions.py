@@ -1,14 +1,19 @@
 """Text that a correction has removed is shown only to the office, the auditors and the owner."""
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
-from sqlalchemy import update
+from sqlalchemy import select, update
 
+from app.association.register.models import Record
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Collaborator
+from app.kernel.core import clock
 from app.kernel.core.actor import Role
+from app.meetings.agenda.queries.agenda import list_annex_entities
+from app.meetings.agenda.services.reporting import report_record, take_up_records
 from app.reporting.annual_report.queries.contents import list_initiatives
+from tests.factories import meetings
 from tests.factories.reports import send_report
 from tests.integration.funding.reports.test_pages import browser_for, fatima, initiative, owner, submit_form
 
@@ -102,3 +107,20 @@ def test_the_annual_report_takes_no_text_from_a_version_that_has_been_corrected(
     assert get_text() == ""
     accept(clerk)
     assert get_text() == KEPT
+
+
+@pytest.mark.parametrize("stage", ["waiting", "on the agenda", "summoned"])
+def test_a_correction_replaces_the_version_that_is_reported_to_the_board_until_it_is_sent(
+    clerk, db_session, world, stage
+):
+    record = db_session.scalars(select(Record).where(Record.content.contains("version 2"))).one()
+    meeting = meetings.create_meeting(db_session, world, held_on=clock.today() + timedelta(days=20))
+    report_record(db_session, actor=None, record=record, meeting_id=None if stage == "waiting" else meeting.id)
+    if stage == "summoned":
+        meetings.send_summons(db_session, world, meeting)
+
+    correct(clerk, KEPT)
+    take_up_records(db_session, actor=None, meeting=meeting)
+
+    annexes = list_annex_entities(db_session, meeting.id)
+    assert [annex.file_version.number for annex in annexes] == [2 if stage == "summoned" else 3]
