@@ -1,6 +1,7 @@
 """Pages of commissions: the list, one of them, giving one at a §; and what they show elsewhere."""
 
 from datetime import date
+from typing import cast
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from sqlalchemy.orm import Session
@@ -197,7 +198,7 @@ def give(day: date, place: int) -> ViewResponse:
     ):
         flash("Uppdraget är inskrivet i beslutet.", "success")
         editor_url = url_for("minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}")
-        return redirect(sanitize_redirect_url(request.args.get("next"), editor_url), 303)
+        return cast("ViewResponse", redirect(sanitize_redirect_url(request.args.get("next"), editor_url), 303))
     return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=paragraph, typed=typed)
 
 

@@ -92,7 +92,7 @@ export async function holdLogout(event, form) {
   update();
   document.getElementById(LOGOUT_NOTICE)?.remove();
   query(document, "main").prepend(notice);
-  form.closest("nav").hidePopover?.();
+  query(document, ".site-person").click(); // closes the menu
   notice.focus();
 }
 

@@ -76,7 +76,7 @@ def _build_event_note(facts: MinutesFacts, paragraph: ParagraphFacts, event: typ
 
 def _build_outcome_note(facts: MinutesFacts, paragraph: ParagraphFacts, clause: Clause, source: ClauseSource) -> Note:
     """Ask about an att-sats that reads as a tabling, a referral back or an uppdrag, but has no such effect."""
-    url_args = {"day": facts.held_on, "place": paragraph.place}
+    url_args: dict[str, Any] = {"day": facts.held_on, "place": paragraph.place}
     if source is ClauseSource.ASSIGNMENT:
         title = f"Ska uppdraget i {paragraph.label} följas upp?"
         text = "Det står bara i texten, och kommer inte med i uppdragslistan."
