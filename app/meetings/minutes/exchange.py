@@ -31,7 +31,16 @@ from app.kernel.text import json_notation
 from app.kernel.text.json_files import JsonProblem
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, Hours, MeetingState
-from app.meetings.agenda.models import AgendaItem, Annex, Invitee, Meeting, ProposalClause, Summons, SummonsRecipient
+from app.meetings.agenda.models import (
+    AgendaItem,
+    Annex,
+    Invitee,
+    Meeting,
+    ProposalClause,
+    Summons,
+    SummonsRecipient,
+    WithdrawnAnnex,
+)
 from app.meetings.corrections.domain import first_page
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import models, queries
@@ -158,6 +167,7 @@ MEETING = Format(
             order=("number",),
             omitted={"ruling_digest": Omitted("it ties the annex to a budget or a document here")},
         ),
+        "withdrawn_annexes": FilePart(model=WithdrawnAnnex, parent="meeting_id", order=("file_version_id",)),
         "summonses": FilePart(
             model=Summons,
             parent="meeting_id",
@@ -246,6 +256,7 @@ MEETING = Format(
         **{f"adjournment.{name}": 5 for name in ("starts_on", "resumes_on", "planned_ends_on", "is_known")},
         "adjournment.is_called_off": 5,
         "meeting.resumes_at": 5,
+        "withdrawn_annexes": 7,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{

@@ -1,5 +1,6 @@
 """An annex that is withdrawn is read by nobody but the office, by any way, and the register keeps it."""
 
+import json
 from datetime import time
 from io import BytesIO
 
@@ -11,6 +12,7 @@ from app.association.register.models import RecordFile
 from app.association.register.services import cases as register_cases
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
+from app.documents.files.models import FileVersion
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import JobState
@@ -20,6 +22,7 @@ from app.kernel.mail import delivery, transport
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import ItemAuthor, WithdrawnAnnex
 from app.meetings.agenda.services import agenda, annexes, withdrawing
+from app.meetings.minutes import exchange
 from app.meetings.minutes.services.held import record_held_meeting
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
@@ -29,6 +32,7 @@ from app.site.messages.queries import list_case_files
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
+from tests.integration.meetings.minutes.exchange_help import reset_database
 from tests.integration.site.search.test_files import run_worker, search
 from tests.unit.meetings.packets.test_joining import build_pdf
 
@@ -470,3 +474,16 @@ def test_a_release_of_the_summons_asks_about_a_withdrawn_annex(db_session, file_
     assert "fil 2: bilagan är återkallad" in page.words
     assert "Fil 2: Lönesamtal.pdf" in page.words
     assert office.post(f"{request}/svar", data=form | {"release_reason": "Den är offentlig"}).status_code == 303
+
+
+def test_an_annex_stays_withdrawn_where_its_meeting_is_imported(
+    app, db_session, shared_database, meeting, file_id, sent, office
+):
+    submit(office, REMOVE)
+    content = exchange.export_meeting(db_session, meeting.day)
+    reset_database(app, db_session, shared_database)
+
+    exchange.import_meeting(db_session, actor=None, content=content)
+
+    withdrawn = select(FileVersion.filename).join(WithdrawnAnnex)
+    assert (json.loads(content)["version"], db_session.scalars(withdrawn).all()) == (7, ["Lönesamtal.pdf"])
