@@ -312,6 +312,7 @@ def test_rule_o3_secrecy_is_asked_about_when_a_pdf_with_text_may_hold_scanned_pa
     files = (whole, replace(whole, remarks=("Sidor utan läsbar text: 2.",)), stamped)
 
     assert ["withheld" in KIND.rows(f, BODIES)[0].doubts for f in files] == [False, True, True]
+    assert [bool(KIND.rows(f, BODIES)[0]["withheld"]) for f in files] == [False, True, True]
 
 
 def test_a_scan_needs_only_body_date_first_and_last_paragraph_and_secrecy():

@@ -114,9 +114,9 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
         "margins": _to_text_blocks(map(SourceParagraph, parts.margins)),
     }
     is_mentioned = any(SECRECY.search(domain.join_text(part)) for part in outside.values())
-    values["withheld"] = "ja" if is_mentioned else ""
     if doubt := _describe_secrecy_doubt(source, parts, is_mentioned=is_mentioned):
         doubts["withheld"] = doubt
+    values["withheld"] = "ja" if doubt and source.blocks else ""  # a scan has no default, and must be answered
     if MASKED in source.text:
         doubts[""] = "Filen innehåller personnummer. De läses inte av, men står kvar i filen."
     own_name = " ".join([context.association, *labelled.get("", ()), *labelled.get("body", ()), *parts.margins])
@@ -171,7 +171,7 @@ def _describe_secrecy_doubt(source: Source, parts: layout.Layout, *, is_mentione
         return f"{unseen} Bara om du svarar nej kan ledamöterna hämta filen och söka i den."
     # Some pages have no text, or all the text may be a signing service's stamp on a scan.
     if source.form is SourceFormat.PDF and (source.remarks or not parts.sections):
-        return f"{unseen} Utan kryss kan ledamöterna hämta hela filen och söka i den."
+        return f"{unseen} Ta bort krysset om ledamöterna får hämta hela filen och söka i den."
     return ""
 
 
