@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 _REVIEWED = "Avsändaren har prövat texten."
-_WHERE = "Texten"
+_WHERE = "Den skrivna texten"
 
 named_only: Hook[[Session, str, int], set[str]] = Hook()
 """Returns, for a table and an id, the lower-case addresses that get e-mail about the row but may not open it."""
@@ -53,6 +53,10 @@ def check_typed_text(session: Session, about: HasIdentity, /, **texts: str) -> N
     """
     findings = screen_typed_text(session, about, texts, place=_get_place(about))
     require_review(session, _map_unapproved(session, findings))
+    if findings:  # the search for disclosures must not report this e-mail, or one that repeats it
+        sources = secret_text.load_check(session).list_certain_sources("\n".join(texts.values()))
+        reviewed = map(secret_text.build_source_finding, sources)
+        approve_findings(session, actor=review.get_answer(session).actor, findings=reviewed, reason=_REVIEWED)
 
 
 def require_review(session: Session, unreviewed: Mapping[str, SensitiveFinding]) -> None:

@@ -33,7 +33,8 @@ def audit_secrecy() -> None:
 def _iter_lines(exposure: Exposure, sendings: Sequence[queries.Sending]) -> Iterator[tuple[str, str, str, str]]:
     """Yield one line for each disclosure: the channel, the date or period, and the recipient's name and address."""
     if exposure.on_web_from:
-        yield "Publicerat protokoll", f"{exposure.on_web_from}/{exposure.on_web_until}", "", ""
+        channel = "Publikt diarium" if exposure.is_title else "Publicerat protokoll"
+        yield channel, f"{exposure.on_web_from}/{exposure.on_web_until}", "", ""
     if exposure.listed_from:
         yield "Publika listor över beslut", f"{exposure.listed_from}/{exposure.listed_until}", "", ""
     for sending in sendings:

@@ -9,6 +9,7 @@ from app.kernel.core.actor import is_office, permission
 from app.kernel.text.swedish import join_words
 
 HANDLE_EXPOSURES = permission("exposure.handle", is_office)
+TITLE_KEY_PREFIX = "title:"  # of a finding about a title in the public register
 _NAMES_IN_A_TASK = 3
 
 

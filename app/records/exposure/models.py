@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.database import holds
 from app.kernel.database.db import Base
+from app.records.exposure.domain import TITLE_KEY_PREFIX
 
 
 class Exposure(Base):
@@ -35,6 +36,10 @@ class Exposure(Base):
     handled_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
 
     emails: Mapped[list["ExposureEmail"]] = relationship(order_by="ExposureEmail.message_id")
+
+    @property
+    def is_title(self) -> bool:
+        return self.key.startswith(TITLE_KEY_PREFIX)
 
 
 class ExposureEmail(Base):

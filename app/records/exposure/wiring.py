@@ -19,6 +19,7 @@ def init_app(app: Flask) -> None:
     blanked_receipts.provide(blanked.list_receipts)  # who got an e-mail whose content has since been erased
     readers.copies.provide(copies.map_rows_with_copies)  # where a text that is about to be marked has been copied
     readers.mark_set.subscribe(copies.unpublish_copies)  # something has been marked or masked as confidential
+    readers.mark_set.subscribe(checking.withdraw_copies)
     todo.tasks.subscribe(routes.list_tasks)
     upgraded.subscribe(checking.check_after_upgrade)
     worker.long_jobs.subscribe(checking.run_check_if_due)

@@ -79,6 +79,10 @@ SENTENCES = {
     "registry.heading_missing": "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
     "registry.counterpart_missing": "Fyll i vem handlingen kom från eller skickades till.",
     "registry.content_missing": "Fyll i kort vad handlingen gäller.",
+    "registry.secret_title": (
+        "Rubriken på handling {number} har text som är sekretessmarkerad eller maskad. "
+        "Skriv om rubriken, eller låt bli att visa den för alla."
+    ),
     "registry.record_erased": "Handlingen är gallrad och kan inte rättas.",
     "registry.same_case": "Välj ett annat ärende.",
     "registry.already_moved": "Handlingen är redan flyttad.",

@@ -16,6 +16,7 @@ from app.association.register import domain, queries
 from app.association.register.models import Case, Record, RecordFile
 from app.association.register.services.followers import FormerRecord, record_changed, record_corrected
 from app.documents.files import services as files
+from app.documents.secret_text.queries import load_check
 from app.documents.word.marks import Mark
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -169,6 +170,7 @@ def correct_record(
         setattr(record, name, value)
     if "content" in changes:
         record.is_public = record.is_public and approves_title
+        _require_open_title(session, record)
         retitle_files(record, before["content"], facts.content)
         record_changed(session, actor, record, FormerRecord(record.id, record.number, before["content"]))
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
@@ -183,10 +185,16 @@ def set_record_public(session: Session, actor: Actor | None, record: Record, *, 
     if record.is_public == is_public:
         return
     record.is_public = is_public
+    _require_open_title(session, record)
     action, verb = ("show", "visade") if is_public else ("hide", "dolde")
     sentence = f"{verb} handling {record.number} i det publika diariet"
     audit_log.Recorder("web_register")(session, actor, record.case, action, sentence)
     record_changed(session, actor, record, FormerRecord(record.id, record.number, record.content))
+
+
+def _require_open_title(session: Session, record: Record) -> None:
+    if record.is_public and load_check(session).list_certain_sources(record.content):
+        raise DomainError("registry.secret_title", number=record.number)
 
 
 def retitle_files(record: Record, old_title: str, new_title: str) -> None:

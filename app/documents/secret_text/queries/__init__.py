@@ -42,6 +42,10 @@ class Check:
         self._classify_standard_phrases(match.passage for match in matches)
         return [match for match in matches if not self._is_harmless(match)]
 
+    def list_certain_sources(self, text: str) -> list[Passage]:
+        """List the passages that the text has too much of to have by chance."""
+        return [match.passage for match in self.list_matches(text) if match.passage.is_unmistakable]
+
     def _classify_standard_phrases(self, passages: Iterable[Passage]) -> None:
         """Look up whether each new sentence is a standard phrase. If it recurs in one field, it is standard in all."""
         first_by_field: dict[tuple[str, str], Passage] = {}
@@ -126,6 +130,11 @@ def list_copy_findings(
         description += f". Pröva också: {', '.join(others[:_MAX_QUOTES])}{' …' if others[_MAX_QUOTES:] else ''}"
     wordings = sorted({" ".join(list_keys(match.text)) for match in matches})
     return [SensitiveFinding(SensitiveKind.SECRECY, place, where, description, "\n".join(wordings))]
+
+
+def build_source_finding(source: Passage) -> SensitiveFinding:
+    """Stand for a passage wherever it is copied. Its approval tells since when typed text has been asked about it."""
+    return SensitiveFinding(SensitiveKind.SECRECY, "source", "en kopierad mening", whole=source.text)
 
 
 def _quote(words: str) -> str:

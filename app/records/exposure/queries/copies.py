@@ -4,20 +4,25 @@ The database has no reference from a text to its copies, so they are found by co
 """
 
 from collections.abc import Collection, Iterator, Sequence
+from datetime import datetime
 from functools import cache
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.queries import MAY_ARRIVE
+from app.config import ROOT
 from app.decisions.public_minutes import domain as minutes
 from app.decisions.public_minutes.domain.masking import shows_between
 from app.decisions.public_minutes.models import Masking, PublishedVersion, ShownParagraph
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import Passage, PassageKind
-from app.documents.secret_text.domain.words import iter_strings
+from app.documents.secret_text.domain.words import iter_strings, list_keys
+from app.documents.secret_text.queries.fields import list_own_name_words
 from app.documents.secret_text.queries.files import map_stored_words
+from app.funding.applications.models import Application
+from app.funding.initiatives.models import Initiative
 from app.kernel.database import secrecy
 from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
@@ -36,6 +41,7 @@ class PublishedCopy(NamedTuple):
 
 class SentCopy(NamedTuple):
     message_id: int
+    queued_at: datetime
     sha256: str  # of the attachment; empty for the e-mail's own text
     text: str
     source: Passage
@@ -99,13 +105,13 @@ def has_unreviewed_ground(session: Session, version: PublishedVersion, source: P
     return any((ground.table, ground.row_id) not in shown for ground in secret_text.list_marks(session, source))
 
 
-def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[SentCopy]:
+def list_sent_copies(session: Session, passages: Collection[Passage], *filters: ColumnElement[bool]) -> list[SentCopy]:
     """Find the passages in the outbox's messages and attachments. An uploaded file is searched once it is indexed."""
     if not passages:
         return []
     check = secret_text.Check(session, passages)
     statement = select(OutboxMessage.id, OutboxMessage.heading, OutboxMessage.body, OutboxMessage.attachments)
-    messages = session.execute(statement.where(MAY_ARRIVE)).all()  # all but those that certainly failed
+    messages = session.execute(statement.add_columns(OutboxMessage.created_at).where(MAY_ARRIVE, *filters)).all()
     checksums = {sha256 for message in messages for sha256 in list_checksums(message.attachments)}
     files = map_stored_words(session, checksums)
 
@@ -117,5 +123,14 @@ def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[Se
         parts |= {sha256: files[sha256].data for sha256 in list_checksums(message.attachments) if sha256 in files}
         for sha256, data in parts.items():
             matches = (match for text in iter_strings(data) for match in search(text))
-            copies += dict.fromkeys(SentCopy(message.id, sha256, match.text, match.passage) for match in matches)
+            copies += dict.fromkeys(
+                SentCopy(message.id, message.created_at, sha256, match.text, match.passage) for match in matches
+            )
     return copies
+
+
+def list_fixed_words(session: Session) -> set[str]:
+    """Return the words that Klubba itself writes in e-mail: those of its templates, and the names that it fills in."""
+    texts = [path.read_text("utf-8") for path in (ROOT / "templates").rglob("*.txt")]
+    texts += session.scalars(select(Application.name).union(select(Initiative.name)))
+    return {*list_keys("\n".join(texts)), *list_own_name_words(session)}

@@ -5,7 +5,7 @@ It was if a person approved it beforehand, or if it was sent before the meeting 
 """
 
 from collections.abc import Collection, Iterable, Iterator
-from datetime import date
+from datetime import date, datetime, timedelta
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -16,6 +16,8 @@ from app.decisions.public_minutes.models import Masking
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
 from app.documents.screening.models import FindingApproval
+from app.documents.secret_text.domain import Passage
+from app.documents.secret_text.queries import build_source_finding
 from app.kernel.core import clock
 from app.kernel.database.secrecy import Ground
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
@@ -25,6 +27,7 @@ from app.records.record_requests.models import RecordRequest, RequestedRecord
 
 # Where a legal provision was missing, release 1.0.0 built an approval's key from one of these texts instead.
 _EARLIER_GROUNDS = ("Ärendet behandlades inom stängda dörrar.", "maskat vid publiceringen")
+_EARLIER_TICK = "Texten"  # the ``found_in`` of an answer about typed text, up to release 1.3.0
 
 
 def find_summons(session: Session, receipt: Receipt) -> Summons | None:
@@ -75,6 +78,19 @@ def has_approval(
     approvals = select(FindingApproval.id).where(FindingApproval.key.in_(keys))
     earlier_approvals = approvals.where(FindingApproval.decided_at <= (receipt.sent_at or clock.now()))
     return session.scalar(earlier_approvals.limit(1)) is not None
+
+
+def was_reviewed(session: Session, source: Passage, queued_at: datetime) -> bool:
+    """Return whether a sender had ticked that these words may be sent, by the time an e-mail with them was queued.
+
+    Earlier releases did not store which words, so their tick counts for the e-mail that was queued with it.
+    """
+    is_of_source = FindingApproval.key == screening.finding_key(build_source_finding(source))
+    is_earlier_tick = (FindingApproval.found_in == _EARLIER_TICK) & (
+        FindingApproval.decided_at > queued_at - timedelta(minutes=1)
+    )
+    ticks = select(FindingApproval.id).where(is_of_source | is_earlier_tick, FindingApproval.decided_at <= queued_at)
+    return session.scalar(ticks.limit(1)) is not None
 
 
 def _iter_places(

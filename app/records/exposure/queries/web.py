@@ -1,4 +1,4 @@
-"""Finds when a confidential § could be read on the web: in published minutes, or in the public lists of grants."""
+"""Finds when confidential text could be read on the web: in minutes, the lists of grants or the register."""
 
 import json
 from collections.abc import Sequence
@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.association.organisation.models import Setting
 from app.association.register.models import Case, Record
 from app.decisions.public_minutes.domain import MASK
 from app.decisions.public_minutes.models import PublishedVersion
@@ -80,3 +81,13 @@ def get_listing_period(session: Session, record_id: int, showings: Sequence[Show
     signed_on = clock.local_date(session.get_one(Record, record_id).registered_at)
     masked_days = (clock.local_date(showing.version.published_at) for showing in showings if showing.is_wholly_masked)
     return Period(signed_on, min(masked_days, default=today))
+
+
+def list_public_records(session: Session) -> Sequence[Record]:
+    return session.scalars(select(Record).filter_by(is_public=True, erased_at=None).order_by(Record.id)).all()
+
+
+def find_register_opening(session: Session) -> date | None:
+    """Return the day when the register was put on the web, if it is there."""
+    setting = session.get(Setting, "register_on_web")
+    return clock.local_date(setting.changed_at) if setting and setting.value else None

@@ -17,7 +17,7 @@ from app.records.exposure import queries
 from app.records.exposure.domain import Finding
 from app.records.exposure.models import Exposure, ExposureEmail
 from app.records.exposure.queries.findings import list_findings
-from app.records.exposure.services import copies
+from app.records.exposure.services import copies, titles
 
 _record_audit = audit_log.Recorder("exposure")
 
@@ -44,8 +44,16 @@ def store_findings(session: Session, findings: Iterable[Finding]) -> None:
         session.add(exposure)
 
 
+def withdraw_copies(session: Session) -> None:
+    """Stop queued e-mail, and hide titles in the public register, that have words which are now confidential."""
+    copies.stop_queued_copies(session)
+    store_findings(session, titles.hide_titles(session))
+
+
 def run_check() -> None:
     """Find and store the disclosures, and unpublish minutes that contain copied confidential text."""
+    with db.new_transaction() as session:
+        withdraw_copies(session)
     with db.new_session(read_only=True) as session:  # the search is slow, so it must not hold the write lock
         published = copies.map_unreviewed_copies(session)
         findings = [*list_findings(session, clock.today()), *copies.list_findings(session, published, clock.today())]

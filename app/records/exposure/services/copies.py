@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.queries import Receipt, find_case_number, list_receipts
@@ -23,9 +24,11 @@ from app.decisions.public_minutes import services as publishing
 from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
+from app.documents.secret_text.domain.words import is_distinctive, list_keys
 from app.documents.secret_text.queries.fields import iter_passages_of
 from app.kernel.database import memo, secrecy
-from app.kernel.mail.outbox import Clearance, OutboxMessage
+from app.kernel.mail.outbox import Clearance, OutboxMessage, mark_refused, pending_filters
+from app.kernel.mail.statuses import STOPPED_NOTE
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.kernel.text.swedish import format_day, join_words
 from app.records.exposure.domain import Finding
@@ -132,12 +135,23 @@ def _build_minutes_finding(
     )
 
 
-def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Iterator[Finding]:
+def stop_queued_copies(session: Session) -> None:
+    """Stop the e-mail that is still queued and would otherwise be reported. The office gets its usual task."""
+    if session.scalar(select(OutboxMessage.id).where(*pending_filters()).limit(1)):
+        for finding in _iter_email_findings(session, (), *pending_filters()):
+            for message_id in finding.message_ids:
+                mark_refused(session.get_one(OutboxMessage, message_id), STOPPED_NOTE)
+
+
+def _iter_email_findings(
+    session: Session, reported_ids: Collection[int], *filters: ColumnElement[bool]
+) -> Iterator[Finding]:
     """Yield one finding for each mark, or text masked for secrecy, that was e-mailed without approval."""
     passages = secret_text.load_check(session).index.passages
     sentences = [passage for passage in passages if passage.kind is PassageKind.SENTENCE and passage.is_unmistakable]
     masks = [mask for mask in publishing.list_masked_passages(session, "secrecy") if mask in passages]
-    sent = copies.list_sent_copies(session, sentences + masks)
+    sent = copies.list_sent_copies(session, sentences + masks, *filters)
+    fixed_words = copies.list_fixed_words(session) if sent else set()
     message_ids = {copy.message_id for copy in sent}.difference(reported_ids)
     receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []
     receipt_by_id = {receipt.message_id: receipt for receipt in receipts}
@@ -145,7 +159,7 @@ def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Ite
     copies_by_mark: dict[tuple[str, int], list[SentCopy]] = {}
     for copy in sent:
         receipt = receipt_by_id.get(copy.message_id)
-        if receipt is None or _is_permitted(session, receipt, copy, file_grounds.get(copy.sha256, ())):
+        if receipt is None or _is_permitted(session, receipt, copy, file_grounds.get(copy.sha256, ()), fixed_words):
             continue
         if copy.source.kind is PassageKind.MASK:  # each occurrence has a mask of its own, and the first stands for all
             first = next(mask for mask in masks if mask.text == copy.source.text)
@@ -165,8 +179,10 @@ def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Ite
         )
 
 
-def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy, file_grounds: Sequence[secrecy.Ground]) -> bool:
-    """Return whether the e-mail was approved, is about the confidential matter itself, or is an automatic notice.
+def _is_permitted(
+    session: Session, receipt: Receipt, copy: SentCopy, file_grounds: Sequence[secrecy.Ground], fixed_words: set[str]
+) -> bool:
+    """Return whether the e-mail was approved, is about the confidential matter itself, or has only Klubba's own words.
 
     A confidential attachment is left to ``queries.findings`` and to the page that sets its mark. Neither tells of
     masked words that a release after 1.0.0 has sent, so there the secrecy that follows from a mask does not count.
@@ -179,4 +195,7 @@ def _is_permitted(session: Session, receipt: Receipt, copy: SentCopy, file_groun
     if copy.sha256:  # the copy is in an attachment
         return bool(screening.list_copy_approvals(session, copy.sha256))
     subject_type, _ = receipt.subject
-    return subject_type != "office_message"  # any e-mail that the office did not write itself counts as automatic
+    if subject_type == "office_message":  # all of it is typed, and only a reason for its recipients permits it
+        return False
+    is_fixed_text = fixed_words.issuperset(filter(is_distinctive, list_keys(copy.text)))
+    return is_fixed_text or reasons.was_reviewed(session, copy.source, copy.queued_at)

@@ -23,7 +23,8 @@ from app.documents.secret_text.queries.fields import FIELDS
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, holds, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
-from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.outbox import OutboxMessage, queue_mail
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Annex
 from app.meetings.agenda.queries.by_link import compute_withheld
@@ -184,6 +185,10 @@ def test_own_lines_are_sent_once_those_very_words_are_ticked(desk, world, as_use
     assert not outbox()
     assert office.post(url, data=form | {"reviewed_text": key}).status_code == 303
     assert {SECRET in mail.body for mail in outbox()} == {True}
+    desk.session.commit()
+    run_check()
+    desk.session.expire_all()
+    assert ({mail.failed_at for mail in outbox()}, desk.list_disclosures()) == ({None}, [])
 
 
 @pytest.mark.parametrize("reason", ["", "Hon har samtyckt."])
@@ -224,6 +229,7 @@ def test_a_late_mark_takes_the_minutes_off_the_web_until_the_copy_is_reviewed(de
 
 def test_the_worker_reports_a_sent_copy_when_an_item_gets_a_mark(desk, world):
     meetings.send_summons(desk.session, world, desk.plan(SECRET).meeting)
+    desk.session.execute(update(OutboxMessage).values(sent_at=OutboxMessage.created_at))
     later = desk.plan(SECRET, date(2017, 2, 24))
     run_check_if_due()
     assert desk.list_disclosures() == []
@@ -317,3 +323,42 @@ def test_the_text_of_a_marked_annex_is_asked_about_before_publishing(desk, marke
     desk.session.commit()
 
     assert [(finding.text, finding.provision) for finding in desk.review(item).left] == [(SECRET, MARK.provision)]
+
+
+def queue_notice(desk, body, *, is_sent=True):
+    about = {"subject_type": "budget", "subject_id": 1}
+    mail = queue_mail(desk.session, recipient="siv@example.se", heading="Hej", body=body, **about)
+    mail.sent_at = mail.created_at if is_sent else None
+    return mail
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("minutes_since_old_tick", "expected"), [(0, []), (5, [(False, 1)])])
+def test_a_reason_that_was_emailed_before_the_mark_is_reported(desk, clock, minutes_since_old_tick, expected):
+    desk.run(approve_findings, findings=[SensitiveFinding(SensitiveKind.SECRECY, "text", "Texten")], reason="Prövat.")
+    clock.move(minutes=minutes_since_old_tick)
+    queue_notice(desk, f"Skäl: {SECRET}.")
+
+    desk.mark()
+    run_check()
+
+    assert desk.list_disclosures() == expected
+
+
+def test_a_marked_copy_of_klubbas_own_sentence_reports_no_notice(desk):
+    sentence = "Kontakta kansliet genast om du inte har fattat beslutet, eller om du är jävig i ärendet"
+    queue_notice(desk, sentence)
+
+    desk.mark(desk.register(sentence))
+    run_check()
+
+    assert (len(desk.list_matches(sentence)), desk.list_disclosures()) == (1, [])
+
+
+def test_a_mark_stops_a_queued_email_that_has_its_words(desk):
+    mails = [queue_notice(desk, body, is_sent=False) for body in (f"Skäl: {SECRET}.", "Välkommen.")]
+
+    desk.mark()
+    run_check()
+
+    assert ([mail.failed_at is not None for mail in mails], desk.list_disclosures()) == ([True, False], [])

@@ -110,8 +110,8 @@ def test_a_released_record_is_found_unless_a_reason_was_given(db_session, world,
     assert [finding.reference for finding in list_findings(db_session, TODAY)] == references
 
 
-@pytest.mark.parametrize(("subject_type", "count"), [("office_message", 1), ("reminder", 0)])
-def test_secret_words_in_an_email_are_found_only_if_the_office_wrote_it(db_session, world, subject_type, count):
+@pytest.mark.parametrize(("subject_type", "count"), [("office_message", 1), ("reminder", 1)])
+def test_secret_words_in_an_email_are_found_whoever_wrote_it(db_session, world, subject_type, count):
     desk = Desk(db_session, world)
     about = {"subject_type": subject_type, "subject_id": 1}
     queue_mail(db_session, recipient="siv@example.se", heading="Hej", body=f"{SECRET}.", **about)

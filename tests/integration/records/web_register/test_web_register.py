@@ -14,8 +14,11 @@ from app.association.register.domain import Confidentiality, RecordDirection, Re
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
+from app.kernel.core.errors import DomainError
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
+from app.records.exposure.queries import list_exposures
+from app.records.exposure.services.checking import run_check
 from app.records.web_register import queries
 from app.records.web_register.domain import PublicRow
 from tests.factories import meetings
@@ -125,3 +128,43 @@ def test_a_correction_or_an_erasure_takes_the_words_off_the_web(office, db_sessi
     organisation.get_association(db_session).email = "kansli@forbundet.example"
     links = [link.get("href") for link in office.get("/publikt-diarium").tree.iter("a")]
     assert [link[-11:] for link in links if "subject=" in link] == [corrected.number]
+
+
+SECRET = "Fråga om Maja Lövgrens psykos"
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("is_on_web", [True, False])
+def test_a_mark_hides_the_title_and_its_copy_and_reports_both(
+    office, db_session, director, add_record, clock, is_on_web
+):
+    charter = replace(settings_queries.get_charter(db_session), register_on_web=is_on_web)
+    change_settings(db_session, actor=director, charter=charter)
+    records = letter, reply, _ = [add_record(title) for title in (SECRET, f"Svar: {SECRET}", "Fråga om lokaler")]
+    tick(office, *records)
+    register_records.register_decision(
+        db_session, actor=director, case_id=letter.case_id, meeting_on=DAY, body_name="Styrelsen", paragraph_label="§ 5"
+    )
+    clock.move(days=14)
+    later = date(2017, 3, 1)
+
+    register_marks.mark_case(db_session, actor=director, case_id=letter.case_id, mark=replace(MARK, marked_on=later))
+
+    assert {row.content for row in queries.list_public_rows(db_session, 2017)} == {"", "Fråga om lokaler"}
+    db_session.commit()
+    run_check()
+    incidents = [(row.case_id, row.on_web_from, row.on_web_until) for row in list_exposures(db_session)]
+    assert incidents == [(record.case_id, DAY, later) for record in (letter, reply) if is_on_web]
+
+
+def test_a_title_with_confidential_words_is_not_approved(office, db_session, director, add_record):
+    register_marks.mark_case(db_session, actor=director, case_id=add_record(SECRET).case_id, mark=MARK)
+    reply, other = add_record(f"Svar: {SECRET}"), add_record("Fråga om lokaler")
+
+    assert [tick(office, record).status_code for record in (reply, other)] == [422, 303]
+    db_session.expire_all()
+    facts = RecordFacts(RecordDirection.IN, DAY, "Anna Privat", SECRET)
+    with pytest.raises(DomainError, match=r"registry\.secret_title"):
+        register_records.correct_record(
+            db_session, actor=director, case_id=other.case_id, serial=1, facts=facts, approves_title=True
+        )
