@@ -465,3 +465,17 @@ def test_a_packet_that_is_being_made_of_blanked_text_starts_over(db_session, wor
 
     assert (packet.tries, packet.claimed_until) == (2, clock.now())
     assert db_session.scalars(select(PdfCopy)).all() == []
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("sought", ["7203154412", "19720315-4412"])
+def test_a_mistyped_number_is_found_however_it_is_stored(db_session, sought):
+    spellings = ("19720315-4412", "7203154412", "1972-03-15 4412")
+    cases = [register_cases.open_case(db_session, actor=None, heading="Ärende") for _ in spellings]
+    for case, spelling in zip(cases, spellings, strict=True):
+        case.heading = f"Om {spelling}"
+    db_session.flush()
+
+    matches = scanning._scan_table(db_session, "case_file", Passage(sought))
+
+    assert {match.excerpt.found for match in matches} == set(spellings)
