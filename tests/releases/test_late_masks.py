@@ -1,4 +1,4 @@
-"""Words that were masked for secrecy after they had been published are withdrawn and reported after the upgrade.
+"""The upgrade withdraws words that were masked after they had been published, and reports those masked for secrecy.
 
 ``secrecy/masked-6.tar.xz`` was made with the services of commit 12fceeced on the tests' association. Four sets of
 minutes were sent to the auditor and published on 21 November 2016. Never make it anew with later code.
@@ -29,7 +29,7 @@ def test_the_upgrade_withdraws_the_masked_words_and_the_audit_names_the_recipien
     assert run(app, "db", "upgrade").exit_code == 0
 
     pages = [app.test_client().get(f"/protokoll/2016/2016-10-{day}") for day in ("07", "14", "21", "28")]
-    assert [page.status_code for page in pages] == [410, 200, 200, 200]
+    assert [page.status_code for page in pages] == [410, 410, 200, 200]
     assert [name for name in ("Granlöf", "Tjärnlund", "Myrdahl") for page in pages if name in page.text] == []
     audit = run(app, "audit", "secrecy")
     first = "Text med sekretess i § 5 den 7 oktober 2016"

@@ -296,7 +296,6 @@ def _store_decision(session: Session, actor: Actor, review: MaskingReview, decis
 decided_in: QuestionHook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = QuestionHook()
 """Asked with published minutes: the decisions in them, a line each."""
 
-REPLACED = "Ersatt av version {number}, som maskar mer."
 ENDED = "Tiden för publiceringen har gått ut."
 
 
@@ -308,11 +307,11 @@ def get_default_unpublish_day(session: Session) -> date | None:
 def publish_minutes(
     session: Session, *, actor: Actor, meeting_id: int, sha256: str, unpublish_on: date | None, withdrawals: int = 0
 ) -> PublishedVersion:
-    """Publish the previewed minutes, unpublishing versions that show more (rule GDPR).
+    """Publish the previewed minutes (rule GDPR).
 
     ``sha256`` is what the preview showed, and ``withdrawals`` how many versions had been
-    unpublished when it was opened. An earlier version that shows more than this one is unpublished;
-    any other stays at its URL and links to the new one. A PDF is requested.
+    unpublished when it was opened. An earlier version that no mask or mark has withdrawn
+    stays at its URL and links to the new one. A PDF is requested.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.undecided``,
@@ -336,9 +335,6 @@ def publish_minutes(
     published = _create_version(session, actor, review, earlier, unpublish_on)
     for ground in secrecy.list_grounds(session, published):  # on the whole minutes; the first page's finding named it
         _show_every_paragraph(session, published, ground)
-    for older in earlier:
-        if older.unpublished_at is None and masking.hides_more(older.data, published.data):
-            _mark_unpublished(older, actor, REPLACED.format(number=published.number))
     return published
 
 

@@ -426,19 +426,6 @@ def list_mask_explanations(snapshot: Mapping[str, Any]) -> list[str]:
     return list(dict.fromkeys(domain.explain_mask(label) for label in labels))
 
 
-def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
-    """Say whether a later version masks something that the earlier one shows.
-
-    Then the earlier one cannot stay at its address.
-    """
-    before = dict(domain.iter_texts(earlier))
-    return any(
-        domain.MASK.search(text) and before.get(path, "") != text
-        for path, text in domain.iter_texts(later)
-        if path in before or domain.get_path_part(path) != "rattelser"
-    )
-
-
 def shows_between(published: str, before: str, after: str) -> bool:
     """Return whether a published text shows any original words between ``before`` and ``after`` unmasked."""
     pattern = "*".join(map(glob.escape, domain.MASK.split(published)[::2]))  # each mask becomes a wildcard

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.decisions.public_minutes import services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.decisions.public_minutes.models import PublishedVersion
+from app.decisions.public_minutes.queries import WITHDRAWN
 from app.documents.sealing import queries as sealing
 from app.kernel.database import time_limits, write_lock
 from app.kernel.jobs import worker
@@ -39,7 +40,7 @@ def test_new_version_that_masks_more_unpublishes_the_earlier_one(db_session, off
     second = publish(meeting)
 
     assert (second.number, second.supersedes_id) == (2, first.id)
-    assert first.unpublish_reason == "Ersatt av version 2, som maskar mer."
+    assert first.unpublish_reason == WITHDRAWN
     assert second.word.document_id == first.word.document_id
 
 

@@ -36,7 +36,6 @@ from app.decisions.public_minutes.domain.masking import (
     check_verdict,
     find_occurrences,
     find_sensitive_spans,
-    hides_more,
     list_findings,
     list_mask_explanations,
     list_remaining_personal_numbers,
@@ -314,20 +313,6 @@ def test_every_reason_is_explained_once_in_words():
     assert secret == f"Uppgiften omfattas av sekretess ({OSL})."
     assert explain_mask("sekretess") == "Sekretess."
     assert format_mask(Kind.CONFIDENTIALITY, " [1] ") == "[maskat: sekretess, 1]"
-
-
-def test_later_version_that_masks_more_is_detected():
-    unmasked = public(background("Anna bor här."))
-    hidden = apply_masks(unmasked, decisions_in_force(mask(0, 4, Kind.PERSONAL_DATA)))
-    corrected = apply_masks(unmasked, decisions_in_force())
-    corrected["paragrafer"][0]["rattelser"] = ["Rättelse: [maskat: personuppgift]"]
-
-    assert hides_more(unmasked, hidden)
-    assert not hides_more(hidden, unmasked)
-    assert not hides_more(hidden, hidden)
-    assert not hides_more(unmasked, corrected)
-    whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
-    assert hides_more(public(paragraph()), apply_masks(public(paragraph()), decisions_in_force(whole)))
 
 
 def test_a_snapshot_has_one_hash_whatever_the_order_of_its_keys():
