@@ -55,7 +55,6 @@ ELSEWHERE = {
         "summons_opening": "who has read what was sent from elsewhere",
         "unsaved_text": "what a person's editor holds",
         "waiting_matter": "what waits here for a meeting of this association's",
-        "withdrawn_annex": "who may read a file in this installation",
     },
     APPLICATION: {
         "activity": "what the budget and the books of this association point at",

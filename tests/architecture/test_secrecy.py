@@ -30,6 +30,8 @@ NAMES_A_MARK = {
         templates/meetings/minutes/add_file.html
     """,
     "states who set a mark and when": "app/records/archive/services",
+    "tells whether a title was marked before the register came on the web": "app/records/exposure/services/titles.py",
+    "tells an item's own mark from that of a decision which it reports": "app/documents/secret_text/queries/fields.py",
     "a panel on the page of a marked case, about that mark": """
         app/decisions/public_minutes/routes.py app/reporting/annual_report/routes/__init__.py
     """,

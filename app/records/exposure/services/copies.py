@@ -197,5 +197,5 @@ def _is_permitted(
     subject_type, _ = receipt.subject
     if subject_type == "office_message":  # all of it is typed, and only a reason for its recipients permits it
         return False
-    is_fixed_text = fixed_words.issuperset(filter(is_distinctive, list_keys(copy.text)))
+    is_fixed_text = all(key in fixed_words for key in list_keys(copy.text) if is_distinctive(key))
     return is_fixed_text or reasons.was_reviewed(session, copy.source, copy.queued_at)

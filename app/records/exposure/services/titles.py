@@ -22,9 +22,9 @@ def hide_titles(session: Session) -> list[Finding]:
         set_record_public(session, None, record, is_public=False)
         masks = list_masked_passages(session, "secrecy")
         is_confidential = any(source.kind is not PassageKind.MASK or source in masks for source in sources)
-        hidden_on = record.confidentiality_marked_on or record.case.confidentiality_marked_on or clock.today()
-        if is_confidential and opened_on and opened_on <= hidden_on:
-            period = Period(min(max(opened_on, clock.local_date(record.registered_at)), hidden_on), hidden_on)
+        marked_on = record.confidentiality_marked_on or record.case.confidentiality_marked_on or clock.today()
+        if is_confidential and opened_on and opened_on <= marked_on:
+            period = Period(max(opened_on, clock.local_date(record.registered_at)), clock.today())  # at the longest
             key, reference = f"{TITLE_KEY_PREFIX}{record.id}", f"Rubriken på handling {record.number}"
             findings.append(Finding(key, reference, case_id=record.case_id, on_web=period))
     return findings
