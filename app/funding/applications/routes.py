@@ -66,8 +66,11 @@ def application_view(rule: str, permission: Permission, methods: Sequence[str] =
 
 
 def _describe_removal(session: Session, application: models.Application, access: Access) -> str:
-    """Return the 404 message that tells a removed collaborator whom to contact, or ""."""
+    """Return the 404 message that tells a former group why, and a removed collaborator whom to contact, or ""."""
     person_id = require_actor().person_id
+    former_body_ids = set(queries.list_asked_body_ids(session, application.id)) - access.body_ids
+    if any(body_id in former_body_ids for _, body_id in require_actor().seats):
+        return "Din grupp bereder inte längre ansökan, och ni behöver inte yttra er."
     if person_id in access.parts or not queries.was_collaborator_removed(session, application, person_id):
         return ""
     name = f"ansökan {application.name}" if application.name else "ansökan"

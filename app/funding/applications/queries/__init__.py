@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, String, and_, cast, false, null, or_, select, union_all
+from sqlalchemy import ColumnElement, String, and_, cast, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
@@ -24,6 +24,9 @@ ADDS_TIME = cast(Application.ends_on, String) > Application.own_form[("change", 
 
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
 """A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
+
+ADMITS_GROUP = models.Preparation.closed_at.is_(None) | models.Preparation.position.is_not(None)
+"""A round that lets its group read the application: any but one that has closed without a position."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,17 +57,12 @@ def list_applications_for_cases(session: Session, case_ids: Collection[int]) -> 
     return session.scalars(select(Application).where(Application.case_id.in_(case_ids), ~Application.moved_in)).all()
 
 
-def _select_group_rounds(*columns: Any) -> Select[*tuple[Any, ...]]:
-    """Select from the rounds that let their group read the application: not those that closed without a position."""
-    return select(*columns).where(models.Preparation.closed_at.is_(None) | models.Preparation.position.is_not(None))
-
-
 def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
     people = select(Collaborator.person_id, Collaborator.part)
     people = people.where(Collaborator.application_id == application.id, ~HAS_LEFT)
-    groups = _select_group_rounds(models.Preparation.body_id, null())
+    groups = select(models.Preparation.body_id, null()).where(ADMITS_GROUP)
     groups = groups.where(models.Preparation.application_id == application.id)
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
     parts = [(person_id, part) for person_id, part in rows if part is not None]
@@ -164,6 +162,11 @@ def map_collaborator_ids(session: Session, application_ids: Collection[int]) -> 
 
 def was_collaborator_removed(session: Session, application: Application, person_id: int) -> bool:
     return session.get(FormerCollaborator, (application.id, person_id)) is not None
+
+
+def list_asked_body_ids(session: Session, application_id: int) -> Sequence[int]:
+    """List the groups that have been given the application, also those that may no longer read it."""
+    return session.scalars(select(models.Preparation.body_id).filter_by(application_id=application_id)).all()
 
 
 def list_submissions(session: Session, application_id: int) -> Sequence[Submission]:
@@ -281,7 +284,7 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     if is_board(actor, None):
         conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
-        assigned = _select_group_rounds(models.Preparation.application_id)
+        assigned = select(models.Preparation.application_id).where(ADMITS_GROUP)
         assigned = assigned.where(models.Preparation.body_id.in_(body_ids))
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):

@@ -25,6 +25,7 @@ from app.funding.applications.models import (
     Opinion,
     Preparation,
 )
+from app.funding.applications.queries import ADMITS_GROUP
 from app.funding.preparation.models import OpinionLink
 from app.kernel.core import clock
 from app.kernel.database import db, memo, secrecy
@@ -274,7 +275,7 @@ def list_requested_opinions(session: Session, person_id: int, day: date) -> list
         .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
         .join(Body, Body.id == Preparation.body_id)
         .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
-        .where(Opinion.replaced_at.is_(None))
+        .where(Opinion.replaced_at.is_(None), ADMITS_GROUP)
         .where(is_own_opinion, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )

@@ -64,7 +64,7 @@ def opinion(application: Application, access: domain.Access) -> ViewResponse:
     if not own_opinions:
         if wants_json() or policies.has_seat_in_body(actor, round_.body_id):
             raise NotFound
-        # Her list and her e-mail link here even after another group has taken over.
+        # Her list and her e-mail link here even after her group has passed it on.
         flash(f"Ansökan har lämnats till {round_.group} för beredning.", "info")
         return redirect_to_reviewers_page(access)
     chosen = choose_opinion(own_opinions)

@@ -90,14 +90,25 @@ def test_rule_prep_the_others_opinions_are_not_in_the_page_before_ones_own(
         assert "2 av 5 har svarat, delade meningar" in page.words
 
 
-def test_member_is_informed_when_another_group_takes_over(client, sign_in, db_session, world, application):
+@pytest.mark.parametrize(
+    ("stance", "status", "words"),
+    [(Stance.GRANT, 200, "har lämnats till Utvecklingsgruppen"), (None, 404, "bereder inte längre ansökan")],
+)
+def test_member_is_informed_when_another_group_takes_over(
+    client, sign_in, db_session, world, application, stance, status, words
+):
+    about = {"actor": director_actor(world), "application_id": application.id}
+    rounds.set_position(
+        db_session, version=get_latest_round(db_session, application).version_id, stance=stance, **about
+    )
     other = create_body(db_session, "Utvecklingsgruppen", kind=world.group.kind)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[0])
-    rounds.assign_to_group(db_session, actor=director_actor(world), application_id=application.id, body_id=other.id)
+    rounds.assign_to_group(db_session, body_id=other.id, **about)
     sign_in(client, world.group_users[0])
     page = client.get(preparation_url(application, "/yttrande"), follow_redirects=True)
-    assert "har lämnats till Utvecklingsgruppen" in page.words
+    assert (page.status_code, words in page.words) == (status, True)
+    assert (application.name in client.get("/ansokningar/yttranden").words) is bool(stance)
 
 
 def test_an_opinion_that_is_late_or_too_late_says_so(client, sign_in, db_session, world, application, clock):
