@@ -119,6 +119,13 @@ class Visitor:
         links.get_by_role("link", name=name, exact=True).click()
         self.wait_for_page(heading)
 
+    def answer_required(self) -> None:
+        """Confirm each question in the margin that the final step waits for."""
+        questions = self.page.locator("[data-note]", has_text="Måste besvaras")
+        for _ in range(questions.count()):
+            with self.turning():
+                questions.first.locator("form:has([name=digest]) button").click()
+
     def press(self, name: str | re.Pattern[str], heading: str | re.Pattern[str] = "") -> None:
         """Press a button that sends its form, and wait for the page that answers."""
         with self.turning(heading):

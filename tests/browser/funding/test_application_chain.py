@@ -343,6 +343,7 @@ def close_and_lock(helena):
     helena.press("Avsluta sammanträdet", "Protokoll")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
+    helena.answer_required()
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
 
 

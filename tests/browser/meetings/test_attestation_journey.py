@@ -74,6 +74,7 @@ def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(app, 
 def lock_minutes(helena, span):
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
+    helena.answer_required()
     helena.press(re.compile("^Lås protokollet och numrera"), ATTESTATION)
     helena.expect_text(span)
 

@@ -226,6 +226,7 @@ def lock_minutes(helena):
     helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
+    helena.answer_required()
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
     helena.expect_text("§§ 1–14")
 

@@ -135,6 +135,7 @@ def adopt_at_meeting(house, helena, clock, title, day):
     close_meeting(helena)
     helena.goto(f"/sammantraden/{day}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
+    helena.answer_required()
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
     for signer in (house.visitor("ingrid"), house.visitor("karin"), helena):
         signer.goto(f"/sammantraden/{day}/justering", "Justering av protokollet")

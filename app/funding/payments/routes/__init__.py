@@ -211,8 +211,9 @@ def _build_review_task(session: Session, actor: Actor, payment_request: PaymentR
     is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
     if not is_actors_turn or is_held_up(session, payment_request):
         return None
-    for error in queries.check_request(session, payment_request):
-        reason = "fakturan är redan rekvirerad" if error.code == "payment.same_invoice" else "beloppet ryms inte längre"
+    if errors := queries.check_request(session, payment_request):
+        is_repeated = errors[0].code == "payment.same_invoice"
+        reason = "fakturan är redan rekvirerad" if is_repeated else "beloppet ryms inte längre"
         return Task(f"Skicka tillbaka eller avslå {name}: {reason}", payment_request.place)
     text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
     is_personal = payment_request.state is RequestState.CHECKED

@@ -190,7 +190,8 @@ def _require_closed_years_unchanged(session: Session, schedule: queries.Schedule
         closed = replace(
             load_reported_costs(session, schedule.initiative), disallowed=map_disallowed(session, schedule)
         )
-        for cost, year in closed.list_restated(costs, schedule.initiative.ends_on.year):
+        if restated := closed.list_restated(costs, schedule.initiative.ends_on.year):
+            cost, year = restated[0]
             raise DomainError("report.changes_closed_year", cost=cost, year=year)
 
 
