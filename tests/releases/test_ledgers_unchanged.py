@@ -13,7 +13,10 @@ from pathlib import Path
 import pytest
 
 from app import create_app
+from app.funding.payments import queries as payments
+from app.funding.payments.domain import WITH_ASSOCIATION, RequestState
 from app.kernel.core import clock
+from app.kernel.database import db
 from app.kernel.ops import backup
 from tests.conftest import build_settings, prepare_app
 from tests.support import releases
@@ -25,7 +28,7 @@ MEASURES = ("budget", "granted", "returned", "paid_for_year", "paid_in_year", "u
 
 
 def read_ledgers(release, folder):
-    """Upgrade a release's database, and return each activity's öre in the years around its backup."""
+    """Upgrade a release, check that no payment is held, and return each activity's öre around its backup."""
     stored = releases.unpack(release, folder / "release") / "backup-sqlite"
     database = shutil.copyfile(stored / "database.sqlite3", folder / "klubba.sqlite3")
     taken_at = datetime.fromisoformat(backup.read_manifest(stored).taken_at)
@@ -37,6 +40,9 @@ def read_ledgers(release, folder):
         for year in range(taken_at.year - 2, taken_at.year + 3):
             for activity in json.loads(run(app, "ledger", str(year), "--json").stdout)["activities"]:
                 amounts[f"{year} {activity['name']}"] = " ".join(str(activity[measure]) for measure in MEASURES)
+        with app.app_context(), db.new_session(read_only=True) as session:
+            unpaid = payments.list_requests_in_states(session, {*WITH_ASSOCIATION, RequestState.APPROVED})
+            assert [error.code for request in unpaid for error in payments.check_request(session, request)] == []
     app.extensions["engine"].dispose()
     return amounts
 
