@@ -84,6 +84,7 @@ def _publish_minutes(player: Player, meeting: Meeting) -> None:
         meeting_id=meeting.id,
         sha256=public_minutes.load_masking_review(session, meeting.id).sha256,
         unpublish_on=end if end is not None and end > player.today else None,
+        withdrawals=public_minutes.count_withdrawals(public_queries.list_versions(session, player.version(meeting).id)),
     )
 
 
