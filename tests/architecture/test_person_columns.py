@@ -24,6 +24,7 @@ UNGATED = {
     "decisions/notice_board/services/proving.py": _SEATED,
     "funding/applying/services/invitations.py": "it goes to somebody who has no open account yet",
     "funding/calls/notifications.py": _ASKED_FOR,
+    "funding/preparation/services/meetings.py": "recipients.py beside it asks for every address",
     "funding/preparation/services/summoning.py": "recipients.py beside it asks for every address",
     "kernel/mail/templating.py": "it sends for the others",
     "meetings/agenda/notifications.py": "whoever has a seat must be summoned, and drop_leavers asks for the others",

@@ -14,7 +14,6 @@ from app.association.register.services import records as register_records
 from app.decisions.assignments import domain, queries
 from app.decisions.assignments.domain import CommissionRow
 from app.decisions.assignments.models import Commission
-from app.decisions.matters.queries.findings import find_frozen_row
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -34,6 +33,7 @@ from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import ClauseSource, Problem
+from app.meetings.minutes.queries.frozen import find_frozen_row
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from datetime import date
-from typing import Any
 
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session
@@ -13,7 +12,6 @@ from app.decisions.matters.models import DecisionFinding, SignedRuling
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 
 IS_OPEN = DecisionFinding.closed_at.is_(None)
@@ -97,18 +95,6 @@ def list_reported_at_meetings(session: Session) -> list[tuple[Commission, Paragr
         .order_by(Commission.id, Paragraph.id)
     )
     return [(row.Commission, row.Paragraph, row.Meeting) for row in rows]
-
-
-def find_frozen_row(session: Session, paragraph_id: int | None) -> dict[str, Any] | None:
-    """Return a § as it was frozen for signing, with its motions and ballots."""
-    if paragraph_id is None:
-        return None
-    paragraph = minutes.get_paragraph(session, paragraph_id)
-    version = minutes.find_current_version(session, paragraph.meeting_id, paragraph_id) or minutes.find_current_version(
-        session, paragraph.meeting_id
-    )
-    rows = version.data["paragrafer"] if version else ()
-    return next((row for row in rows if row["tal"] == paragraph.number), None)
 
 
 def find_meeting_day(session: Session, finding: DecisionFinding) -> date | None:

@@ -13,7 +13,6 @@ from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
 from app.decisions.matters.queries.between import Note, list_notes
-from app.decisions.matters.queries.findings import find_frozen_row
 from app.decisions.matters.services import audit, lifecycle, stating
 from app.decisions.matters.services.between import find_undecided_matter
 from app.decisions.matters.services.matter import Matter, find_matter
@@ -30,6 +29,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED, label_to_anchor
 from app.meetings.minutes.forms.rulings import RulingFields
+from app.meetings.minutes.queries.frozen import find_frozen_row
 
 pages = Blueprint("matters", __name__, url_prefix="/sammantraden/beslut/arende/<int:case_id>")
 

@@ -27,6 +27,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import label_to_anchor
+from app.meetings.minutes.queries.frozen import find_frozen_row
 
 pages = Blueprint("findings", __name__, url_prefix="/sammantraden/beslut/kontroll")
 
@@ -89,7 +90,7 @@ def review(key: str) -> ViewResponse:
         signed=signed,
         paragraph=paragraph,
         notice_day=queries.find_meeting_day(session, first) if first.invariant == last_day.INVARIANT else None,
-        frozen=queries.find_frozen_row(session, first.paragraph_id),
+        frozen=find_frozen_row(session, first.paragraph_id),
         corrections=corrections.list_paragraph_notes(session, [first.paragraph_id or 0]),
         paragraph_url=paragraph and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
         effect=next(iter(paragraph_effects or effects), None),

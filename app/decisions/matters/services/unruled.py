@@ -8,8 +8,11 @@ their case. Each hit is a ``FindingCandidate``, which the audit stores as a ``De
 thing that a case's rulings decide, here the application.
 """
 
+from __future__ import annotations
+
 from collections.abc import Iterator, Sequence
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -32,7 +35,10 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries.frozen import find_frozen_row
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import Paragraph
 
 _INVARIANT = "I3"  # the rule at stake: the ruling in effect comes from the deciding body's latest § on the matter
 
@@ -149,7 +155,7 @@ def can_unlink(session: Session, finding: DecisionFinding) -> bool:
 
 
 def _was_signed_without_case(session: Session, paragraph: Paragraph) -> bool:
-    as_signed = findings.find_frozen_row(session, paragraph.id)
+    as_signed = find_frozen_row(session, paragraph.id)
     return as_signed is not None and not as_signed["dnr"]  # "dnr" is the case number in the signed minutes
 
 

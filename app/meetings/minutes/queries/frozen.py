@@ -161,6 +161,17 @@ def select_versions_with_signatures() -> Select[MinutesVersion]:
     )
 
 
+def find_frozen_row(session: Session, paragraph_id: int | None) -> dict[str, Any] | None:
+    """Return a § as it was frozen for signing, with its motions and ballots."""
+    if paragraph_id is None:
+        return None
+    paragraph = db.or_404(session.get(Paragraph, paragraph_id))
+    version = find_current_version(session, paragraph.meeting_id, paragraph_id)
+    version = version or find_current_version(session, paragraph.meeting_id)
+    rows = version.data["paragrafer"] if version else ()
+    return next((row for row in rows if row["tal"] == paragraph.number), None)
+
+
 def find_current_version(session: Session, meeting_id: int, paragraph_id: int | None = None) -> MinutesVersion | None:
     """Return the unvoided frozen version with signers and signatures; None while drafting.
 
