@@ -17,6 +17,7 @@ from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture, is_scan
 from app.kernel.text import emails, word_reader
+from app.kernel.text.charsets import decode_text
 from app.kernel.text.office_archive import open_archive
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
@@ -203,7 +204,7 @@ def _read_open_document(content: bytes) -> Iterator[Page]:
 
 
 def _read_plain_text(content: bytes) -> Iterator[Page]:
-    yield Page("", files.decode_text(content) or content.decode("cp1252", "replace"))
+    yield Page("", decode_text(content))
 
 
 def _read_email(content: bytes) -> Iterator[Page]:

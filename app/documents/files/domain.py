@@ -17,6 +17,7 @@ from lxml import etree
 from app.kernel.core.errors import DomainError
 from app.kernel.core.read_ahead import reusable
 from app.kernel.text import table_reader
+from app.kernel.text.charsets import detect_encoding
 from app.kernel.text.old_office import DOC, PPT, XLS, sniff_compound_file
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.swedish import capfirst
@@ -380,19 +381,10 @@ def _normalise_part(name: str) -> str:
 
 
 def _is_text(content: bytes) -> bool:
-    text = decode_text(content)
-    return text is not None and not _BINARY_CHARS.search(text)
-
-
-def decode_text(content: bytes) -> str | None:
-    """Decode as UTF-8, UTF-16 with a BOM, or Windows-1252. Return None if none of them fits."""
-    utf16 = content[:2] in {b"\xff\xfe", b"\xfe\xff"}
-    for encoding in ("utf-16",) if utf16 else ("utf-8-sig", "cp1252"):
-        try:
-            return content.decode(encoding)
-        except UnicodeDecodeError:
-            continue
-    return None
+    try:
+        return not _BINARY_CHARS.search(content.decode(detect_encoding(content)))
+    except UnicodeDecodeError:
+        return False
 
 
 def format_size(size: int) -> str:

@@ -6,6 +6,7 @@ import re
 from collections import Counter
 from contextlib import suppress
 
+from app.kernel.text.charsets import decode_text
 from app.kernel.text.cleaning import clean_line
 from app.kernel.text.office_archive import LimitError, open_archive
 from app.kernel.text.parsing import ParseError
@@ -86,26 +87,12 @@ def limit_rows(text: str, max_rows: int = MAX_ROWS) -> str:
 
 
 def as_plain_text(text: str) -> str | None:
-    """Normalize line breaks and drop padding. Returns None for markup and binary data."""
-    text = re.sub(r"\r+\n?", "\n", _PADDING.sub("", text)).rstrip("\x1a")
+    """Normalize line breaks and letters, and drop padding. Returns None for markup and binary data."""
+    text = re.sub(r"\r+\n?", "\n", _PADDING.sub("", fix_mojibake(text))).rstrip("\x1a")
     return None if _BINARY.search(text) or _MARKUP.match(text) else text
 
 
-def decode_text(content: bytes) -> str:
-    """Decode a text file, guessing its encoding and repairing double-encoded UTF-8."""
-    if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
-        return content.decode("utf-16")
-    head = content[:200]
-    if head.count(0) > len(head) // 3:  # UTF-16 without a BOM
-        return content.decode("utf-16-le" if head[0] else "utf-16-be", "replace")
-    with suppress(UnicodeDecodeError):
-        return _fix_mojibake(content.decode())
-    # Windows, classic Mac or DOS: choose the one that gives the most Swedish letters.
-    candidates = (content.decode(codec, "replace") for codec in ("cp1252", "mac_roman", "cp850"))
-    return max(candidates, key=lambda text: sum(map(text.count, "åäöé")) - text.count("\ufffd"))
-
-
-def _fix_mojibake(text: str) -> str:
+def fix_mojibake(text: str) -> str:
     """Repair UTF-8 that was opened as Windows-1252 and saved again: "BjÃ¶rkÃ¥"."""
     with suppress(UnicodeError):
         return text.lstrip("\ufeff").encode("cp1252").decode() if "Ã" in text else text

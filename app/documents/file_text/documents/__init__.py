@@ -14,6 +14,7 @@ from app.documents.file_text.domain.uploads import MAX_CHARACTERS, Block, Cell, 
 from app.documents.files import domain as files
 from app.documents.pdf.overlays import may_cover_text
 from app.kernel.text import emails, word_reader
+from app.kernel.text.charsets import decode_text
 from app.kernel.text.number_formats import display_rounded
 from app.kernel.text.office_archive import is_long_document, open_archive
 from app.kernel.text.table_reader import read_sheets
@@ -52,7 +53,7 @@ def _read(content: bytes, media_type: str) -> FileText | None:
     if media_type == files.CSV and len(content) <= MAX_CHARACTERS:
         return _read_workbook(content)
     if media_type in {files.TXT, files.CSV}:
-        return _read_plain_text(files.decode_text(content) or content.decode("cp1252", "replace"))
+        return _read_plain_text(decode_text(content))
     if media_type in emails.MEDIA_TYPES:
         return _read_plain_text(emails.read_message(content).full_text)
     return None

@@ -23,6 +23,7 @@ from app.documents.pdf.scans import is_scan
 from app.documents.screening.domain import COVERED_TEXT, PICTURE_ROW, UNAPPLIED_REDACTION, is_picture, name_attachment
 from app.kernel.core.read_ahead import reusable
 from app.kernel.text import emails
+from app.kernel.text.charsets import decode_text
 from app.kernel.text.emails.message import Budget
 from app.kernel.text.emails.pictures import is_signature
 from app.kernel.text.parsing import ParseError
@@ -323,12 +324,12 @@ def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]
 
 
 def _scan_plain_text(content: bytes) -> Iterator[Found]:
-    yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
+    yield from _scan_text(decode_text(content))
 
 
 def _scan_calendar(content: bytes) -> Iterator[Found]:
     """Scan an invitation or a reply to one (RFC 5545). An encoded value, such as an embedded file, is not read."""
-    text = _FOLDED_LINE.sub("", domain.decode_text(content) or content.decode("cp1252", "replace"))
+    text = _FOLDED_LINE.sub("", decode_text(content))
     yield from _scan_text(text.replace("\\n", "\n"))
     if not text.startswith("BEGIN:VCALENDAR") or ";ENCODING=" in text.upper():
         yield Found(SensitiveKind.UNREAD, "", "")

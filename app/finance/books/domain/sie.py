@@ -2,6 +2,7 @@
 
 import re
 import zlib
+from codecs import BOM_UTF8
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -11,7 +12,7 @@ from datetime import date
 from app.finance.books.domain.checks import MAX_OBJECTS
 from app.finance.books.domain.parsed import Balances, ParsedFile, dimension_of, is_balance_account, object_key
 from app.kernel.core.errors import DomainError
-from app.kernel.text import table_reader
+from app.kernel.text import charsets, table_reader
 
 REPLACEMENT_CHARACTER = "\ufffd"
 _STARTS_WITH_LABEL = re.compile(r"[\s\ufeff]*#[A-Za-z]")
@@ -23,30 +24,14 @@ _IGNORED_LABELS = re.compile(r"#(?:FORMAT|PROSA|FTYP|FNR|BKOD|ADRESS|TAXAR|KTYP|
 _NAME_ATTRIBUTES = {"#FNAMN": "company", "#KPTYP": "chart"}
 _DATE_ATTRIBUTES = {"#GEN": "made_on", "#OMFATTN": "covers_to_on"}
 _PERSONAL_DIMENSIONS = {"7", "8", "9", "10"}  # the dimensions of employees, customers, suppliers and invoices
-_SWEDISH_LETTERS = "åäöÅÄÖé"
 _MAX_LINES, _MAX_LINE_LENGTH = 1_000_000, 10_000
 _EXCERPT_LENGTH = 60  # characters of a faulty line
 
 
 def is_sie(content: bytes) -> bool:
     """Return whether the content starts like a SIE file."""
-    start = decode_text(content[:4096])[0].removeprefix("∩╗┐").removeprefix("ï»¿")
+    start = charsets.decode_text(content[:4096].removeprefix(BOM_UTF8)).removeprefix("ï»¿")
     return bool(_STARTS_WITH_LABEL.match(start) and _KNOWN_HEADER_LABEL.search(start))
-
-
-def decode_text(content: bytes) -> tuple[str, str]:
-    """Decode a SIE file and return the text and the detected encoding.
-
-    Every file declares PC8, so the encoding is guessed from the Swedish letters.
-    """
-    if b"\0" in content[:4]:
-        return table_reader.decode_text(content[: len(content) // 2 * 2]), "utf-16"
-    if not content.isascii():
-        with suppress(UnicodeDecodeError):
-            content.decode()
-            return table_reader.decode_text(content), "utf-8"
-    candidates = [(content.decode(name, "replace"), name) for name in ("cp437", "cp1252", "mac_roman")]
-    return max(candidates, key=lambda candidate: sum(map(candidate[0].count, _SWEDISH_LETTERS)))
 
 
 @dataclass(slots=True)
@@ -123,8 +108,10 @@ def parse_sie(content: bytes) -> ParsedFile:
     Raises:
         DomainError: a line cannot be read, the file is cut off, or its checksum is wrong.
     """
-    text, encoding = decode_text(content)
-    reader = _Reader(ParsedFile("SIE 1", encoding=encoding), has_corrupt_letters=REPLACEMENT_CHARACTER in text)
+    encoding = charsets.detect_encoding(content, dos="cp437")  # every file declares PC8, whatever it is in
+    text = table_reader.fix_mojibake(content.decode(encoding, "replace"))
+    parsed = ParsedFile("SIE 1", encoding=encoding.removesuffix("-sig"))  # a checksum covers no byte order mark
+    reader = _Reader(parsed, has_corrupt_letters=REPLACEMENT_CHARACTER in text)
     text = text.replace("\r\n", "\n").replace("\r", "\n")
     if text.count("\n") > _MAX_LINES:
         raise DomainError("books.too_many", most="en miljon", what="rader")

@@ -1,18 +1,17 @@
 """Parse plain text, saved e-mails and Excel workbooks into a ``Source``."""
 
-import email.policy
 import re
 import zipfile
 
 from app.imports.existing_data.domain import source
-from app.kernel.text import table_reader, workbook_reader
+from app.kernel.text import charsets, emails, table_reader, workbook_reader
 
 _MIME_HEADER_PATTERN = re.compile(rb"(?im)^MIME-Version: ")
 
 
 def read_plain_text(name: str, content: bytes) -> source.Source | None:
     """Parse text both as lines and as a delimited table; None if it is not plain text."""
-    text = table_reader.as_plain_text(_extract_email_text(content) or table_reader.decode_text(content))
+    text = table_reader.as_plain_text(_extract_email_text(content) or charsets.decode_text(content))
     if text is None:
         return None
     max_rows = workbook_reader.MAX_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1)
@@ -46,8 +45,5 @@ def _extract_email_text(content: bytes) -> str:
     """Return subject and text of a mail that has been saved as a file (.eml)."""
     if not _MIME_HEADER_PATTERN.search(content.replace(b"\r", b"").partition(b"\n\n")[0]):
         return ""
-    mail = email.message_from_bytes(content, policy=email.policy.default)
-    body = mail.get_body(("plain",))
-    if body is None:
-        raise ValueError("a mail without plain text")
-    return f"Ämne: {mail['subject'] or ''}\n{body.get_content()}"
+    mail = emails.read_message(content)
+    return f"Ämne: {mail.subject}\n{mail.text}"

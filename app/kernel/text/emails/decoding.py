@@ -3,19 +3,18 @@
 import binascii
 import codecs
 import re
-from contextlib import suppress
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 
 from app.kernel.core import clock
-from app.kernel.text import cleaning
+from app.kernel.text import charsets, cleaning
 from app.kernel.text.emails.message import Address
 
 _MAX_LINE_LENGTH = 1000  # characters of a subject, a name or an address
 _YEARS = range(1980, 2200)
 _SEVEN_BIT_OR_WIDE = re.compile(r"utf-(7|16|32)|iso2022")
 # Python has codecs that are no character sets, such as punycode. Latin-1 is read as its superset Windows-1252.
-_CHARACTER_SETS = re.compile(r"iso8859-(?!1$)|cp\d|mac-|koi8|gb|big5|euc|shift_jis|tis")
+_CHARACTER_SETS = re.compile(r"iso8859-|cp\d|mac-|koi8|gb|big5|euc|shift_jis|tis")
 _STRAY_BYTE = re.compile("[\udc80-\udcff]")
 _ENCODED_WORD = re.compile(rb"=\?([^?\s*]{1,40})(?:\*[\w-]{1,20})?\?([bq])\?([^?]*)\?=", re.IGNORECASE)
 _ADDRESS_TOKEN = re.compile(rb'"(?:[^"\\]|\\.){0,500}"|<[^<>]*>|=\?[^?\s]+\?[bBqQ]\?[^?]*\?=|.', re.DOTALL)
@@ -27,21 +26,22 @@ _DIRECTION_ISOLATES = dict.fromkeys(range(0x2066, 0x206A))
 
 
 def decode(content: bytes, charset: str = "") -> str:
-    """Decode by the declared character set, unless the bytes show that it is wrong."""
+    """Decode by the declared character set, unless there is none or the bytes show that it is wrong."""
     try:
         name = codecs.lookup(charset).name
     except (LookupError, ValueError):
         name = ""
     if _SEVEN_BIT_OR_WIDE.match(name):
         return content.decode(name, "replace")
-    with suppress(UnicodeDecodeError):  # other text is valid UTF-8 only by rare chance
-        return content.decode("utf-8-sig")
-    if _CHARACTER_SETS.match(name):
-        return content.decode(name, "replace")
-    if name == "utf-8" and not content.decode("utf-8", "ignore").isascii():  # a gateway has added a footer of its own
-        text = content.decode("utf-8", "surrogateescape")
+    if content.isascii():  # as most headers are
+        return content.decode()
+    if name == "utf-8" and not content.decode("utf-8", "ignore").isascii():  # a gateway may add a footer of its own
+        text = content.decode("utf-8-sig", "surrogateescape")
         return _STRAY_BYTE.sub(lambda stray: bytes([ord(stray[0]) & 0xFF]).decode("cp1252", "replace"), text)
-    return content.decode("cp1252", "replace")
+    encoding = charsets.detect_encoding(content)
+    if _CHARACTER_SETS.match(name) and not encoding.startswith("utf-8"):  # other text is UTF-8 only by rare chance
+        encoding = "cp1252" if name == "iso8859-1" else name
+    return content.decode(encoding, "replace")
 
 
 def clean_body(text: str) -> str:

@@ -21,6 +21,7 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http import web
 from app.kernel.text import emails
+from app.kernel.text.charsets import decode_text
 from app.meetings.agenda.domain.by_link import are_annexes_converted
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
@@ -43,7 +44,7 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
     pdf_sha256 = get_pdf_sha256(annex, copy)
     pages = get_page_sizes(pdf_sha256)
     is_text = annex.media_type in {files.TXT, files.CSV, *emails.MEDIA_TYPES}
-    text = (files.decode_text(read_shared(annex)[0]) or "") if is_text else ""
+    text = decode_text(read_shared(annex)[0]) if is_text else ""
     is_picture = annex.media_type in {files.PNG, files.JPEG}
     return render_template(
         "meetings/agenda/annex.html",

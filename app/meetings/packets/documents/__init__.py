@@ -10,7 +10,7 @@ from reportlab.lib.utils import ImageReader, simpleSplit
 from reportlab.pdfbase.pdfmetrics import stringWidth
 from reportlab.pdfgen.canvas import Canvas
 
-from app.documents.files.domain import decode_text
+from app.kernel.text.charsets import decode_text
 
 MARGIN = 57.0  # points, 20 mm
 BODY, BOLD, MONO = "Helvetica", "Helvetica-Bold", "Courier"
@@ -87,7 +87,7 @@ def render_text_pages(content: bytes) -> bytes:
     canvas = new_canvas()
     max_width = A4[0] - 2 * MARGIN
     y = top = A4[1] - MARGIN - _TEXT_SIZE
-    for line in (decode_text(content) or "").splitlines() or [""]:
+    for line in decode_text(content).splitlines() or [""]:
         printable = replace_unsupported_chars(line.expandtabs(_TAB))
         for part in simpleSplit(printable, MONO, _TEXT_SIZE, max_width) or [""]:
             if y < MARGIN:

@@ -20,6 +20,7 @@ from app.kernel.database.wordings import Owner, list_wordings
 from app.kernel.http import web
 from app.kernel.http.authz import authorize, current_actor, require_actor, requires
 from app.kernel.http.web import ViewResponse
+from app.kernel.text.charsets import decode_text
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain.agenda import KIND_WORDS
@@ -238,7 +239,8 @@ def paper(day: date, number: int) -> ViewResponse:
     annex = _get_annex_for_user(_get_readable_meeting(day), number)
     content, filename, media_type = annex_pages.read_shared(annex)
     if media_type in {TXT, CSV}:  # a table of values is read as text
-        media_type = f"{TXT}; charset={_detect_encoding(content)}"
+        # Browsers know no DOS encoding. The byte order mark lets Excel read a saved copy.
+        content, media_type = decode_text(content).encode("utf-8-sig"), f"{TXT}; charset=utf-8"
     response = web.download(content, filename=filename, media_type=media_type)
     return web.show_inline(response) if annex.media_type in annexes.INLINE_TYPES else response
 
@@ -257,14 +259,3 @@ def paper_page(day: date, number: int, page: int) -> ViewResponse:
     response = annex_pages.send_page_image(_get_annex_for_user(_get_readable_meeting(day), number), page)
     response.headers["Cache-Control"] = f"private, max-age={_YEAR_SECONDS}, immutable"
     return response
-
-
-def _detect_encoding(content: bytes) -> str:
-    """Return "utf-16" if there is such a BOM, "utf-8" if valid, else "windows-1252"."""
-    if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
-        return "utf-16"
-    try:
-        content.decode("utf-8")
-    except UnicodeDecodeError:
-        return "windows-1252"
-    return "utf-8"

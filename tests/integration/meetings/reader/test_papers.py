@@ -94,6 +94,7 @@ class TestContents:
                 ("anteckning.txt", "Åtgärder".encode()),
                 ("gammal.txt", "Åtgärder".encode("cp1252")),
                 ("bred.txt", "Åtgärder".encode("utf-16")),
+                ("dos.txt", "Åtgärder".encode("cp850")),
                 ("tal.csv", b"a;b\n1;2\n"),
                 ("underlag.pdf", make.PDF),
             )
@@ -109,9 +110,9 @@ class TestContents:
             assert response.headers["Content-Disposition"].startswith("inline")
             assert response.headers["X-Content-Type-Options"] == "nosniff"
             assert "script-src" not in response.headers["Content-Security-Policy"]
-        assert responses["anteckning.txt"].headers["Content-Type"] == "text/plain; charset=utf-8"
-        assert "windows-1252" in responses["gammal.txt"].headers["Content-Type"]
-        assert "utf-16" in responses["bred.txt"].headers["Content-Type"]
+        for name in ("anteckning.txt", "gammal.txt", "bred.txt", "dos.txt"):
+            assert responses[name].headers["Content-Type"] == "text/plain; charset=utf-8"
+            assert responses[name].data.decode("utf-8-sig") == "Åtgärder"
         assert responses["tal.csv"].headers["Content-Type"] == "text/plain; charset=utf-8"
         assert responses["underlag.pdf"].headers["Content-Type"] == "application/pdf"
         seed = member.get(f"{PAGE}/bilaga/1")

@@ -100,7 +100,7 @@ BAD = [
     ("annat.docx", files.archive({"a.txt": "a"}), "unreadable", "ett Word-dokument (.docx)"),
     ("skrap.txt", b"\x00\x01\x02", "unreadable", "en textfil"),
     ("skrap.txt", b"\xff\xfe\x00\xd8", "unreadable", "en textfil"),
-    ("skrap.csv", b"\x81\x8d\x9d", "unreadable", "en CSV-fil"),
+    ("skrap.csv", b"\x81\x8d\x9d\x02", "unreadable", "en CSV-fil"),
 ]
 
 
