@@ -220,8 +220,8 @@ def map_immediate_differences(session: Session, facts: MinutesFacts) -> dict[int
     return _build_context_with_differences(session, facts)[1] if has_immediate else {}
 
 
-def audit_roster_change(session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str) -> None:
-    """Log a change of attendance; refuse it if it alters a § frozen by itself (rule IMM).
+def require_frozen_unchanged(session: Session, meeting: Meeting) -> None:
+    """Refuse what has just been changed if it alters a § frozen by itself (rule IMM).
 
     Raises:
         DomainError: ``immediate.would_change``.
@@ -233,4 +233,9 @@ def audit_roster_change(session: Session, actor: Actor | None, meeting: Meeting,
             if changed_parts:
                 label, changed_text = facts.by_id(paragraph_id).label, " och ".join(changed_parts)
                 raise DomainError("immediate.would_change", label=label, what=changed_text)
+
+
+def audit_roster_change(session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str) -> None:
+    """Log a change of attendance, unless :func:`require_frozen_unchanged` refuses it."""
+    require_frozen_unchanged(session, meeting)
     record_audit(session, actor, meeting, action, sentence)

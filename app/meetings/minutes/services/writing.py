@@ -30,6 +30,7 @@ from app.meetings.minutes.services.access import (
     get_editable_paragraph,
     paragraph_leaving,
     record_audit,
+    require_frozen_unchanged,
     require_writable,
 )
 from app.meetings.minutes.services.decisions import (
@@ -261,6 +262,7 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
     session.flush()
     rows = queries.list_paragraphs(session, meeting.id)
     _write_order(session, [row.id for row in rows])
+    require_frozen_unchanged(session, meeting)  # a sub-item returns to the § that it shared, with its annexes
     agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
 

@@ -299,7 +299,7 @@ def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed
     assert person.name in [participant["namn"] for participant in minutes_data["beslutande"]]
 
 
-def test_rule_imm_an_annex_that_returns_to_a_frozen_paragraph_stops_the_lock(db_session, world):
+def test_rule_imm_a_paragraph_is_not_removed_if_its_annex_would_return_to_a_frozen_one(db_session, world):
     meeting = create_meeting(db_session, world)
     at = {"actor": cycle.office(world), "meeting": meeting}
     item = agenda.add_item(db_session, **at, heading="Hyran", kind=ItemKind.INFORMATION, subordinate=True)
@@ -316,8 +316,11 @@ def test_rule_imm_an_annex_that_returns_to_a_frozen_paragraph_stops_the_lock(db_
         problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
         return "freeze.immediate_differs" in {problem.code for problem in problems}
 
+    with pytest.raises(DomainError, match=r"immediate\.would_change"), db_session.begin_nested():
+        writing.remove_paragraph(db_session, **at, paragraph_id=own.id)
     assert not is_told_to_differ()
 
-    writing.remove_paragraph(db_session, **at, paragraph_id=own.id)  # its sub-item is part of the shared § again
+    db_session.delete(own)  # as 1.3.0 may have stored it
+    db_session.flush()
 
     assert is_told_to_differ()
