@@ -10,6 +10,7 @@ WRITERS = {"render", "build_docx"}
 EXEMPT = {
     "app/documents/word/": "the engine, and its trial of a template, which nobody is given",
     "app/documents/files/services/rendering.py": "the gate",
+    "app/documents/files/services/templates.py": "it compares what two templates print, and gives nobody the files",
     "app/devtools/": "benchmarks",
 }
 

@@ -17,7 +17,7 @@ SHARED = {
         association/organisation/queries/__init__:_select_board
         association/register/queries:_build_is_bound
         kernel/jobs/worker:punctual_jobs
-        kernel/jobs/worker:throttle
+        kernel/jobs/worker:throttle kernel/http/forms:used_with
         decisions/notice_board/queries:_select_appeal_facts decisions/extracts/queries:_is_outdated
         decisions/notice_board/queries:_select_active_postings decisions/public_minutes/queries:_is_newest_version
         documents/files/services/rendering:_renderers documents/word/ooxml:_compile_xpath

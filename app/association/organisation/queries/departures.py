@@ -10,17 +10,11 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import Person, User
 from app.association.organisation.domain.leaving import Outcome
-from app.association.organisation.models import Departure, Handover, Seat
-from app.association.organisation.queries.last_days import LAST_DAY, select_last_day
+from app.association.organisation.models import Departure, Handover
+from app.association.organisation.queries.last_days import holds_seat_after
 from app.kernel.core import clock
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, prepared
-
-
-def holds_seat_after(person_id: ColumnExpressionArgument[Any], day: Any) -> ColumnElement[bool]:
-    """Build the SQL condition that a person has a seat on some day after a day or a column."""
-    is_later = sa.func.coalesce(LAST_DAY, date.max) > day
-    return sa.exists().where(Seat.person_id == person_id, is_later).correlate_except(Seat)
 
 
 def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnElement[bool]:
@@ -50,12 +44,9 @@ def has_given_up(
     ``duty_key``. ``given_at`` is the column that says when she got the row. With it, even a person who has a later seat
     has resigned from the rows that she got before her last day, if the handover covered this duty.
     """
-    seat = Seat.__table__.alias()  # not aliased(), which needs all models loaded: this runs during imports
-    own_seats = sa.exists().where(seat.c.person_id == Departure.person_id).correlate_except(seat)
-    later_seats = own_seats.where(sa.func.coalesce(select_last_day(seat.c), date.max) > Departure.last_day)
     handovers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
     handovers = handovers.correlate_except(Handover)
-    has_lost_duty: ColumnElement[bool] = ~later_seats
+    has_lost_duty: ColumnElement[bool] = ~holds_seat_after(Departure.person_id, Departure.last_day)
     if given_at is not None:
         has_lost_duty |= handovers & ~(given_at > Departure.last_day)
     departures = sa.exists().where(Departure.person_id == person_id).correlate_except(Departure)

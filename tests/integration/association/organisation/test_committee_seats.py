@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.queries import seats as seat_queries
-from app.association.organisation.queries.departures import holds_seat_after
+from app.association.organisation.queries.last_days import holds_seat_after
 from app.association.organisation.queries.seats import get_person_roles
 from app.association.organisation.services.seats import SeatValues, add_seat
 from app.association.organisation.services.terms import end_seat

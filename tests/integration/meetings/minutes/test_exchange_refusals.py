@@ -100,7 +100,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
     (lambda d: d.pop("agenda"), "$: väntade agenda, som saknas."),
     (set_at("mer", to=1), "$: väntade inte mer. Ta bort det som formatet inte har."),
     (set_at("version", to=99), "fann 99. Filen är skriven av en nyare Klubba. Uppgradera den här"),
-    (set_at("version", to=0), "$.version: väntade något av 1, 2, 3, 4, 5, 6, fann 0."),
+    (set_at("version", to=0), "$.version: väntade något av 1, 2, 3, 4, 5, 6, 7, fann 0."),
     (set_at("cases", to=[]), "$.cases: väntade minst en rad i listan."),
     (set_at("meeting", "place", to=None), "$.meeting.place: väntade text, fann null."),
     (set_at("meeting", "body", to=" "), '$.meeting.body: väntade text, fann " ".'),
