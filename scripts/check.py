@@ -35,7 +35,7 @@ _DECIDING_PACKAGES = {"meetings/minutes", "meetings/corrections", "funding/rulin
 _TESTS_OF_DECISIONS = "tests/integration/decisions/matters"
 _TESTS_BY_PREFIX = {
     # Lists that a new package, rule or citation adds a row to. The architecture tests read them.
-    "app/factory.py": ("tests/integration/site/handbook", "tests/releases/test_offered.py"),
+    "app/factory.py": ("tests/integration/site/handbook", "tests/releases/test_documented.py"),
     "app/kernel/core/rules.py": (),
     "app/kernel/core/statutes.py": (),
     "tests/slow.txt": (),
@@ -48,8 +48,8 @@ _TESTS_BY_PREFIX = {
     "docs_templates/": ("tests/unit/documents", "tests/integration/documents", "tests/releases/test_templates.py"),
     "migrations/": ("tests/migrations", "tests/releases"),
     "scripts/migration": ("tests/migrations",),
-    "scripts/": ("tests/architecture", "tests/releases/test_making.py", "tests/releases/test_offered.py"),
-    "Makefile": ("tests/architecture", "tests/releases/test_offered.py"),
+    "scripts/": ("tests/architecture", "tests/releases/test_making.py", "tests/releases/test_documented.py"),
+    "Makefile": ("tests/architecture", "tests/releases/test_documented.py"),
     "docs/handbok/": ("tests/integration/site/handbook",),
     "docs/operations/": ("tests/server", "tests/releases/test_upgrade.py"),
     "docs/": (),

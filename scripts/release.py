@@ -1,4 +1,4 @@
-"""Makes a release: release.py VERSION keeps what it stores and offers, and gathers the changes."""
+"""Makes a release: release.py VERSION keeps what it stores and its templates, and gathers the changes."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, date, datetime
 from pathlib import Path
@@ -16,9 +17,11 @@ from sqlalchemy import create_engine, text
 
 from app import __version__
 from app.config import ROOT
+from app.documents.files.services import TEMPLATES
+from app.documents.kinds import KINDS
 from app.kernel.database.db import require
-from scripts import bench, full_run, offered
-from tests.support import postgres
+from scripts import bench, full_run
+from tests.support import postgres, releases
 from tests.support.database import create_postgresql
 
 MEETING = """SELECT day FROM meeting WHERE state IN ('attested', 'posted', 'final')
@@ -37,13 +40,13 @@ def main(version: str) -> None:
     is_measured = bench.has_passed(ROOT, bench.PAGES)
     if reason := refusal(version, __version__, changed, is_tested=is_tested, is_measured=is_measured):
         sys.exit(reason)
-    number = following(offered.RELEASES)
+    number = following(releases.FOLDER)
     with tempfile.TemporaryDirectory(prefix="klubba-release-") as folder:
         stored = Path(folder) / "stored"
         stored.mkdir()
         store_demo_snapshot(stored, Path(folder))
-        offered.write_release_interface(number)
-        pack(stored, offered.RELEASES / f"{number}.tar.xz")
+        zip_templates(releases.FOLDER / f"{number}.templates.zip")
+        pack(stored, releases.FOLDER / f"{number}.tar.xz")
     gather(ROOT, version, datetime.now(UTC).date())
     print(f"{version} is made, as number {number} in tests/releases. Read CHANGELOG.md, run")
     print(f".venv/bin/pytest tests/releases, then: git add -A && git commit -m 'Release {version}'")
@@ -63,9 +66,17 @@ def refusal(version: str, current: str, changed: str, *, is_tested: bool, is_mea
     return "" if postgres.is_available() else f"{postgres.MISSING}: a release keeps its backup too."
 
 
-def following(releases: Path) -> int:
+def following(folder: Path) -> int:
     """Return the number of the next release."""
-    return 1 + max(int(path.name.split(".")[0]) for path in releases.glob("*.tar.xz"))
+    return 1 + max(int(path.name.split(".")[0]) for path in folder.glob("*.tar.xz"))
+
+
+def zip_templates(archive: Path) -> None:
+    """Zip the Word templates and their samples, as an office may have them."""
+    with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as file:
+        for kind in KINDS.values():
+            for path in (kind.template, kind.sample):
+                file.writestr(zipfile.ZipInfo(str(path)), (TEMPLATES / path).read_bytes())
 
 
 def pack(stored: Path, archive: Path) -> None:

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from scripts import check, offered
+from scripts import check
 from tests.architecture import shape
 from tests.architecture.repositories import commit, write
 
@@ -50,7 +50,7 @@ def describe(amount):
         (["tests/integration/funding/payments/conftest.py"], {"tests/integration/funding/payments"}, set()),
         (["migrations/versions/099_new.py"], {"tests/migrations", "tests/releases"}, set()),
         (["app/kernel/core/rules.py", "app/kernel/core/statutes.py"], set(), set()),
-        (["app/factory.py"], {"tests/integration/site/handbook", "tests/releases/test_offered.py"}, set()),
+        (["app/factory.py"], {"tests/integration/site/handbook", "tests/releases/test_documented.py"}, set()),
     ],
 )
 def test_a_change_selects_its_own_tests(changed, tests, packages):
@@ -150,10 +150,10 @@ def test_changed_lines_and_branches_that_no_test_reached_are_listed(tmp_path, mo
     assert listed == [*(f"{LIMITS}:{line}" for line in unreached), "app/funding/payments/policies.py:1: NEW = 1"]
 
 
-def test_help_shows_four_test_targets_and_a_release_still_records_the_others():
+def test_help_shows_four_test_targets_and_hides_the_others():
     listing = subprocess.run(["make", "help"], cwd=check.ROOT, capture_output=True, text=True, check=True).stdout
     shown = set(re.findall(r"^  make (\S+)", listing, re.MULTILINE))
-    hidden = offered.map_make_targets().keys() - shown
+    hidden = set(re.findall(r"^([a-z-]+):", (check.ROOT / "Makefile").read_text(), re.MULTILINE)) - shown
 
     assert {"check", "test", "test-all", "bench"} <= shown
     assert [target for target in shown if target.startswith("test-")] == ["test-all"]

@@ -13,7 +13,7 @@ import pytest
 
 from app.kernel.core import rules
 from app.kernel.database.db import Base
-from scripts import docs, offered
+from scripts import docs
 from tests.architecture import shape
 
 KNOWN = re.compile(rf"\b({'|'.join(sorted(rules.known_ids(), key=len, reverse=True))})\b")
@@ -88,14 +88,6 @@ def test_a_stale_or_superfluous_document_is_found(shared_app, tmp_path):
         "docs/reference/rules.md is not what the code says",
         "docs/reference/permissions.csv is not what the code says",
     ]
-
-
-def test_every_environment_variable_is_documented():
-    documented_words = set(re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8")))
-
-    assert [name for name in offered.list_environment_variables() if name not in documented_words] == [], (
-        "describe these variables in docs/operations/configuration.md"
-    )
 
 
 @pytest.mark.parametrize("rule", rules.RULES, ids=lambda rule: rule.id)

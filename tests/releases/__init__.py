@@ -1,1 +1,1 @@
-"""The interfaces and stored data of every release keep working."""
+"""What the user docs name, and what every release stored, keeps working."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import re
 import zipfile
 from pathlib import Path
@@ -13,15 +14,16 @@ from docx import Document
 from app.documents.files import services
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
 from app.documents.letterhead import checksums
-from scripts import offered
+from app.documents.word import validate_template
+from tests.support import releases
 from tests.support.installations import run
 
-ARCHIVES = sorted(offered.RELEASES.glob("*.templates.zip"))
+ARCHIVES = sorted(releases.FOLDER.glob("*.templates.zip"))
 OWN_FOOTER = "Eget utseende"
 
 
 def unpack_templates(release: int, folder: Path) -> Path:
-    with zipfile.ZipFile(offered.RELEASES / f"{release}.templates.zip") as archive:
+    with zipfile.ZipFile(releases.FOLDER / f"{release}.templates.zip") as archive:
         archive.extractall(folder / "docs_templates")
     return folder
 
@@ -185,3 +187,21 @@ def test_check_passes_old_templates_and_names_what_they_omit(
 
     assert checked.exit_code == 0, checked.output
     assert parse_warnings(checked.stdout) == omitted
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("archive", ARCHIVES, ids=lambda path: path.name)
+def test_templates_of_earlier_releases_are_still_valid(archive):
+    with zipfile.ZipFile(archive) as templates_zip:
+        for kind in KINDS.values():
+            if str(kind.template) not in templates_zip.namelist():
+                continue
+            faults = validate_template(
+                templates_zip.read(str(kind.template)),
+                kind.vocabulary,
+                required=kind.required,
+                styles=kind.styles,
+                signed_footer=kind.signed_footer,
+                sample=json.loads(templates_zip.read(str(kind.sample))),
+            )
+            assert faults == [], kind.template

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-ALL = sorted((Path(__file__).parents[1] / "releases").glob("*.tar.xz"), key=lambda p: int(p.name.split(".")[0]))
+FOLDER = Path(__file__).parents[1] / "releases"
+ALL = sorted(FOLDER.glob("*.tar.xz"), key=lambda p: int(p.name.split(".")[0]))
 
 OLDER = pytest.mark.thorough(reason="CI opens only the newest release, so that a new one does not lengthen it")
 EACH = [pytest.param(path, id=path.name, marks=() if path == ALL[-1] else OLDER) for path in ALL]
