@@ -16,7 +16,6 @@ NOT_PERSONAL = {
     "/kom-igang/<name>": "a step of the set-up",
     "/logga-in/extern/<provider_id>": "the name of an identity provider",
     "/resultat/": "a part or a picture of published results",
-    "/sammantraden/underskrift/svar/<reference>": "the signing service calls it, and it is never e-mailed",
     "/svara/<code>": "a whole group shares a survey's link, and it shows no answers",
     "/svara/koppla/": _BINDING,
 }

@@ -1,4 +1,4 @@
-"""Sample URLs for signing: whole minutes, a single §, and external services."""
+"""Sample URLs for signing: whole minutes, a single §, and signed PDFs."""
 
 from __future__ import annotations
 
@@ -44,12 +44,6 @@ def _sample_scans(session: Session) -> Iterator[Values]:
         yield {**values, "person_id": person_id or 999999}
 
 
-def _sample_signing_requests(session: Session) -> Iterator[Values]:
-    """Yield a missing request id, since the demo offers no external signing service."""
-    for _, values in _iter_frozen_versions(session):
-        yield {**values, "request_id": 999999}
-
-
 def _sample_signed_files(session: Session) -> Iterator[Values]:
     """Yield a missing file id, since nothing in the demo was signed externally."""
     for _, values in _iter_frozen_versions(session):
@@ -62,7 +56,6 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "signing.word": _sample_signing_pages,
     "signing.scan": _sample_scans,
     "signing.replace_scan": _sample_scans,
-    "signing.go_to_remote": _sample_signing_requests,
     "signing.signed_file": _sample_signed_files,
     "signing.signed_pdf": _sample_signed_files,
 }

@@ -6,8 +6,10 @@ The files in ``tests/data/signatures`` were made with that release's adapters, a
 from __future__ import annotations
 
 from collections.abc import Sequence
+from io import BytesIO
 from typing import Any
 
+from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
@@ -22,6 +24,7 @@ from app.meetings.minutes.services import Proof, sign_version
 from app.meetings.signing.domain import SigningState
 from app.meetings.signing.models import SigningRequest
 
+FOLDER = ROOT / "tests/data/signatures"
 SIGNED_DIGEST = "561fbae3976bf991cd30e75cc02ecac07e83115b74f2aba8881dd34aaf2c4c4c"
 """The digest that ``digest.p7s`` signs."""
 
@@ -39,8 +42,17 @@ def add_signed_pdf(session: Session, version: MinutesVersion) -> SigningRequest:
     return _sign(session, version, AttestationMethod.UPLOADED, people, evidence, sent_id=sent.id)
 
 
+def small_pdf(text: str = "Protokoll") -> bytes:
+    """Return a PDF of one page, the same bytes each time."""
+    out = BytesIO()
+    page = Canvas(out, invariant=1)
+    page.drawString(72, 720, text)
+    page.save()
+    return out.getvalue()
+
+
 def _store(session: Session, filename: str, media_type: str) -> FileVersion:
-    content = (ROOT / "tests/data/signatures" / filename).read_bytes()
+    content = (FOLDER / filename).read_bytes()
     return files.store(
         session,
         actor=None,

@@ -114,19 +114,13 @@ def requires(required: Permission) -> Callable[[ViewT], ViewT]:
     return decorator
 
 
-def csrf_exempt(view: ViewT) -> ViewT:
-    """Exempt a view from the CSRF check; it must authenticate the request in another way."""
-    view.from_outside = True  # type: ignore[attr-defined]
-    return view
-
-
 def anonymous_view(view: ViewT) -> ViewT:
     """Make a view anonymous: the login is neither read nor recorded as used.
 
     Its forms act on nobody's behalf, so they need no CSRF token and therefore no cookie.
     """
     view.nameless = True  # type: ignore[attr-defined]
-    return csrf_exempt(view)
+    return view
 
 
 def authorize(required: Permission, obj: object) -> None:
@@ -171,7 +165,7 @@ def _check_access() -> Response | tuple[str, int] | None:
     actor = current_actor()
     if not required.allows(actor, None):
         return _deny(actor)
-    if request.method not in SAFE_METHODS and not getattr(view, "from_outside", False):
+    if request.method not in SAFE_METHODS and not getattr(view, "nameless", False):
         csrf.protect()
         if request.is_secure and request_origin() in {RequestOrigin.OTHERS, RequestOrigin.INSECURE}:
             raise CSRFError("The form was sent from another site.")

@@ -25,9 +25,9 @@ def _unique_open_request_index(name: str, *columns: str, where: str) -> Index:
 
 
 class SigningRequest(Base):
-    """A request to an external service to sign: for one person, or for all who remain.
+    """A stored request to an external service to sign: for one person, or for all who remained.
 
-    A version has at most one unfinished request per person, and one for all.
+    None is made any more. A finished one names the PDF that was sent, which verifies the signed one.
     """
 
     __tablename__ = "signing_request"

@@ -13,7 +13,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing.services.returned import _check_seals, accept_signed
 from tests.factories import cycle
-from tests.support.signing_services import small_pdf
+from tests.factories.signatures import small_pdf
 
 PAGE = "/sammantraden/2016-11-18/justering"
 NAMES = ("Bo Almqvist", "Maj Lindell", "Kent Arvidsson")

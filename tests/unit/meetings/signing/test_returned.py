@@ -16,7 +16,7 @@ class Page(NamedTuple):
 
 
 PEOPLE = {1: "Bo Almqvist", 2: "Maj Lindell"}
-SEAL = SignatureCheck("Underskrift AB", whole=True, valid=True, trusted=False, in_force=True, at=None)
+SEAL = SignatureCheck("Underskrift AB", whole=True, valid=True)
 
 
 def test_unchanged_pages_are_confirmed_and_additions_are_flagged():
@@ -41,7 +41,7 @@ def test_unchanged_pages_are_confirmed_and_additions_are_flagged():
 
 
 def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
-    broken = SignatureCheck("Bluff", whole=False, valid=True, trusted=False, in_force=True, at=None)
+    broken = SignatureCheck("Bluff", whole=False, valid=True)
 
     drawn = assess_returned_file([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
     bare = assess_returned_file([Page(1)], [], [], {})

@@ -223,16 +223,12 @@ def add_meeting_objects(session, director):
 
 
 def add_signing_objects(session, director, meeting):
-    """Add a request to a signing service, and a signed file that has come back."""
+    """Add a signed file that has come back from a signing service."""
     version = find_current_version(session, meeting.id)
     attested_id = session.scalar(text("SELECT max(minutes_version_id) FROM attested_document"))
     for version_id in (version.id, attested_id):  # the auditors read only attested minutes
         returned = {"minutes_version": version_id, "confirmed": [], "look": [], "named": []}
         store_pdf(session, director, returned)
-    signer_id, now = find_user(session, "ingrid").person_id, clock.now()
-    request = {"method": "remote", "reference": "1", "person_id": signer_id, "people": [signer_id]}
-    times = {"started_at": now, "next_at": now, "started_by": director.name}
-    insert_row(session, "signing_request", minutes_version_id=version.id, **request, **times)
 
 
 def query(sql, **more):
@@ -280,10 +276,6 @@ _ACTS = query(
     path="yttrande",
 )
 _SUMMONED = query("SELECT held_on AS day FROM meeting WHERE state = 'summoned'")
-_REQUESTS = query(
-    "SELECT held_on AS day, r.id AS request_id FROM signing_request r "
-    f"JOIN minutes_version x ON x.id = r.minutes_version_id {_IN_MEETING}"
-)
 _RETURNED = query(
     "SELECT held_on AS day, f.id AS file_id FROM file_version f "
     f"JOIN minutes_version x ON x.id = f.data ->> 'minutes_version' {_IN_MEETING}"
@@ -426,10 +418,8 @@ BY_ENDPOINT = {
     "messages.answer": _SAVED_MAIL,
     "signed_papers.recheck": query("SELECT id AS recheck_id FROM paper_recheck"),
     "signing.accept_signed": _RETURNED,
-    "signing.go_to_remote": _REQUESTS,
     "signing.signed_file": _RETURNED,
     "signing.signed_pdf": _RETURNED,
-    "signing.take_back": _REQUESTS,
     "social_pictures.remove": query(
         "SELECT year, p.id AS picture_id FROM goal_picture p JOIN goal_year y ON y.id = p.year_id"
     ),
