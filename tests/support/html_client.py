@@ -167,7 +167,7 @@ class HtmlClient(FlaskClient):
                 session.commit()
         with self.session_transaction() as cookie_session:
             raw = cookie_session.setdefault("csrf_token", secrets.token_hex(20))
-        key = self.application.secret_key
+        key = self.application.config["WTF_CSRF_SECRET_KEY"]
         return str(URLSafeTimedSerializer(key, salt="wtf-csrf-token").dumps(raw))
 
     @contextmanager

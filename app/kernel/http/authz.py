@@ -9,8 +9,10 @@ from urllib.parse import SplitResult, urlsplit
 from flask import Flask, Response, abort, current_app, g, redirect, request, session, url_for
 from flask_login import AnonymousUserMixin, UserMixin, current_user
 from flask_wtf.csrf import CSRFError, CSRFProtect, generate_csrf
-from werkzeug.exceptions import Unauthorized
+from itsdangerous import URLSafeTimedSerializer
+from werkzeug.exceptions import BadRequest, Unauthorized
 
+from app import __version__
 from app.environment import get_origin
 from app.kernel.core.actor import Actor, Permission, allow_anyone, is_signed_in, permission
 from app.kernel.core.settings import settings
@@ -66,6 +68,10 @@ PUBLIC = permission("public", allow_anyone)
 SIGNED_IN = permission("signed_in", is_signed_in)
 
 csrf = CSRFProtect()
+
+
+class FormOfAnotherRelease(BadRequest):
+    """The form's page was rendered by another release, whose fields may mean something else."""
 
 
 class SessionUser(UserMixin):  # type: ignore[misc]  # Flask-Login is not typed
@@ -144,6 +150,7 @@ def url_if_allowed(endpoint: str, obj: object | None = None, **values: Any) -> s
 def init_app(app: Flask) -> None:
     """Check access before every view. An expired login is reported before a bad CSRF token."""
     app.config["WTF_CSRF_CHECK_DEFAULT"] = False
+    app.config["WTF_CSRF_SECRET_KEY"] = f"{app.config['SECRET_KEY']} {__version__}"  # ties a token to the release
     app.config["WTF_CSRF_TIME_LIMIT"] = None
     app.config["WTF_CSRF_SSL_STRICT"] = False  # it compares our host, which proxies may hide
     csrf.init_app(app)
@@ -152,6 +159,9 @@ def init_app(app: Flask) -> None:
 
 def _check_access() -> Response | tuple[str, int] | None:
     """Enforce the view's permission (403 if it has none), and CSRF and origin on writes."""
+    if request.method not in SAFE_METHODS:
+        receive_form()
+        _refuse_form_of_another_release()
     if request.endpoint is None or request.endpoint == "static":
         return None
     view = current_app.view_functions[request.endpoint]
@@ -160,8 +170,6 @@ def _check_access() -> Response | tuple[str, int] | None:
         abort(403)
     if getattr(view, "nameless", False):
         g._login_user = AnonymousUserMixin()  # noqa: SLF001 -- where Flask-Login looks first
-    if request.method not in SAFE_METHODS:
-        receive_form()
     actor = current_actor()
     if not required.allows(actor, None):
         return _deny(actor)
@@ -170,6 +178,18 @@ def _check_access() -> Response | tuple[str, int] | None:
         if request.is_secure and request_origin() in {RequestOrigin.OTHERS, RequestOrigin.INSECURE}:
             raise CSRFError("The form was sent from another site.")
     return None
+
+
+def _refuse_form_of_another_release() -> None:
+    """Refuse a form whose CSRF token this release did not sign.
+
+    It comes before the checks of the address, the login and the token's session. The last two offer to send the same
+    fields again with a new token, and those fields could then be saved in part.
+    """
+    signer = URLSafeTimedSerializer(current_app.config["WTF_CSRF_SECRET_KEY"], salt="wtf-csrf-token")
+    token = request.form.get("csrf_token")
+    if token and not signer.loads_unsafe(token)[0]:
+        raise FormOfAnotherRelease
 
 
 def _deny(actor: Actor | None) -> Response | tuple[str, int]:

@@ -26,7 +26,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import db, outages, secrecy
 from app.kernel.database.storage import get_storage
 from app.kernel.http import autosave, logs, ui
-from app.kernel.http.authz import RequestOrigin, ViewT, current_actor, request_origin
+from app.kernel.http.authz import FormOfAnotherRelease, RequestOrigin, ViewT, current_actor, request_origin
 from app.kernel.http.oversized import drain_body
 from app.kernel.http.rich_text_field import TREE_SUFFIX
 from app.kernel.text.table_writer import XLSX_MIMETYPE
@@ -91,6 +91,7 @@ def init_app(app: Flask) -> None:
     app.after_request(_add_security_headers)
     app.register_error_handler(HTTPException, _handle_http_error)
     app.register_error_handler(CSRFError, _handle_csrf_error)
+    app.register_error_handler(FormOfAnotherRelease, _handle_form_of_another_release)
     app.register_error_handler(RequestEntityTooLarge, _handle_too_large)
     app.register_error_handler(NotFound, lambda e: _render_error(404, explanation=str(e)))
     app.register_error_handler(EditConflict, _handle_conflict)
@@ -296,6 +297,16 @@ def _handle_csrf_error(_error: CSRFError) -> ViewResponse:
     return _render_error(400, hidden=_posted_values(), action=action, cookies=bool(request.cookies))
 
 
+def _handle_form_of_another_release(_error: FormOfAnotherRelease) -> ViewResponse:
+    """Hand back what was typed, with or without a login. The form cannot be sent again."""
+    if wants_json():
+        return jsonify(error=400, sentence="Klubba har uppdaterats."), 400
+    if rejection := _reject_cross_site():
+        return rejection
+    values = _list_echoed(_posted_values())
+    return render_template("errors/400_upgraded.html", written=_join_typed(values), values=values), 400
+
+
 def _reject_cross_site() -> ViewResponse | None:
     """Return an error page for a cross-site POST, which we must never offer to resubmit."""
     origin = request_origin()
@@ -323,10 +334,14 @@ def _typed_text() -> str:
         return ""
 
 
-def _join_typed(posted: list[tuple[str, str]]) -> str:
+def _list_echoed(posted: list[tuple[str, str]]) -> list[tuple[str, str]]:
+    """Return the filled-in fields that may be shown: no technical ones, and no credentials."""
     posted = [(name, value) for name, value in posted if name not in _NEVER_ECHOED and not name.endswith(TREE_SUFFIX)]
-    texts = [(name, value.strip()) for name, value in posted if "password" not in name]
-    return "\n\n".join(text for _, text in texts if not _CHOICE_VALUE.fullmatch(text))
+    return [(name, value.strip()) for name, value in posted if "password" not in name and value.strip()]
+
+
+def _join_typed(posted: list[tuple[str, str]]) -> str:
+    return "\n\n".join(text for _, text in _list_echoed(posted) if not _CHOICE_VALUE.fullmatch(text))
 
 
 def _handle_expired_login() -> ViewResponse:

@@ -17,6 +17,8 @@ const MAX_RETRY_MS = 60_000;
 const TIMEOUT_MS = 15_000; // after this the server counts as unreachable
 const NOT_STORED = "Texten är inte sparad, inte heller på den här enheten.";
 const KEEP_OPEN = `${NOT_STORED} Stäng inte sidan.`;
+const RELOAD = "Sparat på den här enheten. Ladda om sidan för att fortsätta.";
+const COPY_AND_RELOAD = `${NOT_STORED} Kopiera texten och ladda om sidan.`;
 
 /** @type {WeakMap<HTMLFormElement, (act: string) => Promise<void>>} */
 const savers = new WeakMap();
@@ -89,6 +91,8 @@ export function start(form) {
     if (response.ok) return onSaved(await response.json(), body);
     if (response.status === 409) return onConflict();
     if (response.status === 401 || response.status === 400) {
+      const { sentence } = await response.json().catch(() => ({})); // given if the page is of another release
+      if (sentence) return retry("failed", `${sentence} ${RELOAD}`, `${sentence} ${COPY_AND_RELOAD}`);
       return retry(
         "failed",
         "Inloggningen har gått ut. Sparat på den här enheten. Spara för att logga in igen.",
