@@ -186,12 +186,6 @@ def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FileP
     return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **options)
 
 
-def _compute_version_of_content(document: exchange.Json) -> int:
-    """Return the lowest version of the file that can hold the answers."""
-    form_version = document["application"]["form_version"]
-    return max(_BLOCKS_VERSION if any(_find_blocks(document)) else 1, _FILE_VERSION_BY_FORM[form_version])
-
-
 APPLICATION = exchange.Format(
     name="klubba-application",
     noun="ansökan",
@@ -328,7 +322,6 @@ APPLICATION = exchange.Format(
         # No key of the file. It makes the schema allow the version of a form that adds no question.
         "latest_form": max(_FILE_VERSION_BY_FORM.values()),
     },
-    version_of_content=_compute_version_of_content,
 )
 
 

@@ -104,10 +104,6 @@ def _derive_meeting_day(importer: transfer.Importer, meeting: Json, _: object) -
     return agenda_queries.allocate_meeting_date(importer.session, body, date.fromisoformat(meeting["held_on"]))
 
 
-def _compute_version_of_content(document: Json) -> int:
-    return 5 if any(paragraph["outcome"] == Outcome.UNTREATED for paragraph in document["paragraphs"]) else 1
-
-
 MEETING = Format(
     name="klubba-meeting",
     noun="sammanträdet",
@@ -219,7 +215,6 @@ MEETING = Format(
         "from_paragraph_id": "from",
         "to_paragraph_id": "to",
     },
-    version_of_content=_compute_version_of_content,
     later={
         "minutes_version.paragraph_id": 2,
         "agenda_item.secrecy": 2,

@@ -103,8 +103,7 @@ class Format:
     """One kind of file: a root row, the other parts in import order, and the references.
 
     ``later`` maps each column ("table.column") or part added after version 1, at any depth, to the
-    version that added it. These are written only when they differ from the default, so that older
-    installations can read every file that does not use them.
+    version that added it. A file may lack these, and then has their defaults.
     """
 
     name: str
@@ -120,8 +119,6 @@ class Format:
     # JSON keys that differ from the column name, by column name.
     names: Mapping[str, str] = field(default_factory=dict)
     later: dict[str, int] = field(default_factory=dict)
-    # The version that a file needs for what is inside its JSON columns.
-    version_of_content: Callable[[Json], int] = lambda _document: 1
 
     @property
     def version(self) -> int:

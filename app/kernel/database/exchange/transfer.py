@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Any, BinaryIO
 
-from sqlalchemy import Column, PrimaryKeyConstraint, UniqueConstraint, select
+from sqlalchemy import PrimaryKeyConstraint, UniqueConstraint, select
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
@@ -41,7 +41,6 @@ class Exporter:
         self.cache: dict[Reference, Any] = defaultdict(dict)  # cache per reference
         self._format = file_format
         self._root = root
-        self._version = 1
         self._rows: dict[FilePart, dict[Any, list[Any]]] = {file_format.root: {None: [root]}}
         self._by_id: dict[type[Any], dict[int, tuple[FilePart, Any]]] = defaultdict(dict)
         self._sorted: dict[tuple[FilePart, Any], Sequence[Any]] = {}
@@ -70,8 +69,7 @@ class Exporter:
         }
         # The lists come last, because they hold the rows that the parts have referred to.
         lists = {listed.name: listed.serialize_all(self) for listed in self._format.lists}
-        version = max(self._version, self._format.version_of_content(document))
-        return serialize(document | lists | {"version": version})
+        return serialize(document | lists | {"version": self._format.version})
 
     def serialize_row(self, part: FilePart, row: Any) -> Json:
         """Serialize a row with its child parts."""
@@ -79,9 +77,8 @@ class Exporter:
         for field in self._format.fields(part):
             borrowed = part.borrowed.get(field.name)
             value = borrowed.read(self.session, row) if borrowed else getattr(row, field.name)
-            if self.include_column(field.column, value):
-                value = part.instead.get(value, value) if part.instead else value
-                row_json[field.key] = self._convert_value(field, value)
+            value = part.instead.get(value, value) if part.instead else value
+            row_json[field.key] = self._convert_value(field, value)
         return row_json | self._serialize_parts(part.parts, row)
 
     def _convert_value(self, field: Field, value: Any) -> Any:
@@ -89,29 +86,11 @@ class Exporter:
             return exchange.serialize_value(value)
         return field.link.serialize(self, value)
 
-    def include_column(self, column: Column[Any], value: Any) -> bool:
-        """Decide whether to write a column, and raise the file's version if that requires it.
-
-        A column added after version 1 is omitted when it has its default value.
-        """
-        return self._include(str(column), has_value=exchange.serialize_value(value) != exchange.json_default(column))
-
-    def _include(self, name: str, *, has_value: bool) -> bool:
-        """Decide whether to write a column or part, raising the file's version if so."""
-        since = self._format.later.get(name, 1)
-        if since > 1 and not has_value:
-            return False
-        self._version = max(self._version, since)
-        return True
-
     def _serialize_parts(self, parts: Parts, row: Any) -> Json:
-        """Return a row's parts as a nested dict by name, except those ``_include`` rejects."""
-        serialized = {
+        """Return a row's parts as a nested dict by name."""
+        return {
             name: self._serialize_part(part, row) if isinstance(part, FilePart) else self._serialize_parts(part, row)
             for name, part in parts.items()
-        }
-        return {
-            name: part_json for name, part_json in serialized.items() if self._include(name, has_value=bool(part_json))
         }
 
     def _serialize_part(self, part: FilePart, parent: Any) -> Any:
