@@ -51,7 +51,6 @@ def _sample_dispatches(*ways: DeliveryMethod) -> Callable[[Session], Iterator[Va
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "publication.closing": _sample_closed_postings,
     "publication.closing_file": _sample_closed_postings,
-    "dispatch.index": _sample_meetings_with_recipients,
     "dispatch.send": _sample_meetings_with_recipients,
     "dispatch.extract_file": _sample_dispatches(DeliveryMethod.MAIL, DeliveryMethod.LETTER),
     "dispatch.again": _sample_dispatches(DeliveryMethod.MAIL),

@@ -93,7 +93,7 @@ def _parse_ids(text: str | None) -> tuple[int, ...]:
 class ResendForm(Form):
     """Where an extract is sent again, and the reason if it has become sensitive since."""
 
-    address = EmailField("E-postadress")
+    address = EmailField("E-postadress", "Fyll i e-postadressen.")
     release_reason = ApprovalReasonField()
 
 

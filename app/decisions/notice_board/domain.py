@@ -29,20 +29,12 @@ SENTENCES = {
         "Frågan om anslaget visades är redan besvarad, eller behövs inte längre. Läs på sidan vad som gäller."
     ),
     "posting.not_broken": "Anslaget har visats hela tiden och behöver inte sättas upp på nytt.",
-    "posting.down_too_early": (
-        "Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter. "
-        "Är det redan nedtaget väljer du Anslaget har inte suttit uppe hela tiden, under Datum och rättelse."
-    ),
-    "posting.no_last_day": (
-        "Sista dag för överklagande är inte bestämd, så anslaget ska sitta kvar. Registrera först de anslag som saknas."
-    ),
     "posting.before_earlier": "Datumet hör till det tidigare anslaget. Ange den dag då det nya sattes upp.",
     "posting.not_early": "Anslaget togs inte ned för tidigt, eller har redan ersatts.",
     "posting.fixed_day": "Dagen kan bara rättas för ett gällande anslag som någon har registrerat för hand.",
     "posting.same_day": "Det är den dag som redan är registrerad. Ange den dag då anslaget sattes upp.",
     "posting.already_down": "Anslaget är redan nedtaget.",
     "posting.nothing_to_confirm": "Anslagen är redan bekräftade, eller så har överklagandetiden inte gått ut.",
-    "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget automatiskt.",
     "posting.no_registrar": ("Registratorns e-postadress saknas för {board}. Ange den under Förbundet."),
 }
 

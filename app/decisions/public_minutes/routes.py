@@ -405,7 +405,7 @@ def _build_decision_row(place: str, decision: Decision) -> dict[str, Any]:
 @pages.route("/forhandsgranska", methods=GET_POST)
 @requires(PUBLISH_MINUTES)
 def preview(day: date) -> ViewResponse:
-    """Publish the minutes as the page showed them. The preview is no longer a page of its own."""
+    """Publish the minutes as the page showed them. A GET leads to that page."""
     meeting = _get_attested_meeting(day)
     if request.method != "POST":
         return redirect_to("disclosure.show", day=day)

@@ -22,7 +22,6 @@ class FilledInForm(Form):
         description="En Word-fil (.docx).",
         render_kw={"accept": ".docx"},
     )
-    preview = HiddenField()  # a page of 1.0.0 or earlier has none, and saves at once
 
 
 class FormChangesForm(Form):

@@ -1,8 +1,5 @@
 """The form that asks which features the association uses, in the set-up and later."""
 
-from wtforms import BooleanField
-from wtforms.widgets import HiddenInput
-
 from app.association.organisation.domain.features import DESCRIPTIONS, LABELS
 from app.kernel.core.features import Feature
 from app.kernel.http.fields import MultiCheckboxField
@@ -23,8 +20,6 @@ class FeaturesForm(Form):
         description="Till exempel Utvecklingsgruppen eller Lokala samverkansgruppen (LSG). "
         "Gruppen skapas bara om ni väljer Ansökningar och insatser.",
     )
-    offers_surveys = BooleanField(widget=HiddenInput())  # the form of 1.0.0 had them under the year
 
     def to_features(self) -> set[Feature]:
-        chosen = {Feature(value) for value in self.features.data or ()}
-        return chosen | {Feature.SURVEYS} if Feature.YEAR in chosen and not self.offers_surveys.data else chosen
+        return {Feature(value) for value in self.features.data or ()}

@@ -35,8 +35,7 @@ def features() -> ViewResponse:
         chosen_features = form.to_features()
         with form.catch_domain_errors():
             check_features(chosen_features)
-            offered = set(Feature) if form.offers_surveys.data else set(Feature) - {Feature.SURVEYS}
-            to_hide = " ".join(sorted(offered - chosen_features))
+            to_hide = " ".join(sorted(set(Feature) - chosen_features))
             if request.form.get("confirmed") != to_hide:
                 open_work = _list_open_work(hidden, set(Feature) - chosen_features)
         if not (form.summary_errors or open_work) and form.run_service(

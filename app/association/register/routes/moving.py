@@ -18,7 +18,7 @@ def move_record(case_id: int, serial: int) -> ViewResponse:
     """Move a record to another case."""
     session, obstacle = db.session(), ""
     for move in queries.list_moves(session, case_id):
-        if move.from_case_id == case_id and move.from_serial == serial:  # sent twice, or from an old page
+        if move.from_case_id == case_id and move.from_serial == serial:  # sent twice, or from a stale page
             return _redirect_after_move(move.to_number, move.to_case_id)
     record = queries.get_record(session, case_id=case_id, serial=serial)
     form = OtherCaseForm.among(queries.list_case_choices(session), but=case_id)

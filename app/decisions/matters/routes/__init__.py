@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import date
 
-from flask import Blueprint, flash, make_response, redirect, request, url_for
+from flask import Blueprint, flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
@@ -70,13 +70,6 @@ def list_between_notes(session: Session, case_id: int | None) -> list[Note]:
     """List what a pending matter's page says of questions and decisions between meetings."""
     notes = list_notes(session, case_id) if case_id and require_actor().may(READ_DELEGATED) else []
     return notes if notes and find_undecided_matter(session, case_id) else []
-
-
-def redirect_to_paragraph(case_id: int | None, fallback_url: str) -> ViewResponse:
-    """Redirect a decision page URL from 0.1.0 and 0.2.0 to the matter's §."""
-    if request.method == "POST":
-        flash("Inget är sparat. Beslutet anges numera i paragrafen.", "warning")
-    return make_response(redirect(find_paragraph_url(db.session(), case_id) or fallback_url, 303))
 
 
 @pages.route("/<int:record_id>", methods=GET_POST)

@@ -194,7 +194,7 @@ class _RowPage:
 
     def tie_form(self, formdata: FormData = None) -> TieForm:
         form = TieForm(formdata, data={"same_as": self.partner.key if self.partner else ""})
-        if formdata is None:  # a proposal and no stored value, so an older post leaves it unticked
+        if formdata is None:  # a proposal and no stored value
             form.is_standing.data = self.has_imported_namesake
         own_activity = self.budgeted.activity if self.budgeted else None
         labels = label_activities([*self.joinable_activities, *filter(None, [own_activity])])

@@ -214,7 +214,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     open_points = drafts.list_open_points(session, application, draft)
     context = build_agreement_context(session, application, draft)
     holding_note = notes.find_blocking_question(session, application, draft)
-    shown_version = _compute_shown_version(context, holding_note)
+    shown_version = editing.content_version(context)
     form = build_agreement_form(
         draft,
         _list_parts_to_change(open_points),
@@ -263,15 +263,8 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     )
 
 
-def _compute_shown_version(context: documents.Context, holding_note: Note | None) -> int:
-    """The question counts, so that a button which was shown before its answer was taken back sends nothing."""
-    return editing.content_version([context, holding_note is None])
-
-
 def _read_shown_version(application: Application) -> int:
-    context = _get_context_or_404(application)
-    terms = drafts.get_draft_terms(db.session(), application, queries.find_agreement(db.session(), application.id))
-    return _compute_shown_version(context, notes.find_blocking_question(db.session(), application, terms))
+    return editing.content_version(_get_context_or_404(application))
 
 
 def _find_obstacle(application: Application) -> DomainError | None:
@@ -424,9 +417,17 @@ def _get_context_or_404(application: Application) -> documents.Context:
     return get_agreement_context(db.session(), application, agreement)
 
 
+def _find_blocking_question(application: Application) -> Note | None:
+    terms = drafts.get_draft_terms(db.session(), application, queries.find_agreement(db.session(), application.id))
+    return notes.find_blocking_question(db.session(), application, terms)
+
+
 def _take_step(application: Application, action: str) -> ViewResponse:
     service, with_server, without_server = _STEPS[action]
     message = with_server if settings.settings().smtp_host else without_server
+    if action == "offer" and (question := _find_blocking_question(application)):
+        flash(f"Inget är skickat. Svara först på frågan ”{question.title}”", "warning")
+        return routes.redirect_to_page("applications.agreement", application.id)
     ticked_version = request.form.get("letter") if action == "offer" else None
     unsent = find_unsent_letter(db.session(), application) if ticked_version else None
     if unsent and unsent.version != ticked_version:

@@ -38,7 +38,6 @@ class StartForm(Form):
 
     kind = RadioField("Ansökan gäller", [InputRequired("Välj vad ansökan gäller.")])
     call_id = SelectField("Utlysning", coerce=coerce_id)
-    as_file = BooleanField("Filen som kom är ansökan")  # only in posts of earlier releases
 
     @classmethod
     def with_choices(

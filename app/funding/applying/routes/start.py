@@ -46,7 +46,6 @@ def start() -> ViewResponse:
             kind=ApplicationKind(form.kind.data),
             extends_id=earlier.id if earlier else None,
             on_paper=on_paper,
-            as_file=on_paper and earlier is None and bool(form.as_file.data),
             as_last_time=not on_paper,
         )
     ):

@@ -94,14 +94,12 @@ def filled(application_id: int) -> ViewResponse:
     return download_word_file(filled_form.render_filled_form(db.session(), _get_new_draft_or_404(application_id)))
 
 
-def _read_upload(form: FilledInForm, application_id: int, *, is_preview: bool) -> filled_form.FormReading | None:
+def _read_upload(form: FilledInForm, application_id: int) -> filled_form.FormReading | None:
     upload = form.file.data
     values: dict[str, Any] = {"application_id": application_id, "filename": upload.filename, "content": upload.read()}
     with db.reading_ahead() as session:
         filled_form.read_filled_form(session, **values)
-    if is_preview:
-        return form.run_for_result(filled_form.read_filled_form, **values)
-    return form.run_for_result(filled_form.import_filled_form, actor=require_actor(), **values)
+    return form.run_for_result(filled_form.read_filled_form, **values)
 
 
 @pages.route(f"{ONE}/blankett", methods=GET_POST)
@@ -109,13 +107,9 @@ def _read_upload(form: FilledInForm, application_id: int, *, is_preview: bool) -
 def bring_in(application_id: int) -> ViewResponse:
     """Show what a filled-in Word form would change in a draft, and what it has that cannot be read."""
     application, form = _get_new_draft_or_404(application_id), FilledInForm()
-    is_preview = bool(form.preview.data)
-    form.preview.data = "y"
-    reading = _read_upload(form, application_id, is_preview=is_preview) if form.validate_on_submit() else None
+    reading = _read_upload(form, application_id) if form.validate_on_submit() else None
     if not reading:
-        return form.render("funding/calls/bring_in.html", application=application, left=[], is_saved=False)
-    if not reading.left and not is_preview:
-        return redirect_to_page("applications.check", application_id, _SAVED)
+        return form.render("funding/calls/bring_in.html", application=application, left=[])
     if not reading.left and not reading.changes:
         return redirect_to_page("applications.bring_in", application_id, "Blanketten ändrar inget i ansökan.")
     # Shown at once and kept nowhere, since it may quote a personnummer.
@@ -123,8 +117,8 @@ def bring_in(application_id: int) -> ViewResponse:
         {"href": build_section_url(application_id, note.key), "text": note.where, "note": note.why}
         for note in reading.left
     ]
-    if not is_preview or not reading.changes:
-        return form.render("funding/calls/bring_in.html", application=application, left=notes, is_saved=not is_preview)
+    if not reading.changes:
+        return form.render("funding/calls/bring_in.html", application=application, left=notes)
     packed = filled_form.pack_changes(application_id, reading.changes)
     return render_template(
         "funding/calls/form_changes.html",

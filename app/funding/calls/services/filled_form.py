@@ -185,21 +185,6 @@ def save_shown_changes(
     _save(session, actor, application_id, accepted)
 
 
-def import_filled_form(
-    session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes
-) -> FormReading:
-    """Read a form and save it at once, except for the answers that are disputed; those get a note."""
-    reading = read_filled_form(session, application_id=application_id, filename=filename, content=content)
-    _save(
-        session, actor, application_id, [change.answer for change in reading.changes if not change.answer.is_disputed]
-    )
-    reason = "Svaret kan ha ändrats i Klubba efter att blanketten hämtades, och står kvar."
-    dispute_notes = [
-        ImportNote(change.answer.key, change.label, reason) for change in reading.changes if change.answer.is_disputed
-    ]
-    return replace(reading, left=[*reading.left, *dispute_notes])
-
-
 def _save(session: Session, actor: Actor, application_id: int, answers: Sequence[NewAnswer]) -> None:
     """Save the answers, or refuse if a stored one has changed since it was compared. Saving twice changes nothing."""
     application = application_queries.get_application_for_update(session, application_id)

@@ -48,7 +48,6 @@ class RegistrationForm(NumbersForm):
     provision = TextField("Sekretessbestämmelse", description="Fyller du i en bestämmelse markeras hela ärendet.")
     sends_receipt = BooleanField("Skicka kvitto till sökanden med e-post")
     replaces_file = BooleanField("Filen ersätter den som är ansökan", description="Den tidigare finns kvar i diariet.")
-    is_correction = BooleanField()  # a page from an earlier release posts today's date with every correction
     # Asked when an amount or the file is corrected after a group has met: which did the group go by?
     group_saw = SelectField(
         "Gruppen utgick från",
@@ -178,7 +177,6 @@ class RegistrationForm(NumbersForm):
             provision=self.provision.data or "",
             what_number=self.what_number.data or "",  # explains a number that only looks like a personnummer
             sends_receipt=self.sends_receipt.data,
-            is_correction=self.is_correction.data,
             replaces_file=self.replaces_file.data,
             is_known_to_groups={"right": True, "wrong": False}.get(self.group_saw.data),
         )

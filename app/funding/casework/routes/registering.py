@@ -165,16 +165,16 @@ def _amend(application: Application, received: Received) -> ViewResponse:
         form.version.data = before.number
         if _get_id("ersatter"):
             form.received_on.data = clock.local_date(db.require(application.submitted_at))
+    is_completion = bool(received.files) and not _get_id("ersatter")
     if not form.validate_on_submit() or not form.run_for_result(
         amending.amend,
         actor=require_actor(),
         application_id=application.id,
         version=form.version.data or 0,
         received=received,
-        facts=form.to_registration(),
+        facts=replace(form.to_registration(), is_correction=not is_completion),
     ):
         return _render_form(form, received, None, application)
-    is_completion = bool(received.files) and not form.is_correction.data
     message = "Kompletteringen är registrerad." if is_completion else "Uppgifterna är rättade."
     if is_completion or application.applied_ore != before.applied_ore:
         message += f" Ansökan gäller {describe_applied_amount(application.applied_ore)}."

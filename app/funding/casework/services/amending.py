@@ -111,7 +111,7 @@ def _require_same_decided_facts(session: Session, application: Application, type
 
 def _correct(session: Session, actor: Actor, application: Application, received: Received, facts: Registration) -> None:
     """Correct the day of arrival, the answers and the file. A new day alone makes no new version."""
-    is_redated = facts.is_correction and facts.received_on != clock.local_date(db.require(application.submitted_at))
+    is_redated = facts.received_on != clock.local_date(db.require(application.submitted_at))
     if is_redated:
         corrections.correct_arrival_day(session, actor, application, facts.received_on, "received_on")
     request = queries.find_open_completion_request(session, application.id)

@@ -90,7 +90,6 @@ class LinkAccess:
     opinions: list[Opinion]
     # The rounds that have been marked as confidential since, and need a login.
     secret_rounds: list[Preparation]
-    first_round_id: int
 
     def get_round(self, opinion: Opinion) -> Preparation:
         return next(round_ for round_ in self.rounds if round_.id == opinion.preparation_id)
@@ -147,7 +146,6 @@ def resolve_link(session: Session, token: str) -> LinkAccess | None:
         rounds=rounds,
         opinions=[o for round_ in rounds for o in round_.opinions if o.member_organisation_id in member_ids],
         secret_rounds=[round_ for round_ in own_rounds if round_.application_id in secret_ids],
-        first_round_id=round_ids[0],
     )
 
 

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from flask import request, url_for
+from flask import make_response, redirect, request, url_for
 
-from app.decisions.matters.routes import redirect_to_paragraph
+from app.decisions.matters.routes import find_paragraph_url
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
@@ -116,8 +116,8 @@ def _get_preview_ruling(application: Application, form: RulingForm) -> Ruling | 
         return None
 
 
-@application_view(f"{ONE}/beslut", HANDLE_APPLICATION, GET_POST)
+@application_view(f"{ONE}/beslut", HANDLE_APPLICATION)
 def decision(application: Application, _: Access) -> ViewResponse:
     """Redirect to the § in the minutes, where the ruling is entered (rule DEC)."""
     workspace_url = url_for("applications.workspace", application_id=application.id, _anchor="styrelsen")
-    return redirect_to_paragraph(application.case_id, workspace_url)
+    return make_response(redirect(find_paragraph_url(db.session(), application.case_id) or workspace_url, 303))

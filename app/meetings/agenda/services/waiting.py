@@ -350,14 +350,11 @@ def reword_matter(
     matter.heading, matter.background, matter.presenter = heading, background, presenter
 
 
-def take_up_matter(
-    session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int, report_item: AgendaItem | None = None
-) -> AgendaItem:
+def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int) -> AgendaItem:
     """Make an item of a waiting matter on the agenda of a meeting of its body.
 
     If the office has already written an item for it, that item is filled. Decisions to notify are gathered in one item
-    (rules F17/K16). Any other matter that has been on an agenda returns as it last read there. A group's report goes
-    into ``report_item``, if one is given.
+    (rules F17/K16). Any other matter that has been on an agenda returns as it last read there.
 
     Raises:
         NotFound: when the matter waits for another body.
@@ -370,7 +367,7 @@ def take_up_matter(
     is_secret = bool(secrecy.list_grounds(session, matter))
     is_notification = matter.reason is WaitingReason.NOTIFICATION
     latest = next(iter(earlier.list_for_matters(session, [matter.id])), None)
-    written = report_item or _find_written_item(session, meeting, matter)
+    written = _find_written_item(session, meeting, matter)
     if matter.record_id:
         item = reported_item.add_record(session, actor, meeting, matter)
     elif is_notification:

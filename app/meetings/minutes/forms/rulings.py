@@ -145,12 +145,7 @@ class RulingFields:
         if form[VERDICT_FIELD].data in {None, "", NO_RULING}:
             return None
         verdict = Verdict(form[VERDICT_FIELD].data)
-        values = {
-            term.name: form[f"{FIELD_PREFIX}{term.name}"].data
-            for term in self.terms
-            # A page that lacks such a field, as one from before an upgrade does, changes nothing.
-            if verdict in term.verdicts and (not term.is_change or f"{FIELD_PREFIX}{term.name}" in request.form)
-        }
+        values = {term.name: form[f"{FIELD_PREFIX}{term.name}"].data for term in self.terms if verdict in term.verdicts}
         if verdict.postpones:
             outcome = Outcome.TABLED if verdict is Verdict.TABLE else Outcome.REFERRED_BACK
             ending = Ending(outcome, values.get("reason") or "", values.get("until"))

@@ -233,8 +233,7 @@ def duties(day: date) -> ViewResponse:
         dropped = form.find_dropped(facts)
         flash("Uppdrag och tider är oförändrade. Ange här vem som justerar i stället.")
         return redirect_to("minutes.replace_signer", day=day, person=dropped.person_id if dropped else None)
-    # A page that did not ask, such as one of an earlier release, is saved. The lock then warns.
-    if is_valid and "asks_why" in request.form and not form.change.data and form.rewrites(facts):
+    if is_valid and not form.change.data and form.rewrites(facts):
         form.change.errors = ["Valet står redan i protokollet. Ange varför det ändras."]
     elif is_valid:
         with form.catch_domain_errors(), db.transaction() as session:

@@ -80,7 +80,7 @@ def choose_attesters(day: date) -> ViewResponse:
     meeting, facts = routes.load_writable_or_redirect(day)
     chosen = request.form.getlist("attester", type=int)
     is_changed = set(chosen) != {person.id for person in facts.attesters}
-    if chosen and is_changed and "asks_why" in request.form and are_duties_settled(facts):
+    if chosen and is_changed and are_duties_settled(facts):
         flash("Valet av justerare står redan i protokollet. Ange varför det ändras, och spara.", "warning")
         return routes.see_other(url_for("minutes.duties", day=day, justerare=chosen))
     if chosen:

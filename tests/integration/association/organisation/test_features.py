@@ -128,10 +128,10 @@ def test_applicants_are_not_listed_with_the_office(browser, new_client, sign_in)
     assert list_office() == before != []
 
 
-def test_surveys_have_their_own_switch_which_an_old_post_leaves_with_the_year(browser, db_session):
+def test_surveys_have_their_own_switch(browser, db_session):
     chosen = {"features": ["meetings", "applications", "money", "year"]}
     shown = []
-    for values in (browser.get(PAGE).form() | chosen, chosen):
+    for values in (chosen, {"features": [*chosen["features"], "surveys"]}):
         assert browser.post(PAGE, data=values).status_code == 303
         page = browser.get(
             browser.get("/oversikt").tree.xpath("//nav//a[.='Verksamhetsår']/@href")[0], follow_redirects=True

@@ -98,7 +98,7 @@ def test_an_ordinary_message_asks_nothing_more(db_session, office, receive):
     values = page.form("" if "e-post" in path else path)
 
     assert (is_mark_unfolded(page), list_headings(page), values.pop("provision")) == (False, [], "")
-    assert office.post(path, data=values).status_code == 303  # as a page of 1.0.0 posts it
+    assert office.post(path, data=values).status_code == 303
 
 
 @pytest.mark.parametrize(

@@ -259,13 +259,11 @@ def test_a_member_whose_address_comes_later_gets_the_minutes_alone(db_session, w
     assert [message.recipient for message in outbox()[earlier:]] == ["kontor@myndighet.example"]
 
 
-def test_the_replaced_pages_and_the_one_task_lead_here(world, granted, as_user):
+def test_the_one_task_leads_here(world, granted, as_user):
     office = as_user(world.director)
 
-    moved = [office.get(DAY + path).location for path in ("/anslag", "/expediering", "/publicering/forhandsgranska")]
     links = [link for link in office.get("/oversikt").tree.iter("a") if link.get("href", "").startswith(PAGE)]
 
-    assert moved == [f"{PAGE}#anslag", PAGE, f"{DAY}/publicering"]
     assert ["".join(link.itertext()).strip() for link in links] == [
         "Slutför sammanträdet den 24 februari 2017: anslag, beslutsmeddelanden, publicering, överenskommelser"
     ]

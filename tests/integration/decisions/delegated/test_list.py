@@ -35,7 +35,7 @@ def test_every_row_names_its_body_or_kind_and_the_unreported_come_first(office, 
         ("?ar=1999&slag=x", "?slag=delegation", ["Delegationsbeslut 1/2017", "Ordförandebeslut 1/2017"]),
     ],
 )
-def test_the_old_url_keeps_its_filters(office, world, decide, query, location, notes):
+def test_the_shortcut_keeps_its_filters(office, world, decide, query, location, notes):
     decide()
     decide(kind=DecisionKind.URGENT, decided_by_id=world.chair.person_id, urgency="Svaret kan inte vänta.")
 

@@ -153,7 +153,7 @@ def test_several_paragraphs_are_chosen_together(decided, world, as_user):
 def test_rule_o5_the_page_is_not_there_before_the_attestation(db_session, world, as_user):
     meeting, version = freeze_with_recipients(db_session, world, {5: "Akten"})
     office = as_user(world.director)
-    assert office.get(EXTRACTS).status_code == office.post(f"{PAGE}/utfor").status_code == 404
+    assert office.get(SEND).status_code == office.post(f"{PAGE}/utfor").status_code == 404
     assert list_extracts(office.get(PAGE), "klart-att-skicka") == []
     sign_all(db_session, world, meeting, version)
 
@@ -168,7 +168,7 @@ def test_the_auditor_reads_and_only_the_office_sends(decided, world, as_user):
     for path in (SEND, f"{EXTRACTS}/1/igen", f"{EXTRACTS}/1/postat"):
         assert auditor.get(path).status_code == 403
     assert auditor.post(f"{EXTRACTS}/mottagare/1/oppna").status_code == 403
-    assert member.get(EXTRACTS).status_code == 403
+    assert member.get(SEND).status_code == 403
     assert list_extracts(member.get(PAGE), "aterstar") == []
 
 

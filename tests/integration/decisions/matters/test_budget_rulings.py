@@ -288,14 +288,6 @@ def test_an_amount_that_no_budget_can_hold_is_refused_at_its_field(sitting, amou
     assert page.tree.find(f".//a[@href='#{[*fields][-1]}']") is not None
 
 
-def test_a_page_without_the_amount_fields_changes_no_amount(sitting):
-    form = {name: value for name, value in sitting.read_form().items() if not name.startswith("ruling_ore_")}
-
-    assert sitting.office.post(sitting.editor, data=form).status_code == 303
-
-    assert sitting.paragraph.ruling == sitting.paragraph.proposed_ruling
-
-
 def test_the_version_changes_with_each_value_of_the_budget_that_the_annex_prints(db_session, world):
     """Sums per line are kept. The forecast of equity and the members' shares are not the board's to adopt."""
     budget, _ = propose(db_session, world)

@@ -229,14 +229,10 @@ def test_concurrent_edits_of_different_amounts_conflict_and_are_not_merged(world
     assert (terms["ore_2017_0"], terms["ore_2018_0"]) == (150_000 * KR, 50_000 * KR)
 
 
-def test_old_decision_page_redirects_to_the_paragraph_and_saves_nothing(application, sitting):
-    address, before = f"/ansokningar/{application.id}/beslut", sitting.paragraph
-    old_form = {"kind": "reject", "reasons": "Medel saknas.", "version": "0", "do": "save"}
+def test_the_decisions_address_leads_to_the_paragraph(application, sitting):
+    address = f"/ansokningar/{application.id}/beslut"
 
-    responses = sitting.office.get(address), sitting.office.post(address, data=old_form)
-
-    assert [response.location for response in responses] == [f"{sitting.opened}#ruling_verdict"] * 2
-    assert sitting.paragraph == before
+    assert sitting.office.get(address).location == f"{sitting.opened}#ruling_verdict"
     sitting.attest()
     assert sitting.office.get(address).location.startswith(f"{sitting.home}/protokoll#")
 

@@ -83,15 +83,6 @@ def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on
     assert (budget.state, frames.find_frame(db_session, 2018)) == (BudgetState.DRAFT, None)
 
 
-def test_old_budget_buttons_redirect_to_the_paragraph(on_budget):
-    budget, sitting = on_budget
-
-    responses = [sitting.office.post(BUDGET, data={"do": do}) for do in ("faststall", "faststall-inte")]
-
-    assert [response.location for response in responses] == [f"{sitting.opened}#ruling_verdict"] * 2
-    assert budget.state is BudgetState.PROPOSED
-
-
 @snapshot
 def hold_on_report(session, world):
     report, meeting = (year_documents.create_frozen_report(session, world), create_meeting(session, world))
@@ -103,9 +94,6 @@ def hold_on_report(session, world):
 def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(db_session, world, as_user):
     report, meeting = hold_on_report(db_session, world)
     sitting = Sitting(db_session, world, as_user(world.director), meeting, report.case_id)
-    old_page = f"{report.path}/beslut"
-    answers = sitting.office.get(old_page), sitting.office.post(old_page, data={"adopts": "yes"})
-    assert [answer.location for answer in answers] == [f"{sitting.opened}#ruling_verdict"] * 2
     sitting.save("återremittera ärendet")
     sitting.assert_lock_refuses("unconfirmed", "bekrafta")
 

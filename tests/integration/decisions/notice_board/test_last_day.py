@@ -49,8 +49,8 @@ def run_worker(db_session, clock):
     return run
 
 
-def take_down(session, meeting, posting, day):
-    services.register_taken_down(session, actor=None, meeting_id=meeting.id, posting_id=posting.id, taken_down_on=day)
+def confirm(session, meeting, posting):
+    services.confirm_stayed_up(session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
 
 def list_new_days(outbox):
@@ -68,13 +68,12 @@ def test_rule_k20_no_notice_comes_down_before_the_common_last_day(db_session, me
     (notice,) = queries.list_public_notices(db_session, date(2016, 12, 14))
     assert (notice.last_day, notice.take_down_on) == (date(2016, 12, 14), date(2016, 12, 15))
     assert len(queries.list_active_postings(db_session)) == 4
-    with pytest.raises(DomainError, match="down_too_early"):
-        take_down(db_session, meeting, postings[0], date(2016, 12, 14))
+    with pytest.raises(DomainError, match="nothing_to_confirm"):
+        confirm(db_session, meeting, postings[0])
 
     assert queries.list_public_notices(db_session, date(2016, 12, 15)) == []
     run_worker("2016-12-15")
-    for posting in postings:
-        take_down(db_session, meeting, posting, date(2016, 12, 15))
+    confirm(db_session, meeting, postings[0])
 
     assert {row.down_on for row in queries.list_meeting_postings(db_session, meeting.id)} == {date(2016, 12, 15)}
     assert meeting.state is MeetingState.FINAL
@@ -101,8 +100,8 @@ def test_all_stay_up_while_a_member_has_not_posted(db_session, meeting, boards, 
     run_worker("2016-12-19")
     assert list_new_days(outbox) == ["tills vidare"] * 3
     assert [notice.last_day for notice in queries.list_public_notices(db_session, date(2016, 12, 19))] == [None]
-    with pytest.raises(DomainError, match="no_last_day"):
-        take_down(db_session, meeting, first, date(2016, 12, 19))
+    with pytest.raises(DomainError, match="nothing_to_confirm"):
+        confirm(db_session, meeting, first)
 
     post(db_session, meeting, boards[2], date(2016, 12, 19))
     assert list_new_days(outbox)[3:] == ["till och med den 9 januari 2017"] * 3

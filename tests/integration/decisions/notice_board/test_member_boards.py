@@ -185,26 +185,13 @@ def test_the_members_boards_share_one_task(app, db_session, world):
     assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]
 
 
-def test_a_page_of_an_earlier_release_still_registers_all_boards(db_session, world, as_user):
-    boards = create_member_boards(db_session, world)
-    meeting, _ = cycle.create_attested_minutes(db_session, world)
-    office = as_user(world.director)
-    form = {"board": [board.id for board in boards]}
-
-    early = office.post(f"{NOTICES}/alla", data=form | {"tavla-alla-posted_on": "2016-11-20"}, follow_redirects=True)
-    assert "Anslaget kan inte ha satts upp före den 2016-11-21" in early.words
-    assert office.post(f"{NOTICES}/alla", data=form | {"tavla-alla-posted_on": "2016-11-21"}).location == PAGE
-    assert meeting.state is MeetingState.POSTED
-
-
 def test_announcing_again_replaces_a_notice_that_is_down_but_not_one_that_is_up(db_session, world, clock):
     boards = create_member_boards(db_session, world)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     clock.stop("2016-11-24T10:00")
     down, broken, still_up = (post(db_session, meeting, board, date(2016, 11, 22)) for board in boards)
-    clock.stop("2016-12-14T10:00")
     where = {"actor": None, "meeting_id": meeting.id}
-    services.register_taken_down(db_session, posting_id=down.id, taken_down_on=date(2016, 12, 14), **where)
+    down.taken_down_at, down.down_on = clock.stop("2016-12-14T10:00"), date(2016, 12, 14)
     services.mark_broken(db_session, posting_id=broken.id, **where)  # so the period is not over after all
     assert down.broken_at is None
 

@@ -49,14 +49,7 @@ class Notices:
 
     def take_down(self, day):
         self.clock.stop(f"2016-12-{day}T10:00")
-        for posting in self.typed:
-            services.register_taken_down(
-                self.session,
-                actor=None,
-                meeting_id=self.meeting.id,
-                posting_id=posting.id,
-                taken_down_on=date(2016, 12, day),
-            )
+        services.confirm_stayed_up(self.session, actor=None, meeting_id=self.meeting.id, posting_id=self.typed[0].id)
 
 
 @pytest.fixture

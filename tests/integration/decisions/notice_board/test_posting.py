@@ -189,25 +189,13 @@ def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(db_session
     other = put_up(db_session, meeting, physical)
     db_session.flush()
 
-    def down(day):
-        services.register_taken_down(
-            db_session, actor=None, meeting_id=meeting.id, posting_id=other.id, taken_down_on=day
-        )
-
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T09:00"))
     services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.POSTED
-    for day, code in ((date(2016, 12, 12), "posting.down_too_early"), (date(2016, 12, 14), "posting.in_future")):
-        with pytest.raises(DomainError) as refused:
-            down(day)
-        assert (refused.value.code, refused.value.field) == (code, "taken_down_on")
 
-    down(date(2016, 12, 13))
+    services.confirm_stayed_up(db_session, actor=None, meeting_id=meeting.id, posting_id=other.id)
 
     assert meeting.state is MeetingState.FINAL
-    with pytest.raises(DomainError) as again:
-        down(date(2016, 12, 13))
-    assert again.value.code == "posting.already_down"
 
 
 def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(db_session, world, physical, clock):
@@ -225,19 +213,6 @@ def test_extract_has_no_announcement_sentence_without_a_posting(db_session, worl
     _, version = cycle.create_attested_minutes(db_session, world)
 
     assert services.describe_announcement(db_session, version.id) == ""
-
-
-def test_the_digital_notice_is_not_taken_down_by_hand(db_session, world, clock):
-    meeting, _ = cycle.create_attested_minutes(db_session, world)
-    (posting,) = list_postings(db_session, meeting)
-    clock.move(days=40)
-
-    with pytest.raises(DomainError) as refused:
-        services.register_taken_down(
-            db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id, taken_down_on=date(2016, 12, 20)
-        )
-
-    assert refused.value.code == "posting.is_digital"
 
 
 def test_rule_k20_broken_notice_is_reposted_with_a_new_period(db_session, world, physical, clock):

@@ -259,24 +259,6 @@ def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user,
     assert "Anslaget till och med 14 december 2016" in page.words
 
 
-def test_a_page_of_an_earlier_release_registers_that_a_notice_is_down(db_session, world, as_user, clock):
-    board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    meeting, _ = cycle.create_attested_minutes(db_session, world)
-    posting = services.register_posting(
-        db_session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=date(2016, 11, 21)
-    )
-    db_session.flush()
-    office = as_user(world.director)
-    action = f"{DAY}/anslag/{posting.id}/nedtaget"
-    assert action not in [f.get("action") for f in office.get(f"{DAY}/efter").tree.iter("form")]
-    clock.stop("2016-12-13T09:00")
-    office = as_user(world.director)
-
-    office.post(action, data={f"ned-{posting.id}-taken_down_on": "2016-12-13"})
-
-    assert "Var uppe till och med 12 december 2016" in office.get(f"{DAY}/efter").words
-
-
 def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user, clock):
     create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     cycle.create_attested_minutes(db_session, world)
@@ -299,7 +281,7 @@ def test_association_without_a_notice_board_is_asked_to_add_one(db_session, worl
 def test_rule_o5_the_page_is_not_there_before_the_attestation(db_session, world, as_user):
     cycle.create_frozen_minutes(db_session, world)
 
-    assert as_user(world.director).get(f"{DAY}/anslag").status_code == 404
+    assert as_user(world.director).get(f"{DAY}/efter").status_code == 404
 
 
 def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session, world, as_user):
@@ -312,7 +294,7 @@ def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session,
         page = browser.get(f"{DAY}/efter")
         assert page.status_code == 200
         assert "Registrera" not in page.words
-        for path in (f"tavla/{board.id}", f"{posting.id}/brutet", f"{posting.id}/pa-nytt", f"{posting.id}/nedtaget"):
+        for path in (f"tavla/{board.id}", f"{posting.id}/brutet", f"{posting.id}/pa-nytt"):
             assert browser.post(f"{DAY}/anslag/{path}").status_code == 403
     assert as_user(world.group_users[0]).get(f"{DAY}/efter").status_code == 403
 

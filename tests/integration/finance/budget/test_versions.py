@@ -92,7 +92,6 @@ def test_a_paragraph_that_was_signed_as_text_waits_for_two_people(desk):
     earlier_release.attest_as_text(desk.session, desk.world, meeting, case_id, clauses)
     assert not desk.plan().adopted
     assert "Ange om § 5 fastställer budgeten för 2018" in desk.client.get("/oversikt").words
-    assert desk.press("faststall").request.path in desk.client.get("/budget/2018").text
 
     desk.press("las-upp")
     assert "har ändrats" in desk.press("las-upp").words

@@ -14,6 +14,7 @@ from app.funding.payments.models import ClaimYear, RepaymentClaim
 from app.funding.payments.services import adjusting, requesting, revising
 from app.funding.reports.domain.acceptance import Refusal
 from app.reporting.annual_report.services import build_draft, writing
+from tests.factories.claims import disallowing
 from tests.factories.economy import KR, STAFF
 from tests.integration.finance.ledger.test_new_year import NEXT, THIS, NewYear
 from tests.integration.funding.payments.cashier import Cashier, by_line
@@ -43,10 +44,9 @@ def sum_as_of(session, stage, day, year=2017, known_on=None):
 
 
 def claim(cashier, kronor, disallowed):
-    asked = adjusting.Claim(
-        kronor * KR, date(2018, 12, 1), "Bankgiro", "670-6600", disallowed_ore=disallowed * KR, may_exceed_debt=True
-    )
-    cashier.adjust(adjusting.claim_repayment, claim=asked)
+    asked = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", "670-6600", may_exceed_debt=True)
+    with disallowing(disallowed * KR):
+        cashier.adjust(adjusting.claim_repayment, claim=asked)
     return payments.list_outstanding_claims(cashier.session)[0]
 
 
@@ -196,9 +196,10 @@ def test_the_office_chooses_the_year_and_a_later_report_leaves_the_year_end(db_s
     db_session.commit()
     url = f"/insatser/{story.initiative.id}/pengar/aterkrav"
     form = story.office.get(url).form() | {"amount": "16 000", "giro": "5050-1055", "note": "En resa ersätts inte."}
-    form |= {"disallowed": "12 000", "may_exceed_debt": "y"}
+    form |= {"may_exceed_debt": "y"}
 
-    statuses = [story.office.post(url, data=form | {"year": year}).status_code for year in ("", "2018", "2017")]
+    with disallowing(12_000 * KR):
+        statuses = [story.office.post(url, data=form | {"year": year}).status_code for year in ("", "2018", "2017")]
     story.book(119_000)
 
     assert statuses == [422, 422, 303]

@@ -124,16 +124,12 @@ def test_a_day_in_the_conditions_is_added_to_the_plan_or_left(db_session, grante
     assert list(map_notes(page.text)) == FIRST_QUESTIONS
 
 
-def test_the_settings_are_checked_and_a_post_without_them_keeps_them(db_session, office):
+def test_the_settings_are_checked_and_saved(db_session, office):
     chosen = {"payment_rhythm": "quarter_in_arrears", "report_dates": "09-01", "final_report_days": "30"}
     chosen["clauses_audit"] = "Revisorn ser allt."
     for wrong in ({"report_dates": "02-30"}, {"final_report_days": ""}, {"payment_rhythm": "ofta"}):
         assert office.post(SETTINGS, data=office.get(SETTINGS).form() | wrong).status_code == 422
     office.post(SETTINGS, data=office.get(SETTINGS).form() | chosen)
-
-    older = {name: value for name, value in office.get(SETTINGS).form().items() if name not in chosen}
-    del older["known_fields"]  # no earlier release posted it
-    assert office.post(SETTINGS, data=older).status_code == 303
 
     assert {name: str(getattr(get_charter(db_session), name)) for name in chosen} == chosen
 
@@ -221,11 +217,11 @@ def test_the_answer_returns_to_the_plan_and_is_taken_back_there(db_session, gran
     assert not is_offered(db_session, granted)
 
 
-@pytest.mark.slow
-def test_a_program_that_posts_the_bare_form_still_sends(db_session, granted, office, url):
-    office.post(f"{url}/steg", data={"do": "offer"})
+def test_an_agreement_is_not_sent_while_its_plan_is_assumed(db_session, granted, office, url):
+    page = office.post(f"{url}/steg", data={"do": "offer"}, follow_redirects=True)
 
-    assert is_offered(db_session, granted)
+    assert "Svara först på frågan ”Hur betalar ni ut?”" in page.words
+    assert not is_offered(db_session, granted)
 
 
 @pytest.mark.slow

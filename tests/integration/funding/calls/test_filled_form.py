@@ -64,7 +64,7 @@ def fetch(client, application):
 
 
 def preview(client, application, content):
-    data = {"preview": "y", "file": (BytesIO(content), "blankett.docx")}
+    data = {"file": (BytesIO(content), "blankett.docx")}
     return client.post(f"/ansokningar/{application.id}/blankett", data=data, content_type="multipart/form-data")
 
 
@@ -109,7 +109,6 @@ def test_a_newer_answer_is_replaced_only_by_choice(client, db_session, applicati
         answers = load_answers(db_session, application)["organisation"]
         return answers["name"].split()[-1], answers["telephone"][-2:]
 
-    assert "och står kvar" in upload_word_form(client, application, content).words
     save(client, application, preview(client, application, add_stamp(content, "")))
     page = preview(client, application, content)
     save(client, application, page)

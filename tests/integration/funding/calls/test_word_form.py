@@ -99,11 +99,14 @@ def _write_cell(cell, question, value):
 
 
 def upload_word_form(browser, application, content, name="blankett.docx"):
-    """Post the file as the page of 1.0.0 did, which saves at once."""
     url = f"/ansokningar/{application.id}/blankett"
     data = {**browser.get(url).form(), "file": (BytesIO(content), name)}
-    del data["preview"]
     return browser.post(url, data=data, content_type="multipart/form-data")
+
+
+def save_shown_changes(browser, application, page):
+    url = f"/ansokningar/{application.id}/blankett/spara"
+    return browser.post(url, data=page.form(url))
 
 
 @pytest.mark.libreoffice
@@ -151,7 +154,7 @@ def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(office, db_se
     url = f"/ansokningar/{application.id}"
     assert "Läs in en ifylld blankett" in office.get(url).words
 
-    response = upload_word_form(office, application, mailed)
+    response = save_shown_changes(office, application, upload_word_form(office, application, mailed))
 
     assert response.location == f"{url}/kontroll", response.words
     saved_answers = queries.get_answers(db_session, application.id)
@@ -178,6 +181,7 @@ def test_word_form_upload_reports_answers_that_were_not_imported(
     answers["organisation"] |= {"name": "Nytt", "bankgiro": "123"}
     answers["initiative"]["direction"] = "structural"
     page = upload_word_form(client, application, fill_in_word_form(blank, answers))
+    save_shown_changes(client, application, page)
 
     assert "Svar som saknas eller är osäkra Organisation: Bankgiro" in page.words
     saved_answers = queries.get_answers(db_session, application.id)["organisation"]

@@ -241,11 +241,6 @@ def test_there_is_one_day_of_arrival(office, db_session, placed, is_in_register)
     assert "inkommen den 30 januari 2017" in cite_application(db_session, placed)
 
 
-def test_page_from_an_earlier_release_keeps_the_day_of_arrival(office, placed):
-    correct(office, placed, name="Nästa steg", received_on="2017-02-15", is_correction="")
-    assert placed.submitted_at.date() == date(2017, 2, 1)
-
-
 def list_addresses(session, application):
     return {recipient.email for recipient in list_recipients(session, application)}
 

@@ -1,4 +1,4 @@
-"""The lists of applications, cases and reports: next steps, rights, former URLs and cost."""
+"""The lists of applications, cases and reports: next steps, rights, shortcuts and cost."""
 
 from datetime import date
 
@@ -114,23 +114,19 @@ def test_only_initiatives_are_listed_where_applications_are_turned_off(db_sessio
 
 
 @pytest.mark.parametrize(
-    ("former", "present"),
+    ("address", "place"),
     [
         ("/insatser", "/ansokningar#insatser"),
         ("/insatser?sida=2", "/ansokningar?sida=2#avslutade"),
         ("/rapporter/laget", "/rapporter?ar=2017#uppfoljning"),
-        ("/diarium/pagar", "/diarium#pagaende"),
-        ("/diarium/oregistrerat", "/diarium#pagaende"),
-        ("/diarium/avslutade?sida=2", "/diarium?state=closed&sida=2#avslutade"),
-        ("/diarium/sammantraden", "/diarium?state=meetings#avslutade"),
     ],
 )
-def test_a_former_page_opens_the_list_for_the_same_readers(world, client, sign_in, former, present):
+def test_a_shortcut_opens_the_list_for_the_same_readers(world, client, sign_in, address, place):
     sign_in(client, Role.AUDITOR)
-    assert client.get(former).location == present
+    assert client.get(address).location == place
 
     sign_in(client, Role.MEMBER)
-    assert client.get(former).status_code == 403
+    assert client.get(address).status_code == 403
 
 
 @pytest.mark.parametrize("path", ["/ansokningar", "/diarium", "/rapporter"])

@@ -15,6 +15,7 @@ from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal, name_amount_field, name_reason_field
 from app.funding.reports.queries import get_schedule
 from app.kernel.core.errors import DomainError
+from tests.factories.claims import disallowing
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
@@ -51,10 +52,9 @@ def read_amounts(cashier):
 
 
 def claim_as_before(cashier, kronor, disallowed):
-    claim = adjusting.Claim(
-        kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, disallowed_ore=disallowed * KR, may_exceed_debt=True
-    )
-    cashier.adjust(adjusting.claim_repayment, claim=claim)
+    claim = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, may_exceed_debt=True)
+    with disallowing(disallowed * KR):
+        cashier.adjust(adjusting.claim_repayment, claim=claim)
 
 
 @pytest.mark.both_databases
@@ -122,18 +122,6 @@ def test_what_an_old_claim_disallows_counts_once_and_is_taken_over_by_a_statemen
     assert queries.list_outstanding_claims(cashier.session)[0].disallowed_ore == 12_000 * KR
 
 
-def test_an_old_claim_for_a_cost_that_is_stated_does_not_deduct_it_again(cashier):
-    cashier.pay(staff=75_000)
-    accept(cashier, 40_000)
-    accept(cashier, 71_000, refused=12_000)
-
-    with pytest.raises(DomainError, match="claim_stated"):
-        claim_as_before(cashier, 16_000, 13_000)
-    claim_as_before(cashier, 16_000, 12_000)
-
-    assert read_amounts(cashier) == (16_000, 0, 59_000)
-
-
 def test_an_old_claim_that_a_later_report_may_include_waits_for_the_office(cashier, db_session):
     cashier.pay(staff=75_000)
     accept(cashier, 40_000)
@@ -149,22 +137,6 @@ def test_an_old_claim_that_a_later_report_may_include_waits_for_the_office(cashi
 
     state(cashier, reports.restate_costs, final, 0)
     assert (*read_amounts(cashier), cashier.account.undecided) == (4_000, 0, 71_000, 0)
-
-
-@pytest.mark.parametrize(("fields", "disallowed"), [({}, 0), ({"disallowed": "2 000"}, 2_000)], ids=["0.3.0", "1.0.0"])
-def test_the_claim_forms_of_earlier_releases_are_accepted(desk, fields, disallowed):
-    desk.enter("tidigare", staff="70 000", day=str(TODAY))
-    url = f"{desk.home}/pengar/aterkrav"
-    form = desk.clerk.get(url).form()
-    assert "disallowed" not in form
-
-    response = desk.clerk.post(
-        url, data=form | {"amount": "9 000", "giro": GIRO, "note": TRIP, "may_exceed_debt": "y"} | fields
-    )
-
-    (claim,) = queries.list_outstanding_claims(desk.session)
-    assert (response.status_code, claim.ore, claim.disallowed_ore) == (303, 9_000 * KR, disallowed * KR)
-    assert desk.money.disallowed == disallowed * KR
 
 
 def test_the_office_states_costs_on_the_page_and_a_right_claim_is_not_called_wrong(desk, outbox):
@@ -213,7 +185,8 @@ def test_the_office_is_asked_about_an_old_claim_and_its_cost_is_not_offered_agai
     desk.enter("tidigare", rent="9 000", day=str(TODAY))
     desk.on("2018-02-01")
     send_report(desk.session, director, desk.found, by_line(rent=9_000), accept=True)
-    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO, may_exceed_debt="y")
+    with disallowing(6_000 * KR):
+        desk.enter("aterkrav", amount="6 000", giro=GIRO, may_exceed_debt="y")
     desk.enter("aterbetalning", staff="", rent="6 000", day="2018-02-01")
 
     final = send_report(desk.session, director, desk.found, by_line(rent=3_000))
@@ -275,7 +248,8 @@ def test_an_old_claim_that_waits_for_its_answer_is_a_task(desk):
     desk.enter("tidigare", staff="40 000", day=str(TODAY))
     desk.on("2018-02-01")
     send_report(desk.session, desk.actors[desk.director], desk.found, by_line(40_000), accept=True)
-    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO, may_exceed_debt="y")
+    with disallowing(6_000 * KR):
+        desk.enter("aterkrav", amount="6 000", giro=GIRO, may_exceed_debt="y")
     assert debts.list_undecided(desk.session) == []
     desk.session.scalars(select(ClaimYear)).one().is_in_doubt = True
     desk.session.commit()

@@ -426,17 +426,14 @@ def test_several_applications_go_to_a_chosen_meeting_and_make_one_task(
     assert [(task.href, task.rule) for task in tasks] == [(URL, "5 ansökningar")]
 
 
-def test_the_old_position_address_leads_to_the_meeting_and_asks_for_one_first(client, db_session, world, applications):
+def test_the_positions_address_leads_to_the_meeting_and_asks_for_one_first(client, db_session, world, applications):
     application = assign(db_session, world, create_competing_application(db_session, "Sen", {2017: 1}), meets_on=None)
-    old, times = (f"/ansokningar/{application.id}/beredning/{end}" for end in ("stallningstagande", "tid"))
+    position, times = (f"/ansokningar/{application.id}/beredning/{end}" for end in ("stallningstagande", "tid"))
 
-    assert client.get(old).location == times
+    assert client.get(position).location == times
     assert times in client.get("/ansokningar/grupper").tree.xpath("//main//a/@href")
     assert client.post(times, data=client.get(times).form() | {"chosen_meeting": "1"}).location == URL
-    assert client.get(old).location == f"{URL}#ansokan-4"
-    typed = "Skrivet på den gamla sidan, före uppgraderingen av Klubba."
-    assert client.post(old, data={"text": typed}).status_code == 303
-    assert get_latest_round(db_session, application).position_text == typed
+    assert client.get(position).location == f"{URL}#ansokan-4"
 
 
 def test_a_registered_application_is_taken_up_without_mail(client, db_session, applications, outbox):

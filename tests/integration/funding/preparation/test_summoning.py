@@ -385,17 +385,13 @@ def test_an_early_note_does_not_make_a_leaver_present(planned, office, db_sessio
     assert len(db_session.scalar(select(GroupMeeting.present)).splitlines()) == 4
 
 
-def test_changed_attendance_and_an_old_post_are_stored_before_the_day(planned, office, db_session):
+def test_changed_attendance_is_stored_before_the_day(planned, office, db_session):
     office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
     names = office.get(PAGE).form()["seated"]
     attendance = select(GroupMeeting.present, GroupMeeting.absent)
     press(office, PAGE, seated=names[1:])
     assert db_session.execute(attendance).one() == ("", names[0])
     assert office.get(PAGE).form()["seated"] == names[1:]
-
-    version = db_session.scalar(select(GroupMeeting.version_id))
-    office.post(PAGE, data={"version": version, "held_on": "2017-03-01", "seated": names})
-    assert db_session.execute(attendance).one() == ("\n".join(names), "")
 
 
 @pytest.mark.parametrize(("day", "ticks"), [("2017-03-01", 5), ("2017-02-14", 4)])

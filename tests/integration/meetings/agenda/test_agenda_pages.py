@@ -60,7 +60,7 @@ class TestAgenda:
         assert response.status_code == 303
         assert agenda.load_agenda(db_session, meeting.id)[4].clauses == ("anslå",)
 
-    def test_legacy_item_urls_redirect_to_the_agenda(self, office, db_session, seed):
+    def test_reloading_a_forms_address_leads_to_the_agenda(self, office, db_session, seed):
         path, sixth = f"{DAY}/dagordning", item_id(db_session, seed, "6")
         expanded_url = f"{path}?oppen={sixth}#arende-{sixth}"
 

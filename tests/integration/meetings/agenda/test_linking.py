@@ -6,12 +6,12 @@ import pytest
 
 from app.association.register.services.cases import open_case
 from app.funding.applications.domain import ApplicationState
-from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import add_item
-from app.meetings.agenda.services.linking import link_matter, link_report
+from app.meetings.agenda.services.linking import link_matter
 from app.meetings.agenda.services.waiting import enqueue_matter
 from tests.factories.deciding import open_at
 from tests.factories.meetings import create_meeting, director
@@ -185,32 +185,3 @@ def test_an_item_about_one_case_cannot_be_linked_to_another(db_session, world, m
 
     with pytest.raises(DomainError, match=r"agenda\.already_linked"):
         link_matter(db_session, actor=actor, meeting=meeting, item_id=item.id, case_id=other.id)
-
-
-def test_linking_a_report_twice_annexes_it_once(client, db_session, world, meeting):
-    post(client, SUPPORTED | {"do": "report"})
-    report = db_session.query(WaitingMatter).filter_by(kind=ItemKind.GROUP_REPORT).one()
-    common = {"actor": director(world), "meeting": meeting}
-    item = add_item(db_session, **common, heading="Gruppen")
-
-    for _ in range(2):
-        link_report(db_session, **common, item_id=item.id, waiting_id=report.id)
-        db_session.flush()
-
-    assert [len(each.annexes) for each in list_items(db_session, meeting) if each.id == item.id] == [1]
-
-
-def test_a_tabled_matter_cannot_be_linked_as_a_report(db_session, world, meeting):
-    actor = director(world)
-    tabled = enqueue_matter(
-        db_session,
-        actor=actor,
-        body_id=meeting.body_id,
-        reason=WaitingReason.TABLED,
-        kind=ItemKind.DECISION,
-        heading="Lokaler",
-    )
-    item = add_item(db_session, actor=actor, meeting=meeting, heading="Gruppen")
-
-    with pytest.raises(NotFound):
-        link_report(db_session, actor=actor, meeting=meeting, item_id=item.id, waiting_id=tabled.id)

@@ -184,7 +184,7 @@ def test_an_annex_that_was_never_sent_is_removed_without_a_word_more(annex, item
 
 
 @pytest.mark.parametrize(
-    "post", [{"withdraw": None}, {"withdraw": None, "offered": None}], ids=["declined", "old form"]
+    "post", [{"withdraw": None}, {"withdraw": None, "offered": None}], ids=["declined", "not yet offered"]
 )
 def test_the_agenda_offers_to_withdraw_afterwards(file_id, sent, office, member, post):
     submit(office, REMOVE, **post)

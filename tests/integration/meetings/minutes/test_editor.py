@@ -28,8 +28,7 @@ def get_paragraph_form(page: Page, place: int) -> dict[str, Any]:
     return page.form(f"{WRITE}/{place}")
 
 
-def test_legacy_paragraph_url_redirects_to_the_editor(office: HtmlClient) -> None:
-    assert office.get(f"{WRITE}/5").location == f"{WRITE}?oppen=5#rad-5"
+def test_the_link_for_a_new_paragraph_leads_to_its_row(office: HtmlClient) -> None:
     assert office.get(f"{WRITE}/ny").location == f"{WRITE}#ny-rubrik"
 
 

@@ -18,6 +18,7 @@ from app.meetings.corrections import services as corrections
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.domain.terms import ChangeKind, SignerAbsence
 from app.meetings.minutes.models import Attendance
+from app.meetings.minutes.queries.whole import find_minutes
 from app.meetings.minutes.routes.panel import list_minutes_tasks
 from app.meetings.minutes.services import attestation, changes, freezing, stand_ins
 from tests.factories import cycle, immediately
@@ -196,7 +197,7 @@ def test_another_justerare_is_not_written_into_the_decision_without_a_reason(db_
     url = f"{DAY}/narvaro/uppdrag"
     row_id = get_row(db_session, other).id
 
-    asked = browser.post(f"{DAY}/protokoll/skriv/justerare", data={"attester": row_id, "asks_why": "1"})
+    asked = browser.post(f"{DAY}/protokoll/skriv/justerare", data={"attester": row_id})
     form = browser.get(asked.location).form()
     unanswered = browser.post(url, data=form)
     replacing = browser.post(url, data=form | {"change": "replacement"})
@@ -210,17 +211,13 @@ def test_another_justerare_is_not_written_into_the_decision_without_a_reason(db_
     assert "freeze.duties_changed" not in list_codes(db_session, meeting)
 
 
-def test_an_old_post_changes_the_chair_and_the_lock_warns_until_it_is_explained(db_session, world, as_user):
+def test_the_lock_warns_of_a_stored_change_of_duties_until_it_is_explained(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
     browser = as_user(world.director)
     url = f"{DAY}/narvaro/uppdrag"
-    row_id = get_row(db_session, world.board_users[3]).id
-    form = browser.get(url).form()
-    del form["asks_why"]
+    find_minutes(db_session, meeting.id).has_unexplained_duties = True
+    db_session.flush()
 
-    browser.post(url, data=form | {"chair": row_id})
-
-    assert cycle.load_minutes_facts(db_session, meeting).chair.id == row_id
     assert "freeze.duties_changed" in list_codes(db_session, meeting)
 
     browser.post(url, data=browser.get(url).form() | {"change": "slip"})

@@ -44,7 +44,7 @@ def test_rule_o5_draft_is_hidden_from_users_who_cannot_edit_it(db_session, world
 def test_rule_o5_the_public_is_asked_to_log_in(db_session, world, client):
     cycle.create_attested_minutes(db_session, world)
 
-    for path in (*ROUTES, "/utdrag", "/anslag"):
+    for path in (*ROUTES, "/utdrag", "/efter"):
         answer = client.get(DAY + path)
         assert answer.status_code == 303
         assert answer.location.startswith("/logga-in")

@@ -157,8 +157,8 @@ def test_rule_dec_a_paragraph_that_was_signed_as_text_is_read_by_two_people(
     board.summon_and_open(db_session, world, meeting)
     clauses = ["fastställa årsredovisningen med ändring av not 2"]
     earlier_release.attest_as_text(db_session, world, meeting, proposal.case_id, clauses)
-    assert "Ange vad styrelsen beslutade" in office.get(REPORT).words
-    assert clauses[0] in office.get(f"{REPORT}/beslut", follow_redirects=True).words
+    (link,) = office.get(REPORT).tree.xpath("//a[contains(., 'Ange vad styrelsen beslutade')]/@href")
+    assert clauses[0] in office.get(link, follow_redirects=True).words
     assert proposal.state is DocumentState.PROPOSED
 
     ruling = decisions.build_ruling(db_session, proposal.case_id, verdict)

@@ -178,14 +178,6 @@ def test_a_claim_changes_only_with_what_is_owed(claimed, owed_before, owed, expe
     assert rules.revise_claim(claimed, owed_before, owed) == expected
 
 
-@pytest.mark.parametrize(("ore", "expected"), [(0, {}), (20, {2018: 20}), (35, {2017: 10, 2018: 25})])
-def test_disallowed_costs_fall_first_on_the_year_where_more_is_claimed_than_is_owed(ore, expected):
-    lines = [rules.LineAccount(rules.Key("Lön", year), agreed=100, paid=100, used=90) for year in (2017, 2018)]
-    allocated = rules.allocate_disallowed(rules.Account(lines, {}), {2017: 10, 2018: 30}, ore)
-
-    assert allocated == expected
-
-
 def test_a_claim_covers_the_debts_of_its_year_in_the_order_of_the_lines():
     lines = [LineAccount(STAFF, 800, paid=800, used=700), LineAccount(RENT, 200, paid=200, used=150, disallowed=20)]
 

@@ -53,7 +53,7 @@ def file_url(db_session, office_actor, application, record):
 @pytest.mark.parametrize(
     ("left_out", "status"),
     [((), 404), (("withdraw",), 200), (("withdraw", "offered"), 404)],
-    ids=["as offered", "unticked", "old form"],
+    ids=["as offered", "unticked", "not yet offered"],
 )
 def test_a_mark_or_a_move_detaches_the_file_unless_the_office_keeps_it(
     db_session, office, owner, record, file_url, action, left_out, status

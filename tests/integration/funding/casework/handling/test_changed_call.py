@@ -205,15 +205,6 @@ def test_a_called_off_call_takes_no_drafts_and_keeps_what_was_sent(
     assert list_reminder_days(db_session) == [date(2017, 3, 31)]
 
 
-def test_an_earlier_releases_post_sends_nothing_and_leaves_the_status(db_session, call, draft, office, outbox):
-    call.is_called_off = True
-    db_session.flush()
-    posted = {"title": "Ny rubrik", "text": "Insatser.", "opens_on": "2017-01-01", "version": call.version_id}
-    assert office.post(f"/ansokningar/utlysningar/{call.id}/andra", data=posted).status_code == 303
-    db_session.expire_all()
-    assert (call.title, call.is_called_off, outbox()) == ("Ny rubrik", True, [])
-
-
 def test_an_application_in_the_wrong_call_is_moved(db_session, sent, office, outbox):
     other = open_call(db_session, title="Förstudier", criteria=NEW)
     url = f"/ansokningar/utlysningar/{other.id}"

@@ -385,7 +385,6 @@ BY_ENDPOINT = {
     "outlook.tie": list_project_rows,
     "packets.packet_file": _SUMMONED,
     "publication.put_up": _BOARDS,
-    "publication.put_up_all": _DAYS,
     "publication.send_to_registrar": _BOARDS,
     "registry.signed_file": query(
         f"SELECT f.* FROM ({_RECORD_FILES}) f JOIN minutes_version v USING (file_version_id) "
@@ -437,7 +436,6 @@ FORMS = {
     "consultation.act": [{"do": "oppna"}],
     "followup.step": [{"do": "end"}],
     "meetings.take_up": [{"do": "take:1"}],
-    "publication.put_up_all": [{"board": "1"}],
     "record_requests.act": [{"do": "ask"}],
     "reports.handle": [{"do": "accept"}],
     "requisitions.step": [{"do": "withdraw"}, {"do": "return"}],
