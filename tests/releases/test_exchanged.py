@@ -70,6 +70,10 @@ def session(db_session, clock):
     return db_session
 
 
+def in_todays_version(content: bytes, form: Format) -> Json:
+    return json.loads(content) | {"version": form.version}
+
+
 def counted(session, expected: dict[str, int]) -> dict[str, int]:
     tables = Base.metadata.tables
     return {name: session.scalar(select(func.count()).select_from(tables[name])) for name in expected}
@@ -83,7 +87,7 @@ def test_a_meeting_of_release_1_is_stored_and_written_as_it_was(session):
 
     assert meeting.is_imported
     assert counted(session, MEETING) == MEETING
-    assert minutes.export_meeting(session, date(2016, 11, 18)) == content
+    assert json.loads(minutes.export_meeting(session, date(2016, 11, 18))) == in_todays_version(content, MEETING_FILE)
     assert set(session.scalars(select(Paragraph.series))) == {f"{board(session)}:2016"}
     assert set(session.scalars(select(Attestation.sha256))) == set(session.scalars(select(MinutesVersion.sha256)))
 
@@ -99,7 +103,8 @@ def test_an_application_of_release_1_is_stored_and_written_as_it_was(session):
     session.commit()
 
     assert counted(session, APPLICATION) == APPLICATION
-    assert applications.export_application(session, application.case.number) == content
+    exported = applications.export_application(session, application.case.number)
+    assert json.loads(exported) == in_todays_version(content, APPLICATION_FILE)
 
 
 def test_a_reminder_in_a_file_becomes_a_sent_reminder_and_is_written_again(session):
@@ -122,7 +127,8 @@ def test_file_without_a_version_is_read_as_version_1(session):
 
     application = applications.import_application(session, actor=None, content=json.dumps(document).encode())
 
-    assert json.loads(applications.export_application(session, application.case.number))["version"] == 1
+    exported = applications.export_application(session, application.case.number)
+    assert json.loads(exported) == in_todays_version(written("application.json"), APPLICATION_FILE)
 
 
 def keys(root_schema: Json, subschema: Json, place: str = "$") -> Iterator[tuple[str, bool]]:

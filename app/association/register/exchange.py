@@ -73,9 +73,14 @@ SINGLE = FilePart(
 )
 
 
-def serialize_row(part: FilePart, row: Any) -> Json:
+def serialize_row(file: Exporter, part: FilePart, row: Any) -> Json:
     """Serialise the exported columns of a row that refers to no others."""
-    return {name: exchange.serialize_value(getattr(row, name)) for name, _ in part.columns()}
+    values = {name: (column, getattr(row, name)) for name, column in part.columns()}
+    return {
+        name: exchange.serialize_value(value)
+        for name, (column, value) in values.items()
+        if file.include_column(column, value)
+    }
 
 
 def deserialize_row(part: FilePart, exported: Json) -> dict[str, Any]:
@@ -142,7 +147,7 @@ class InlinePerson(Reference):
 
     def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Serialise the fields that identify the person."""
-        return serialize_row(SOMEBODY_ROW, file.session.get_one(Person, row_id))
+        return serialize_row(file, SOMEBODY_ROW, file.session.get_one(Person, row_id))
 
     def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the matching person, creating one if there is none."""
@@ -209,7 +214,7 @@ class People(_Keyed):
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced person, ordered by name."""
         return [
-            {"key": key} | serialize_row(PERSON, file.session.get_one(Person, person_id))
+            {"key": key} | serialize_row(file, PERSON, file.session.get_one(Person, person_id))
             for person_id, key in self._map_keys_by_id(file).items()
         ]
 
@@ -232,7 +237,7 @@ class InlineCase(Reference):
 
     def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the case."""
-        return serialize_row(CASE, file.session.get_one(Case, row_id))
+        return serialize_row(file, CASE, file.session.get_one(Case, row_id))
 
     def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the case with its number here, or of a new one."""
@@ -262,7 +267,7 @@ class Cases(_Keyed):
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Return every case, by number."""
         cases = [file.session.get_one(Case, case_id) for case_id in set(file.referenced_ids(self))]
-        return [serialize_row(CASE, case) for case in sorted(cases, key=lambda case: case.number)]
+        return [serialize_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for duplicate case numbers."""
@@ -307,7 +312,7 @@ class Files(ListedRows):
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced document with its referenced versions."""
         return [
-            _serialize_document(versions[0]) | {"versions": [_serialize_version(version) for version in versions]}
+            _serialize_document(versions[0]) | {"versions": [_serialize_version(file, version) for version in versions]}
             for _, referenced in file.cache[self].values()
             for versions in [sorted(referenced, key=lambda version: version.number)]
         ]
@@ -386,7 +391,7 @@ class SingleFiles(Files):
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced file."""
         versions = [file.session.get_one(FileVersion, version_id) for version_id in file.cache[self]]
-        return [_serialize_document(version) | _serialize_version(version, SINGLE) for version in versions]
+        return [_serialize_document(version) | _serialize_version(file, version, SINGLE) for version in versions]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for invalid files."""
@@ -420,9 +425,9 @@ def _serialize_document(version: FileVersion) -> Json:
     return {"kind": version.document.kind, "title": version.document.title}
 
 
-def _serialize_version(version: FileVersion, part: FilePart = VERSION) -> Json:
+def _serialize_version(file: Exporter, version: FileVersion, part: FilePart = VERSION) -> Json:
     content = base64.b64encode(files.read_content(version)).decode("ascii")
-    return serialize_row(part, version) | {"content": content}
+    return serialize_row(file, part, version) | {"content": content}
 
 
 def _store_version(file: Importer, document: Document, exported: Json) -> FileVersion:

@@ -103,7 +103,7 @@ class Format:
     """One kind of file: a root row, the other parts in import order, and the references.
 
     ``later`` maps each column ("table.column") or part added after version 1, at any depth, to the
-    version that added it. A file may lack these, and then has their defaults.
+    version that added it. A file has these only where they differ from the default.
     """
 
     name: str

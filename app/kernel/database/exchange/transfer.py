@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Any, BinaryIO
 
-from sqlalchemy import PrimaryKeyConstraint, UniqueConstraint, select
+from sqlalchemy import Column, PrimaryKeyConstraint, UniqueConstraint, select
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
@@ -77,8 +77,9 @@ class Exporter:
         for field in self._format.fields(part):
             borrowed = part.borrowed.get(field.name)
             value = borrowed.read(self.session, row) if borrowed else getattr(row, field.name)
-            value = part.instead.get(value, value) if part.instead else value
-            row_json[field.key] = self._convert_value(field, value)
+            if self.include_column(field.column, value):
+                value = part.instead.get(value, value) if part.instead else value
+                row_json[field.key] = self._convert_value(field, value)
         return row_json | self._serialize_parts(part.parts, row)
 
     def _convert_value(self, field: Field, value: Any) -> Any:
@@ -86,11 +87,22 @@ class Exporter:
             return exchange.serialize_value(value)
         return field.link.serialize(self, value)
 
+    def include_column(self, column: Column[Any], value: Any) -> bool:
+        """Decide whether to write a column. One added after version 1 is omitted when it has its default value."""
+        return self._include(str(column), has_value=exchange.serialize_value(value) != exchange.json_default(column))
+
+    def _include(self, name: str, *, has_value: bool) -> bool:
+        """Decide whether to write a column or part."""
+        return has_value or name not in self._format.later
+
     def _serialize_parts(self, parts: Parts, row: Any) -> Json:
-        """Return a row's parts as a nested dict by name."""
-        return {
+        """Return a row's parts as a nested dict by name, except those ``_include`` rejects."""
+        serialized = {
             name: self._serialize_part(part, row) if isinstance(part, FilePart) else self._serialize_parts(part, row)
             for name, part in parts.items()
+        }
+        return {
+            name: part_json for name, part_json in serialized.items() if self._include(name, has_value=bool(part_json))
         }
 
     def _serialize_part(self, part: FilePart, parent: Any) -> Any:

@@ -181,13 +181,10 @@ def test_a_file_carries_the_blocks_and_false_ones_are_refused(
     app, client, db_session, shared_database, draft, need_url
 ):
     draft.name = "Planen"
-    draft.form_version = 2  # a later form needs version 4 by itself
-    assert json.loads(exchange.export_application(db_session, "Planen"))["version"] < 4
     save(client, need_url, written("analysis", BLOCKS))
     db_session.commit()
     first = exchange.export_application(db_session, "Planen")
     document = json.loads(first)
-    assert document["version"] == 4
 
     session = reset_database(app, db_session, shared_database)
     document["sections"]["need"]["content"]["analysis"] = "Andra ord"

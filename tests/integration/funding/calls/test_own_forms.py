@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from datetime import date
 from io import BytesIO
 
@@ -19,7 +18,7 @@ from app.funding.applications.models import Application, Call
 from app.funding.applying.services import drafts
 from app.funding.applying.services.submissions import list_problems
 from app.funding.calls.services.questions import change_form
-from app.funding.casework.exchange import _FILE_VERSION_BY_FORM, export_application, import_application
+from app.funding.casework.exchange import export_application, import_application
 from app.funding.preparation.services.agenda import list_application_papers
 from app.kernel.core.actor import Actor
 from tests.factories.applications import create_application, full_answers
@@ -250,7 +249,6 @@ def test_custom_form_survives_json_export_and_import(client, office, db_session,
 
     content = export_application(db_session, application.name)
 
-    assert json.loads(content)["version"] == _FILE_VERSION_BY_FORM[application.form_version]
     imported = import_application(db_session, actor=None, content=content)
     assert imported.form == application.form
     sections_by_key = {

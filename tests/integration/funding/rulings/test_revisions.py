@@ -162,7 +162,6 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
         assert "90 000 kr" in words
     application.form_version = 2  # a later form needs version 4 by itself
     exported = json.loads(exchange.export_application(db_session, application.case_number))
-    assert exported["version"] == 3
     assert [row.get("cause") for row in exported["decisions"]] == [CAUSE, None, None]
 
 

@@ -32,7 +32,6 @@ def test_immediately_attested_paragraph_survives_export_and_import(app, db_sessi
 
     assert first == second
     document = json.loads(first)
-    assert document["version"] == 3
     [paragraph_version] = document["versions"]
     assert document["paragraphs"][paragraph_version["paragraph"] - 1]["heading"] == immediately.HEADING
     assert len(paragraph_version["attestations"]) == len(paragraph_version["signers"]) > 0
@@ -53,7 +52,6 @@ def test_correction_survives_export_and_import(app, db_session, shared_database,
     first, second = export_round_trip(app, db_session, shared_database)
 
     assert first == second
-    assert json.loads(first)["version"] == 3
     imported = db_session.scalars(select(Correction)).one()
     assert original_values == (
         imported.number, imported.was, imported.should_be, imported.made_by, imported.sha256,
@@ -61,12 +59,12 @@ def test_correction_survives_export_and_import(app, db_session, shared_database,
     )  # fmt: skip
 
 
-def test_meeting_without_later_features_is_exported_as_version_1(db_session, world):
+def test_meeting_without_later_features_has_todays_version_and_not_their_keys(db_session, world):
     cycle.create_summoned_meeting(db_session, world)
 
     document = json.loads(exchange.export_meeting(db_session, cycle.HELD))
 
-    assert document["version"] == 1
+    assert document["version"] == MEETING.version
     assert "corrections" not in document
     assert "ruling" not in document["agenda"][0]
 
@@ -81,4 +79,3 @@ def test_later_case_and_person_fields_are_omitted_when_empty(db_session, world):
     assert [case for case in document["cases"] if "counterpart" in case] == []
     telephones = [person["telephone"] for person in document["people"] if "telephone" in person]
     assert "" not in telephones
-    assert document["version"] == (2 if telephones else 1)

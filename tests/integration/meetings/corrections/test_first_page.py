@@ -167,7 +167,6 @@ def test_it_survives_an_export_but_a_damaged_one_is_refused(
     assert first == second
     assert list_rows(db_session, [get_meeting_on(db_session, cycle.HELD)]) == rows
     document = json.loads(first)
-    assert document["version"] == 6
     document["corrections"][0]["first_page"]["people"][0]["index"] = 99
     with pytest.raises(ImportRefused) as refused:
         exchange.import_meeting(db_session, actor=None, content=json.dumps(document).encode())

@@ -82,7 +82,7 @@ def test_a_new_paragraphs_file_is_printed_locked_registered_and_exported(app, sh
     assert (record.case_id, record.files[0].file_version_id) == (meeting.case_id, annex.file_version_id)
     position = paragraph.position
     exported, again = map(json.loads, round_trip(app, db_session, shared_database))
-    assert (exported["version"], exported["annexes"][-1]["paragraph"], again) == (4, position, exported)
+    assert (exported["annexes"][-1]["paragraph"], again) == (position, exported)
 
 
 def test_rule_o3_a_secret_files_title_is_reviewed_before_publishing(db_session, world, as_user):

@@ -40,7 +40,8 @@ def test_rule_f13_untreated_items_print_no_decision_and_wait_again(held_meeting,
     assert rows[first.place - 1]["anteckningar"] == [UNTREATED_SENTENCE]
     assert held_meeting.row().record_id is None
     assert list_waiting(held_meeting) == [first.heading, held_meeting.facts.at(first.place + 1).heading]
-    assert json.loads(exchange.export_meeting(db_session, cycle.HELD))["version"] == 5
+    exported = json.loads(exchange.export_meeting(db_session, cycle.HELD))
+    assert "untreated" in {paragraph["outcome"] for paragraph in exported["paragraphs"]}
 
 
 def test_lock_leads_to_leaving_untreated_which_can_be_undone(held_meeting, db_session, world, client, sign_in) -> None:

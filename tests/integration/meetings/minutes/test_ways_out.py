@@ -186,7 +186,7 @@ def test_not_held_returns_the_matters_and_can_be_undone(db_session, world, step)
     assert map_previous_meeting_names(db_session, world.board.id)[following] == ""
     assert list_held_meetings(db_session, cycle.HELD.year, also=None) == []
     document = json.loads(exchange.export_meeting(db_session, cycle.HELD))
-    assert (document["version"], document["meeting"]["not_held_cause"]) == (5, "no_quorum")
+    assert document["meeting"]["not_held_cause"] == "no_quorum"
     assert [problem for rule in exchange.RULES for problem in rule(document)] == []
     assert refusal(due, planning.reinstate_meeting) == "meeting.was_not_held"
 

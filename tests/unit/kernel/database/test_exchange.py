@@ -87,7 +87,7 @@ def test_every_column_is_written_but_what_has_a_reason(session):
     assert json.loads(export_file(session, LETTER, row)) == {
         "format": "letter",
         "letter": {"remark": "Läs", "subject": "Hej"},
-        "version": 1,
+        "version": 2,
     }
 
 
@@ -99,7 +99,7 @@ def test_missing_columns_get_their_defaults(session):
     assert (imported.subject, imported.remark, imported.secret) == ("Hej", "ingen", "")
 
 
-def test_what_came_later_makes_the_file_one_of_a_later_version(session):
+def test_a_part_that_came_later_is_written_when_it_has_rows(session):
     row = save_row(session, Letter(subject="Hej"))
     save_row(session, Copy(letter_id=row.id, name="Åsa"))
 
@@ -117,15 +117,15 @@ NEWER = replace(
 
 
 @pytest.mark.parametrize(
-    ("remark", "version", "expected_fields"), [("ingen", 1, {}), ("", 2, {"remark": ""}), ("Läs", 2, {"remark": "Läs"})]
+    ("remark", "expected_fields"), [("ingen", {}), ("", {"remark": ""}), ("Läs", {"remark": "Läs"})]
 )
-def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(session, remark, version, expected_fields):
+def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(session, remark, expected_fields):
     row = save_row(session, Letter(subject="Hej", remark=remark))
 
     content = export_file(session, NEWER, row)
 
     document = json.loads(content)
-    assert document["version"] == version
+    assert document["version"] == 2
     assert document["letter"] == {"subject": "Hej", "secret": ""} | expected_fields
     assert Importer(session, None, NEWER, parse_file(session, NEWER, content)).run().remark == remark
 
