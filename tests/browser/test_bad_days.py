@@ -72,7 +72,7 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(open_house, at_t
     house = open_house(load_meeting_in_session, scripts=scripts)
     helena, jonas = house.visitor("helena"), house.visitor("jonas")
     for visitor in (helena, jonas):
-        visitor.goto(f"{EDITOR}/8")
+        visitor.goto(f"{EDITOR}?oppen=8#rad-8")
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
     jonas.press("Spara")
 
@@ -95,14 +95,14 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
     house = open_house(load_meeting_in_session)
     helena, jonas = house.visitor("helena"), house.visitor("jonas")
     for visitor in (helena, jonas):
-        visitor.goto(f"{EDITOR}/8")
+        visitor.goto(f"{EDITOR}?oppen=8#rad-8")
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
     jonas.press("Spara")
     with helena.turning("Någon annan har ändrat samma text"):
         helena.fill(NOTES, "Styrelsen tackar LSG.")
     helena.press("Spara min text", "Protokoll")
 
-    helena.goto(f"{EDITOR}/8")
+    helena.goto(f"{EDITOR}?oppen=8#rad-8")
 
     expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
@@ -121,7 +121,7 @@ def revoke_login_sessions(app):
 def test_session_expiry_while_writing_loses_no_text(open_house, app, at_the_meeting, scripts):
     house = open_house(load_meeting_in_session, scripts=scripts)
     helena = house.visitor("helena")
-    helena.goto(f"{EDITOR}/8")
+    helena.goto(f"{EDITOR}?oppen=8#rad-8")
     revoke_login_sessions(app)
 
     helena.fill(NOTES, "Styrelsen tackar LSG för rapporten.")
@@ -137,14 +137,14 @@ def test_session_expiry_while_writing_loses_no_text(open_house, app, at_the_meet
     if helena.page.get_by_role("button", name="Spara").count():
         helena.press("Spara")
 
-    helena.goto(f"{EDITOR}/8")
+    helena.goto(f"{EDITOR}?oppen=8#rad-8")
     expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG för rapporten.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
 
 def test_what_is_written_without_net_is_saved_when_it_is_back(open_house, at_the_meeting):
     helena = open_house(load_meeting_in_session).visitor("helena")
-    helena.goto(f"{EDITOR}/8")
+    helena.goto(f"{EDITOR}?oppen=8#rad-8")
     helena.page.wait_for_load_state("networkidle")
     helena.context.set_offline(True)
 
@@ -165,7 +165,7 @@ def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meet
     helena = open_house(load_meeting_in_session).visitor("helena")
     page = helena.page
     heading = page.locator(".entry-open h2").first
-    helena.goto(f"{EDITOR}/5")
+    helena.goto(f"{EDITOR}?oppen=5#rad-5")
     first = page.get_by_role("textbox", name="Att-sats 1", exact=True)
     second = page.get_by_role("textbox", name="Att-sats 2", exact=True)
     before = (first.input_value(), second.input_value())

@@ -43,6 +43,7 @@ from tests.support import people, releases
 from tests.support.html_client import HtmlClient, Page, form_values
 from tests.support.installations import empty_app, run
 from tests.support.paper import confirm_attendance
+from tests.support.paragraphs import page_of
 
 pytestmark = releases.OLDER
 ARCHIVE = Path(__file__).parent / "decisions" / "2.tar.xz"
@@ -425,10 +426,10 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
     }
 
     sixth = f"{MEETING}/protokoll/skriv/6"
-    submit(site.office, sixth, **{"clauses-1": "hålla ett möte i Lycksele"})
+    submit(site.office, page_of(sixth), sixth, **{"clauses-1": "hålla ett möte i Lycksele"})
     *_, last_part = site.office.get(f"{sixth}/utfall").tree.iterfind(".//input[@name='part']")
     submit(site.office, f"{sixth}/utfall", outcome="tabled", part=last_part.get("value"))
-    submit(site.office, fifth, ruling_verdict="adopt")  # the stated amounts are filled in
+    submit(site.office, page_of(fifth), fifth, ruling_verdict="adopt")  # the stated amounts are filled in
     for part, table, field in (("proposition", "proposition", "finding"), ("omrostning", "ballot", "sides")):
         ((row_id,),) = site.query(f"SELECT id FROM {table} WHERE paragraph_id = 112")
         path = f"{fifth}/{part}/{row_id}"
@@ -436,7 +437,7 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
         token = next(c.get("value") for c in choices if c.get("value").startswith("proposal-"))
         submit(site.office, path, **{field: token})
     assert site.list_obstacles() == {(5, "freeze.unconfirmed")}
-    submit(site.office, fifth, do="confirm")
+    submit(site.office, page_of(fifth), fifth, do="confirm")
     confirm_attendance(site.office, lock)
     submit(site.office, lock)
     site.sign_on_paper()
@@ -465,7 +466,7 @@ def test_an_application_on_an_open_agenda_keeps_its_proposal(release_2: Path, tm
             meeting = agenda_queries.get_meeting(session, 12)
             open_meeting(session, actor=None, meeting=meeting)
 
-        submit(site.office, f"{MEETING}/protokoll/skriv/5", do="as_proposed")
+        submit(site.office, f"{MEETING}/protokoll/skriv?oppen=5", f"{MEETING}/protokoll/skriv/5", do="as_proposed")
 
         assert [place for place, _ in site.list_obstacles() if place == 5] == []
         ((stored,),) = site.query("SELECT ruling FROM paragraph WHERE case_id = 29")

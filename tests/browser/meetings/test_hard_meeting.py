@@ -96,7 +96,7 @@ def check_finished_pages(maj: Visitor) -> None:
     """Visit the attendance and minutes pages so that their final content is checked."""
     maj.goto(hard_play.ATTENDANCE, "Närvaro")
     for place in range(5, 5 + len(hard_meeting.ITEMS)):
-        maj.goto(f"{hard_play.WRITE}/{place}", "Protokoll")
+        maj.goto(f"{hard_play.WRITE}?oppen={place}#rad-{place}", "Protokoll")
     maj.link("Läs hela protokollet", "Protokoll")
 
 

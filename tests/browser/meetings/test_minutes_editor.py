@@ -64,7 +64,7 @@ def writing(live_server: Any, open_page: Any, enter: Any, app: Any) -> Any:
 
 def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, axe: Any) -> None:
     page = writing()
-    page.goto(f"{WRITE}/6")
+    page.goto(f"{WRITE}?oppen=6#rad-6")
     axe(page)
     opened = page.locator(".entry-open h2").first
     first = page.get_by_role("textbox", name="Att-sats 1")
@@ -78,7 +78,7 @@ def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, a
         expect(opened).to_be_in_viewport()
 
 
-@pytest.mark.parametrize("url", [f"{WRITE}/1", f"{PAGE}/motet"])
+@pytest.mark.parametrize("url", [f"{WRITE}?oppen=1#rad-1", f"{PAGE}/motet"])
 def test_a_note_is_moved_after_the_text_that_was_just_typed(writing: Any, app: Any, url: str) -> None:
     page = writing()
     page.goto(url)
@@ -94,7 +94,7 @@ def test_a_note_is_moved_after_the_text_that_was_just_typed(writing: Any, app: A
 
 def test_what_is_typed_while_the_next_paragraph_opens_goes_into_it(writing: Any, app: Any) -> None:
     page = writing()
-    page.goto(f"{WRITE}/13")
+    page.goto(f"{WRITE}?oppen=13#rad-13")
     expect(page.locator("html.js-ready")).to_be_attached()
     before = get_stored_paragraph(app, 14).background.words
     page.get_by_label("Bakgrund").fill("Första texten.")
@@ -135,7 +135,7 @@ def test_one_key_takes_each_proposal_and_ticks_are_saved_as_they_are_made(writin
 
 def test_rows_of_the_decision_are_added_moved_and_removed(writing: Any, app: Any) -> None:
     page = writing()
-    page.goto(f"{WRITE}/6")
+    page.goto(f"{WRITE}?oppen=6#rad-6")
     page.get_by_role("button", name="Lägg till en att-sats").click()
     page.get_by_label("Att-sats 4").fill("uppdra till kansliet att meddela insatserna")
     page.get_by_role("button", name="Flytta upp att-sats 4").click()
@@ -167,7 +167,7 @@ def test_attendance_is_marked_without_script(writing: Any, width: int) -> None:
 
 def test_a_paragraph_is_written_without_script(writing: Any, app: Any) -> None:
     page = writing(javascript=False, width=320)
-    page.goto(f"{WRITE}/6")
+    page.goto(f"{WRITE}?oppen=6#rad-6")
     page.get_by_role("button", name="Lägg till en att-sats").click()
     page.get_by_label("Att-sats 4").fill("underrätta insatserna")
     page.get_by_role("button", name="Klar, gå till § 63").click()
@@ -180,6 +180,6 @@ def test_every_page_of_attendance_is_accessible(writing: Any, axe: Any) -> None:
     for path in ("narvaro", "narvaro/uppdrag", "narvaro/ny", "narvaro/1", "narvaro/avsluta"):
         page.goto(f"{PAGE}/{path}")
         axe(page)
-    for path in ("4", "ny", "6/kom-eller-gick"):
-        page.goto(f"{WRITE}/{path}")
+    for path in ("?oppen=4", "/ny", "/6/kom-eller-gick"):
+        page.goto(f"{WRITE}{path}")
         axe(page)

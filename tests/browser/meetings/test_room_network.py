@@ -182,7 +182,7 @@ def test_session_expiry_during_the_meeting_loses_no_text(open_house: Callable[..
 
 def test_minutes_editor_restores_and_sends_its_local_copy(open_house: Callable[..., House], app: Any) -> None:
     helena = open_house(load_meeting_in_session).visitor("helena")
-    address = f"{MEETING}/protokoll/skriv/5"
+    address = f"{MEETING}/protokoll/skriv?oppen=5"
     helena.goto(address)
     block_post_requests(helena)
     helena.fill(NOTES, "Skrivet på tåget.")

@@ -62,7 +62,7 @@ class Sitting:
         return self.facts.at(self.place)
 
     def read_form(self):
-        return self.office.get(self.editor, follow_redirects=True).form(self.editor)
+        return self.office.get(self.opened, follow_redirects=True).form(self.editor)
 
     def save(self, *typed, **fields):
         """Save the §; ``typed`` are the own att-satser from the first row on."""
@@ -104,7 +104,7 @@ class Sitting:
         assert self.meeting.state is MeetingState.MINUTES_DRAFTING
         if field:
             assert page.tree.find(f".//main//a[@href='{self.opened}#{field}']") is not None
-            assert self.office.get(self.editor, follow_redirects=True).tree.find(f".//*[@id='{field}']") is not None
+            assert self.office.get(self.opened, follow_redirects=True).tree.find(f".//*[@id='{field}']") is not None
 
     def _lock(self):
         cycle.take_roll(self.session, self.world, self.meeting)

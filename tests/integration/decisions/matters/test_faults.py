@@ -159,7 +159,7 @@ def test_deciding_as_proposed_takes_one_click(db_session, world, office):
     application = board.create_ready_application(db_session, world)
     meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     sitting = Sitting(db_session, world, office, meeting, application.case_id)
-    assert office.get(sitting.editor, follow_redirects=True).tree.find(".//button[@value='as_proposed']") is not None
+    assert office.get(sitting.opened, follow_redirects=True).tree.find(".//button[@value='as_proposed']") is not None
 
     answer = sitting.save(do="as_proposed")
 
@@ -217,7 +217,7 @@ def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, s
 
 def test_concurrent_edits_of_different_amounts_conflict_and_are_not_merged(world, sitting, as_user):
     colleague = as_user(world.administrator)
-    stale = colleague.get(sitting.editor, follow_redirects=True).form(sitting.editor)
+    stale = colleague.get(sitting.opened, follow_redirects=True).form(sitting.editor)
     sitting.save(ruling_ore_2017_0="50 000")
 
     conflict = colleague.post(sitting.editor, data=stale | {"ruling_ore_2018_0": "50 000"})

@@ -44,7 +44,7 @@ def read_amounts(sitting):
 
 
 def read_page(sitting):
-    return " ".join(sitting.office.get(sitting.editor, follow_redirects=True).words.split())
+    return " ".join(sitting.office.get(sitting.opened, follow_redirects=True).words.split())
 
 
 def test_a_paragraph_with_another_amount_offers_none_and_is_told_of_a_difference(sitting, application):

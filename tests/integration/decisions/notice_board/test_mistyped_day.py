@@ -91,12 +91,12 @@ def test_a_later_day_on_one_board_lengthens_the_period_and_the_registrars_are_to
 @pytest.mark.both_databases
 def test_notices_that_are_down_keep_that_day(post):
     notices = post(25)
-    notices.take_down(19)
+    notices.take_down(17)
 
     notices.correct(22)
 
     assert notices.last_day == date(2016, 12, 13)
-    assert {(row.posted_on, row.down_on) for row in notices.typed} == {(date(2016, 11, 22), date(2016, 12, 19))}
+    assert {(row.posted_on, row.down_on) for row in notices.typed} == {(date(2016, 11, 22), date(2016, 12, 17))}
     assert services.verify_postings(notices.session)[0].findings == ()
 
 

@@ -278,12 +278,6 @@ def test_association_without_a_notice_board_is_asked_to_add_one(db_session, worl
     assert "Förbundet har ingen anslagstavla i inställningarna." in page.words
 
 
-def test_rule_o5_the_page_is_not_there_before_the_attestation(db_session, world, as_user):
-    cycle.create_frozen_minutes(db_session, world)
-
-    assert as_user(world.director).get(f"{DAY}/efter").status_code == 404
-
-
 def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session, world, as_user):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)

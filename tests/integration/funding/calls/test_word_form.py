@@ -183,7 +183,7 @@ def test_word_form_upload_reports_answers_that_were_not_imported(
     page = upload_word_form(client, application, fill_in_word_form(blank, answers))
     save_shown_changes(client, application, page)
 
-    assert "Svar som saknas eller är osäkra Organisation: Bankgiro" in page.words
+    assert "Organisation: Bankgiro." in page.tree.xpath("//main//li/strong/text()")
     saved_answers = queries.get_answers(db_session, application.id)["organisation"]
     assert (saved_answers["name"], saved_answers["bankgiro"]) == ("Nytt", "670-6600")
     assert "Antal kvinnor" not in client.get(f"{url}/del/target_group").words

@@ -180,7 +180,8 @@ def test_only_its_own_attachments_without_findings_open(client, db_session, worl
     db_session.flush()
 
     url = list_links(db_session)[0]
-    statuses = [client.get(f"{url}/bilaga/{f.id}").status_code for f in (plain, sensitive, foreign)]
+    round_id = get_latest_round(db_session, application).id
+    statuses = [client.get(f"{url}/bilaga/{f.id}?omgang={round_id}").status_code for f in (plain, sensitive, foreign)]
     assert statuses == [200, 404, 404]
 
 

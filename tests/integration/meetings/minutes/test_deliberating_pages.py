@@ -11,6 +11,7 @@ from app.meetings.minutes.domain.terms import ChangeKind, Choice
 from app.meetings.minutes.services import freezing
 from tests.factories.minutes import SeedMeeting, add_change, seed_minutes_closed
 from tests.support.html_client import HtmlClient, Page
+from tests.support.paragraphs import page_of
 
 PARAGRAPH_URL = "/sammantraden/2016-11-18/protokoll/skriv/6"
 APPROVED = "proposal-rejection"
@@ -28,7 +29,7 @@ def submit_form(browser: HtmlClient, path: str, **values: Any) -> Page:
 
 
 def test_paragraph_page_links_to_every_deliberation_form(office: HtmlClient) -> None:
-    page = office.get(PARAGRAPH_URL, follow_redirects=True)
+    page = office.get(page_of(PARAGRAPH_URL))
     for path in ("yrkande", "proposition", "omrostning", "reservation", "yttrande", "deltar-inte"):
         assert f'href="{PARAGRAPH_URL}/{path}"' in page.text
         assert office.get(f"{PARAGRAPH_URL}/{path}").status_code == 200
@@ -41,7 +42,7 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(office: HtmlClient,
     values = {"movers": [karin, goran], "kind": "amendment", "parts": [1], "text": "beloppet halveras"}
     done = submit_form(office, "yrkande", do="save", **values)
     assert done.location.endswith("/skriv?oppen=6#hande")
-    page = office.get(PARAGRAPH_URL, follow_redirects=True)
+    page = office.get(page_of(PARAGRAPH_URL))
     assert "Karin Wallmark yrkar bifall till förslaget." in page.words
     assert "Karin Wallmark och Göran Lidgren yrkar att beloppet halveras." in page.words
     assert "Det framgår inte att ordföranden ställde proposition på" in page.words
@@ -51,17 +52,14 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(office: HtmlClient,
     office.post(f"{PARAGRAPH_URL}/yrkande/{first}/flytta", data={"do": "down"})
     assert [motion.id for motion in get_deliberation(opened).motions] == [second, first]
     submit_form(office, f"yrkande/{second}", withdrawn="y")
-    assert (
-        "återtar sitt gemensamma yrkande om ändring: beloppet halveras."
-        in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    )
+    assert "återtar sitt gemensamma yrkande om ändring: beloppet halveras." in office.get(page_of(PARAGRAPH_URL)).words
     page = office.get(f"{PARAGRAPH_URL}/yrkande/{first}")
     assert "Ändra yrkandet" in page.words
     gone = office.post(f"{PARAGRAPH_URL}/yrkande/{first}/ta-bort")
     assert gone.location.endswith("#hande")
     assert [motion.id for motion in get_deliberation(opened).motions] == [second]
     assert office.get(f"{PARAGRAPH_URL}/yrkande/{first}").status_code == 404
-    assert "tog bort ett yrkande" in office.get(PARAGRAPH_URL, follow_redirects=True).words
+    assert "tog bort ett yrkande" in office.get(page_of(PARAGRAPH_URL)).words
 
 
 def test_invalid_motion_shows_a_field_error_and_keeps_the_input(office: HtmlClient) -> None:
@@ -127,7 +125,7 @@ def test_a_ballot_is_called_with_everybody_and_all_yes_works_without_script(
     assert done.location.endswith("/skriv?oppen=6#hande")
     (ballot,) = get_deliberation(opened).ballots
     assert dict(ballot.votes)[opened.attendee("karin")] is Choice.ABSTAINS
-    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
+    words = office.get(page_of(PARAGRAPH_URL)).words
     assert "Resultat: 3 ja, 1 nej, 1 avstår. Styrelsen har därmed beslutat" in words
     page = office.get(f"{PARAGRAPH_URL}/omrostning/{ballot.id}")
     assert "Ändra omröstningen" in page.words
@@ -156,10 +154,7 @@ def test_rule_f14_a_tie_asks_for_the_casting_vote(office: HtmlClient, opened: Se
     assert done.location.endswith(f"/omrostning/{row.id}#avgors")
     page = office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}")
     assert "Röstetalet är lika, 2 mot 2. Ordföranden avgör." in page.words
-    assert (
-        "Omröstningen slutade lika. Ange ordförandens utslagsröst."
-        in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    )
+    assert "Omröstningen slutade lika. Ange ordförandens utslagsröst." in office.get(page_of(PARAGRAPH_URL)).words
     done = office.post(f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"casting": "nej"})
     assert done.location.endswith("#hande")
     assert get_deliberation(opened).ballots[0].casting is Choice.NO
@@ -216,14 +211,14 @@ def test_rule_f14_an_election_asks_whom_the_lot_fell_on(office: HtmlClient, open
     page = office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}")
     assert "Rösterna är lika för Karin Wallmark och Göran Lidgren. Lotten avgör." in page.words
     office.post(f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"lot_fell_on": "Göran Lidgren"})
-    assert "genom lottning, som utfaller på Göran Lidgren." in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    assert "Valet sker genom öppen" not in office.get(PARAGRAPH_URL, follow_redirects=True).words
+    assert "genom lottning, som utfaller på Göran Lidgren." in office.get(page_of(PARAGRAPH_URL)).words
+    assert "Valet sker genom öppen" not in office.get(page_of(PARAGRAPH_URL)).words
     open_election_form = office.get(f"{PARAGRAPH_URL}/omrostning?slag=oppet-val").form() | {
         "candidates-0-name": "Karin Wallmark",
         "candidates-0-votes": "3",
     }
     office.post(f"{PARAGRAPH_URL}/omrostning?slag=oppet-val", data=open_election_form | {"do": "save"})
-    assert "Valet sker genom öppen omröstning." in office.get(PARAGRAPH_URL, follow_redirects=True).words
+    assert "Valet sker genom öppen omröstning." in office.get(page_of(PARAGRAPH_URL)).words
 
 
 def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -232,11 +227,11 @@ def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: Se
     motion = get_deliberation(opened).motions[0]
     values = {"person": karin, "motion": motion.id}
     assert submit_form(office, "reservation", **values).status_code == 303
-    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
+    words = office.get(page_of(PARAGRAPH_URL)).words
     assert "reserverar sig mot beslutet till förmån för sitt eget yrkande." in words
     row = get_deliberation(opened).dissents[0]
     submit_form(office, f"reservation/{row.id}", motivation="För dyrt.")
-    assert "Motivering till reservationen: För dyrt." in office.get(PARAGRAPH_URL, follow_redirects=True).words
+    assert "Motivering till reservationen: För dyrt." in office.get(page_of(PARAGRAPH_URL)).words
     page = submit_form(office, "reservation", person=karin, notified_at="10:30")
     assert "Personen har redan reserverat sig" in page.words
     page = submit_form(office, "reservation", person=opened.attendee("helena"), notified_at="10:30")
@@ -267,7 +262,7 @@ def test_statements_and_non_participation_are_recorded(office: HtmlClient, opene
     submit_form(office, "yttrande", person=helena, text="Bilaga 7", kind="particular")
     submit_form(office, "yttrande", person=0, text="Frågan återkommer.", kind="note")
     submit_form(office, "deltar-inte", people=[karin])
-    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
+    words = office.get(page_of(PARAGRAPH_URL)).words
     assert "Helena Rosvall lämnar ett särskilt yttrande, bilaga 7." in words
     assert "Protokollsanteckning: Frågan återkommer." in words
     assert "Karin Wallmark deltar inte i beslutet." in words
@@ -279,10 +274,7 @@ def test_statements_and_non_participation_are_recorded(office: HtmlClient, opene
     add_change(opened, "karin", ChangeKind.ABSENT, 62, last=62)
     opened.session.commit()
     assert office.get(f"{PARAGRAPH_URL}/deltar-inte").status_code == 200
-    assert (
-        "har markeringen Deltar inte i beslutet men tjänstgör inte"
-        in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    )
+    assert "har markeringen Deltar inte i beslutet men tjänstgör inte" in office.get(page_of(PARAGRAPH_URL)).words
 
 
 def test_member_who_voted_cannot_be_marked_as_not_taking_part(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -374,7 +366,7 @@ def test_the_page_of_a_ballot_costs_a_fixed_number_of_statements(
 
 
 def test_a_decision_can_be_tabled_or_referred_back_from_its_row(office: HtmlClient, opened: SeedMeeting) -> None:
-    for address in ("/sammantraden/2016-11-18/protokoll/skriv", PARAGRAPH_URL):
+    for address in ("/sammantraden/2016-11-18/protokoll/skriv", page_of(PARAGRAPH_URL)):
         row = office.get(address, follow_redirects=True).tree.get_element_by_id("rad-6")
         links = {link.text: link.get("href") for link in row.xpath(".//a[not(ancestor::details)]")}
         assert office.get(links["Återremittera"]).form()["outcome"] == "referred_back"

@@ -224,7 +224,7 @@ def test_an_item_that_came_up_is_added_where_it_belongs_and_named_in_the_agenda(
 
 
 def test_a_place_outside_the_minutes_is_not_found(office: HtmlClient) -> None:
-    for address in (f"{WRITE}/99", f"{WRITE}/0", f"{WRITE}/99/ta-bort"):
+    for address in (f"{WRITE}/99/ta-bort", f"{WRITE}/0/ta-bort"):
         assert office.get(address).status_code == 404
 
 

@@ -18,6 +18,7 @@ from app.meetings.reader import services as reader
 from tests.factories import people as factory
 from tests.factories.minutes import seed_minutes_opened, seed_minutes_summoned
 from tests.integration.meetings.minutes.deliberating_help import build_option
+from tests.support.paragraphs import page_of
 
 PAGE = "/sammantraden/2016-11-18/motet/led"
 EDITOR = "/sammantraden/2016-11-18/protokoll/skriv/6"
@@ -214,7 +215,7 @@ def test_the_chair_is_asked_why_a_matter_is_referred_back(chair, opened):
     add_motion(opened, MotionKind.REFERRAL_BACK)
     why = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"}).location
 
-    assert "varför ärendet återremitteras" in chair.get(EDITOR, follow_redirects=True).words
+    assert "varför ärendet återremitteras" in chair.get(page_of(EDITOR)).words
     chair.post(why, data=chair.get(why).form() | {"reason": "för nya datum"})
     assert "Återremitterat" in chair.get(WALL).words
     assert opened.facts.at(6).clauses == ("återremittera ärendet för nya datum",)
@@ -250,7 +251,7 @@ def test_undoing_a_finding_keeps_the_secretarys_text(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
     press(chair, "yes")
     fields = {"clauses-0": "bevilja 400 000 kr", "clauses-1": "", "clauses-2": ""}
-    chair.post(EDITOR, data=chair.get(EDITOR, follow_redirects=True).form(EDITOR) | fields)
+    chair.post(EDITOR, data=chair.get(page_of(EDITOR)).form(EDITOR) | fields)
 
     assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "undo").words
     assert opened.facts.at(6).clauses == ("bevilja 400 000 kr",)

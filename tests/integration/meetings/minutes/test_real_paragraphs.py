@@ -20,6 +20,7 @@ from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 from tests.support.page_lint import text_of
 from tests.support.paper import confirm_attendance
+from tests.support.paragraphs import page_of
 from tests.support.snapshots import snapshot
 
 DAY = "/sammantraden/2016-11-18"
@@ -117,7 +118,7 @@ class Secretary:
         assert answer.location == LEAD
 
     def save(self, typed=None, **request):
-        form = self.browser.get(self.editor, follow_redirects=True).form(self.editor)
+        form = self.browser.get(page_of(self.editor)).form(self.editor)
         return self.browser.post(self.editor, data=form | (typed or {}), **request)
 
     def list_problems(self):
@@ -153,7 +154,7 @@ def test_351_a_referral_with_a_list_wins_a_vote_where_yes_means_referral(secreta
     secretary.vote("Ja: att återremittera ärendet.", yes=[ANN, MIA, MATS])
     secretary.dissent(KENT, mover=KENT)
     secretary.dissent(BO, mover=KENT)
-    for page in (secretary.editor, LEAD, f"{DAY}/motet/vagg"):
+    for page in (page_of(secretary.editor), LEAD, f"{DAY}/motet/vagg"):
         assert "återremittera ärendet för att<br>a) räkna" in secretary.browser.get(page, follow_redirects=True).text
 
     lines = secretary.lock()
@@ -293,7 +294,7 @@ def test_a_proposal_changed_after_the_summons_is_shown_and_printed_as_changed(db
     cycle.open_with_duties(db_session, world, meeting)
     secretary = Secretary(db_session, world, meeting, as_user(world.director))
 
-    editor = secretary.browser.get(secretary.editor, follow_redirects=True).words
+    editor = secretary.browser.get(page_of(secretary.editor)).words
     assert f"I kallelsen: att {PLAN}" in editor
     assert "Vid sammanträdet: att skrota planen" in editor
     for page in (LEAD, f"{DAY}/motet/vagg"):
@@ -346,7 +347,7 @@ def test_correcting_a_motion_that_won_corrects_the_proposition_and_the_decision(
     secretary.submit(f"yrkande/{motion.id}", {"text": "avsätta 350 000 kr"}, movers=MIA)
 
     assert secretary.paragraph.clauses == (PLAN, "avsätta 350 000 kr", STAFF, PREMISES)
-    words = secretary.browser.get(secretary.editor, follow_redirects=True).words
+    words = secretary.browser.get(page_of(secretary.editor)).words
     assert "finner att styrelsen bifaller Mia Brolins ändringsyrkande" in words
     assert "Ann Edvalls" not in words
 

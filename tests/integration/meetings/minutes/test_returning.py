@@ -6,6 +6,7 @@ from typing import Any
 
 from tests.factories.minutes import SeedMeeting
 from tests.support.html_client import HtmlClient, Page
+from tests.support.paragraphs import page_of
 
 DAY = "/sammantraden/2016-11-18"
 ROOM = f"{DAY}/motet"
@@ -63,9 +64,7 @@ def test_removing_redirects_to_meeting_mode(office: HtmlClient, opened: SeedMeet
     motion = {"movers": [opened.attendee("karin")], "kind": "approval"}
     submit_form(office, url, do="save", **motion)
     motion_link = next(
-        link
-        for link in office.get(PARAGRAPH_URL, follow_redirects=True).tree.iter("a")
-        if "/yrkande/" in link.get("href", "")
+        link for link in office.get(page_of(PARAGRAPH_URL)).tree.iter("a") if "/yrkande/" in link.get("href", "")
     )
     page = office.get(f"{motion_link.attrib['href']}?fran=motet")
     removal = next(f.attrib["action"] for f in page.tree.iter("form") if "ta-bort" in f.get("action", ""))

@@ -8,6 +8,7 @@ from threading import Barrier
 import pytest
 
 from tests.factories.minutes import seed_minutes_opened
+from tests.support.paragraphs import page_of
 
 pytestmark = pytest.mark.both_databases
 
@@ -29,7 +30,7 @@ def test_simultaneous_saves_give_one_success_and_one_conflict(client, new_client
 
     for number in range(ROUNDS):
         forms = {
-            words: browser.get(WRITE, follow_redirects=True).form(WRITE) | {"background": f"{words} {number}"}
+            words: browser.get(page_of(WRITE)).form(WRITE) | {"background": f"{words} {number}"}
             for words, browser in browsers.items()
         }
         db_session.commit()

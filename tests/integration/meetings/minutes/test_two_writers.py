@@ -9,6 +9,7 @@ import pytest
 from tests.factories.minutes import SeedMeeting
 from tests.integration.meetings.minutes.test_editor import JSON, WRITE, get_paragraph_form
 from tests.support.html_client import HtmlClient, get_version_number
+from tests.support.paragraphs import page_of
 
 PAGE = f"{WRITE}/6"
 
@@ -16,7 +17,7 @@ PAGE = f"{WRITE}/6"
 @pytest.fixture
 def stale_form(office: HtmlClient, opened: SeedMeeting) -> dict[str, Any]:
     """The form of a page that was opened before another one saved background and decision."""
-    form = get_paragraph_form(office.get(PAGE, follow_redirects=True), 6)
+    form = get_paragraph_form(office.get(page_of(PAGE)), 6)
     office.post(PAGE, data=form | {"background": "Deras", "clauses-0": "avslå"})
     return form
 
@@ -47,7 +48,7 @@ def test_accepting_the_other_text_saves_the_remaining_own_changes(office, opened
 
 def test_edit_made_during_conflict_resolution_is_a_new_conflict(office, opened, stale_form):
     page = office.post(PAGE, data=stale_form | {"background": "Min"})
-    office.post(PAGE, data=get_paragraph_form(office.get(PAGE, follow_redirects=True), 6) | {"background": "Deras nya"})
+    office.post(PAGE, data=get_paragraph_form(office.get(page_of(PAGE)), 6) | {"background": "Deras nya"})
     assert "Deras nya" in office.post(PAGE, data=page.form()).words
 
 

@@ -48,6 +48,7 @@ from tests.integration.decisions.matters.actions.signing import lock
 from tests.integration.decisions.matters.actions.writing import build_editor_url, post_as_writer
 from tests.integration.decisions.matters.checks import BUDGET_YEAR
 from tests.integration.decisions.matters.model import PROPOSAL, REJECTION, BrokenInvariant, Grant
+from tests.support.paragraphs import page_of
 
 MAX_STEPS = 25  # of following advice, before it counts as going in circles
 
@@ -194,7 +195,7 @@ def _fill_in(office, paragraph, problem, _yes):
 
 def _restore_proposal(office, paragraph, _problem, _yes):
     address = build_editor_url(office, paragraph)
-    form = office.get_writer(0).get(address, follow_redirects=True).form(address)
+    form = office.get_writer(0).get(page_of(address), follow_redirects=True).form(address)
     post_as_writer(office, 0, address, form | {"do": "restore"})
     paragraph.enter(paragraph.proposed)
 

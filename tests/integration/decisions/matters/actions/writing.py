@@ -8,6 +8,7 @@ from app.meetings.minutes.models import Paragraph
 from tests.integration.decisions.matters.actions.registry import KR, WRITERS, action, open_paragraphs
 from tests.integration.decisions.matters.checks import YEAR
 from tests.integration.decisions.matters.model import BrokenInvariant, Grant
+from tests.support.paragraphs import page_of
 
 
 def build_editor_url(office, paragraph):
@@ -18,7 +19,7 @@ def build_editor_url(office, paragraph):
 def open_editors(office, paragraph):
     address = build_editor_url(office, paragraph)
     for writer in WRITERS:
-        form = office.get_writer(writer).get(address, follow_redirects=True).form(address)
+        form = office.get_writer(writer).get(page_of(address), follow_redirects=True).form(address)
         if f"ruling_ore_{YEAR}_0" in form:
             office.editors[writer] = (paragraph, form)
 

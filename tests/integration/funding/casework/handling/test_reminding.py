@@ -89,7 +89,7 @@ def test_nobody_is_reminded_of_what_has_ended(make, ask, count_emails_at):
 
 def test_the_office_sends_one_itself_and_sees_what_was_sent(browser, make, ask, outbox):
     subject_key = f"completion_request:{ask(make()).id}"
-    page = browser.get("/oversikt/vantar").words
+    page = browser.get("/oversikt/vantar-pa-andra").words
     assert "Kompletteringen" in page
     assert "Skickas 2017-02-27" in page
 
