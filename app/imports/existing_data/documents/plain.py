@@ -46,4 +46,4 @@ def _extract_email_text(content: bytes) -> str:
     if not _MIME_HEADER_PATTERN.search(content.replace(b"\r", b"").partition(b"\n\n")[0]):
         return ""
     mail = emails.read_message(content)
-    return f"Ämne: {mail.subject}\n{mail.text}"
+    return f"Ämne: {mail.subject}\n{mail.plain_text or mail.text}"

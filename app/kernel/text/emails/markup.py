@@ -230,7 +230,7 @@ class _RtfGroup:
 def rtf_to_text(rtf: bytes) -> str:
     """Return the text in one pass. RTF that wraps HTML keeps the tags in unseen groups, so it reads the same way."""
     declared = re.search(rb"\\ansicpg(\d{1,5})", rtf[:200])
-    charset = f"cp{int(declared[1])}" if declared else ""
+    charset = f"cp{int(declared[1])}" if declared else "cp1252"  # RTF's default
     groups = [_RtfGroup()]
     pieces = []
     skip = 0

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import unicodedata
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
 from posixpath import splitext
@@ -113,12 +113,14 @@ class Event:
     answer: str = ""
     is_cancelled: bool = False
     is_recurring: bool = False
+    doubt: str = ""  # about its time
 
     @property
     def rows(self) -> list[tuple[str, str]]:
         when = self._format_time() + (", återkommande" if self.is_recurring and self.start else "")
         return [
             ("Inställt möte" if self.is_cancelled else "Mötets tid", when),
+            ("Osäkert", self.doubt),
             ("Mötets plats", self.place),
             ("Svar på inbjudan", _ANSWER_WORDS.get(self.answer, "")),
         ]
@@ -153,6 +155,7 @@ class Message:
     attachments: tuple[Attachment, ...] = ()
     forwarded: tuple[Message, ...] = ()  # messages that are attached
     other_versions: str = ""  # the text of the alternatives whose words differ
+    plain_text: str = field(default="", compare=False)  # its text/plain parts, which keep a list's lines and tabs
     is_signed: bool = False  # the signature is not checked
     is_encrypted: bool = False
     reply_to: tuple[Address, ...] = ()

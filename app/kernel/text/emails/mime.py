@@ -101,6 +101,7 @@ class Body:
     budget: Budget
     read_attached: Callable[[bytes], Message]
     texts: list[str] = field(default_factory=list)
+    plain_texts: list[str] = field(default_factory=list)
     other_versions: list[str] = field(default_factory=list)
     attachments: list[Attachment] = field(default_factory=list)
     forwarded: list[Message] = field(default_factory=list)
@@ -116,6 +117,7 @@ class Body:
         return replace(
             headers,
             text=text,
+            plain_text=decoding.clean_body("\n\n".join(self.plain_texts)),
             other_versions=decoding.clean_body("\n\n".join(self.other_versions)),
             attachments=tuple(self.attachments),
             forwarded=tuple(self.forwarded),
@@ -195,6 +197,7 @@ class Body:
         if part.get_text_param("format").lower() == "flowed":  # RFC 3676
             text = _SOFT_BREAK.sub("" if part.get_text_param("delsp").lower() == "yes" else " ", text)
         self.texts.append(text)
+        self.plain_texts.append(text)
 
     def add_html(self, content: bytes, charset: str) -> None:
         self.budget.spend_text(len(content))

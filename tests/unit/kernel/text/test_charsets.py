@@ -1,6 +1,7 @@
 """Text is read alike in every encoding that an office meets, however little of it is Swedish."""
 
 import random
+from email.message import EmailMessage
 
 import pytest
 
@@ -108,3 +109,12 @@ def test_the_import_reads_a_mail(kind, body, rows):
     content = f"Subject: Val\nMIME-Version: 1.0\nContent-Type: text/{kind}; charset=utf-8\n\n{body}".encode()
 
     assert list(filter(None, read_source("val.eml", content).raw.split("\n"))) == ["Ämne: Val", *rows]
+
+
+def test_the_import_prefers_the_plain_version_of_a_mail_for_its_columns():
+    mail = EmailMessage()
+    mail["Subject"] = "Val"
+    mail.set_content("Åke Berg\tledamot\nEva Ek\tersättare")
+    mail.add_alternative("<p>Åke Berg ledamot Eva Ek ersättare", subtype="html")
+
+    assert read_source("val.eml", bytes(mail)).raw == "Ämne: Val\nÅke Berg\tledamot\nEva Ek\tersättare"
