@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from icalendar import Calendar, Event, vCalAddress, vText
+from icalendar import Event, vCalAddress, vText
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive, format_mid_sentence
@@ -17,6 +17,7 @@ from app.kernel.database.secrecy import Approval
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templating import Email, OwnLines, format_body, render_email, render_text
+from app.kernel.text.calendars import read_events
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
 from app.meetings.agenda.domain.change_notices import Occasion, name_change
 from app.meetings.agenda.models import Meeting, Summons
@@ -88,8 +89,8 @@ def name_association(event: Event, association: str) -> None:
 
 def read_organiser(event: str | None) -> str:
     """Return the organiser's address in a calendar that has been sent."""
-    events = Calendar.from_ical(event).walk("VEVENT") if event else ()
-    return str(events[0]["organizer"]).removeprefix("mailto:") if events else ""
+    events = list(read_events(event.encode())) if event else []
+    return str(events[0].properties["organizer"]).removeprefix("mailto:") if events else ""
 
 
 def build_calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> Event:

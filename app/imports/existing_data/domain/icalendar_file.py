@@ -8,11 +8,12 @@ from itertools import islice
 from typing import Any
 
 from dateutil.rrule import rrulestr
-from icalendar import Calendar, vRecur
+from icalendar import vRecur
 
 from app.imports.existing_data.domain.origins import Origins, from_passage
 from app.kernel.core.clock import STOCKHOLM, today
 from app.kernel.core.errors import DomainError
+from app.kernel.text.calendars import CalendarEvent, read_events
 
 _MAX_REPETITIONS = 200  # of one event
 _MAX_DAYS = 20_000  # in one file
@@ -53,31 +54,28 @@ def parse_icalendar(name: str, text: str) -> list[CalendarEntry]:
     """Parse every event occurrence; raise DomainError if the file is damaged."""
     trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
     try:
-        calendars = Calendar.from_ical(trimmed.strip().encode(), multiple=True)
-        events: list[Any] = [event for calendar in calendars for event in calendar.walk("VEVENT") if "DTSTART" in event]
-        newest = {_get_event_key(event): _get_sequence(event) for event in sorted(events, key=_get_sequence)}
-        events = [
-            event for event in events if "UID" not in event or _get_sequence(event) == newest[_get_event_key(event)]
-        ]
-        moved = {
-            (event.get("UID"), _to_swedish_time(event["RECURRENCE-ID"].dt).date())
+        events = [event for event in read_events(trimmed.strip().encode()) if "DTSTART" in event.properties]
+        revisions = sorted((event.properties for event in events), key=_get_sequence)
+        newest = {_get_event_key(revision): _get_sequence(revision) for revision in revisions}
+        moved = {(uid, _to_swedish_time(start).date()) for uid, start in newest if start}
+        entries = (
+            entry
             for event in events
-            if "RECURRENCE-ID" in event
-        }
-        entries = (entry for event in events for entry in _list_entries(event, moved))
+            if "UID" not in event.properties
+            or _get_sequence(event.properties) == newest[_get_event_key(event.properties)]
+            for entry in _list_entries(event, moved)
+        )
         days = list(islice(entries, _MAX_DAYS + 1))
     except (ValueError, TypeError, AttributeError, KeyError, OverflowError) as error:
         raise DomainError("moving_in.damaged_calendar", name=name) from error
-    if not calendars:
-        raise DomainError("moving_in.damaged_calendar", name=name)
     if len(days) > _MAX_DAYS:
         raise DomainError("moving_in.too_long", name=name, most="20 000", unit="händelser")
     return days
 
 
-def _get_event_key(event: Any) -> tuple[str, object]:
+def _get_event_key(event: Any) -> tuple[str | None, date | None]:
     """Return the key that an event shares with its earlier revisions."""
-    return str(event.get("UID")), event["RECURRENCE-ID"].dt if "RECURRENCE-ID" in event else None
+    return event.get("UID"), event["RECURRENCE-ID"].dt if "RECURRENCE-ID" in event else None
 
 
 def _get_sequence(event: Any) -> int:
@@ -85,9 +83,8 @@ def _get_sequence(event: Any) -> int:
 
 
 def _to_aware_datetime(value: date) -> datetime:
-    """Return a day as its midnight, and a time without a zone as Swedish."""
-    moment = value if isinstance(value, datetime) else datetime.combine(value, time())
-    return moment if moment.tzinfo else moment.replace(tzinfo=STOCKHOLM)
+    """Return a day as its Swedish midnight. A time has its zone already."""
+    return value if isinstance(value, datetime) else datetime.combine(value, time(), STOCKHOLM)
 
 
 def _to_swedish_time(value: date) -> datetime:
@@ -100,14 +97,16 @@ def _list_property_times(event: Any, name: str) -> list[datetime]:
     return [_to_swedish_time(entry.dt) for date_list in lists for entry in date_list.dts]
 
 
-def _list_entries(event: Any, moved: set[tuple[Any, date]]) -> list[CalendarEntry]:
+def _list_entries(read: CalendarEvent, moved: set[tuple[Any, date]]) -> list[CalendarEntry]:
     """List an event's occurrences except excluded and moved ones; flag a cut series."""
+    event = read.properties
     first = _to_aware_datetime(event["DTSTART"].dt)
+    duration = _to_swedish_time(read.end or first) - _to_swedish_time(first)
     repeats = list(islice(_expand_recurrences(event, first), _MAX_REPETITIONS + 1))
     starts = set(map(_to_swedish_time, (first, *repeats[:_MAX_REPETITIONS], *_list_property_times(event, "RDATE"))))
     excluded = {moment.date() for moment in _list_property_times(event, "EXDATE")}
     entries = [
-        _build_entry(event, start)
+        _build_entry(event, start, duration, read.doubt)
         for start in sorted(starts)
         if start.date() not in excluded and ("RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved)
     ]
@@ -125,21 +124,17 @@ def _expand_recurrences(event: Any, first: datetime) -> Iterator[datetime]:
         return
     last_year = date.max.year - 1 if "COUNT" in rule else max(first.year, today().year) + 1
     until = rule.pop("UNTIL", [date(last_year, 12, 31)])[0]
-    last = _to_swedish_time(until if isinstance(until, datetime) else datetime.combine(until, time.max))
+    last = until if isinstance(until, datetime) else datetime.combine(until, time.max)
     for start in rrulestr(rule.to_ical().decode(), dtstart=first):
-        if start > last:
+        if start > last.replace(tzinfo=last.tzinfo or STOCKHOLM):
             return
         yield start
 
 
-def _build_entry(event: Any, start: datetime) -> CalendarEntry:
+def _build_entry(event: Any, start: datetime, duration: timedelta, doubt: str) -> CalendarEntry:
     summary, place = (" ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION"))
-    first = event["DTSTART"].dt
-    duration = event["DURATION"].dt if "DURATION" in event else timedelta()
-    if "DTEND" in event:
-        duration = _to_swedish_time(event["DTEND"].dt) - _to_swedish_time(first)
     end = start + duration
-    entry = CalendarEntry(start.date(), summary, place=place, cancelled=event.get("STATUS") == "CANCELLED")
+    entry = CalendarEntry(start.date(), summary, place=place, cancelled=event.get("STATUS") == "CANCELLED", doubt=doubt)
     time_text = f"{start:%Y-%m-%d}"
     if start.time() != time() or end.time() != time():
         entry.starts_at, entry.ends_at = start.time(), end.time() if duration else ""

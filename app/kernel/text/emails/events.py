@@ -1,8 +1,7 @@
 """Read the meeting in an e-mail's calendar attachment: an invitation, a reply or a cancellation (RFC 5546)."""
 
-from datetime import date, datetime
+from datetime import date
 
-from app.kernel.core import clock
 from app.kernel.text.emails.decoding import clean_line
 from app.kernel.text.emails.message import Event
 
@@ -19,29 +18,25 @@ def read_event(content: bytes) -> Event | None:
 
 
 def _read(content: bytes) -> Event | None:
-    from icalendar import Calendar  # noqa: PLC0415 -- large, and seldom needed
+    from app.kernel.text.calendars import read_events  # noqa: PLC0415 -- its library is large, and seldom needed
 
-    calendar = Calendar.from_ical(content)
-    events = calendar.events
-    if len({str(event.get("uid")) for event in events}) != 1:  # a recurring meeting may have several, with one uid
+    events = list(read_events(content))
+    if len({str(event.properties.get("uid")) for event in events}) != 1:  # a series may have several, with one uid
         return None
-    event = events[0]
-    method = str(calendar.get("method", "")).upper()
+    event, method = events[0].properties, events[0].method
     # PARTSTAT is an attendee's answer, such as ACCEPTED. A reply has only the attendee who answers.
     answers = [str(attendee.params.get("PARTSTAT", "")).upper() for attendee in event.attendees]
     return Event(
-        start=_localize(event.start) if "dtstart" in event else None,
-        end=_localize(event.end) if "dtstart" in event else None,
+        start=_if_plausible(event.DTSTART),
+        end=_if_plausible(events[0].end),
         place=clean_line(str(event.get("location", ""))),
         uid=str(event.get("uid", "")),
         answer=answers[0] if method == "REPLY" and len(answers) == 1 else "",
         is_cancelled=method == "CANCEL",
         is_recurring="rrule" in event,
+        doubt=events[0].doubt,
     )
 
 
-def _localize(moment: date) -> date | None:
-    """Give a time without a zone the Swedish one, and leave a plain date. Return None for an implausible year."""
-    if moment.year not in _YEARS:
-        return None
-    return moment.replace(tzinfo=moment.tzinfo or clock.STOCKHOLM) if isinstance(moment, datetime) else moment
+def _if_plausible(moment: date | None) -> date | None:
+    return moment if moment and moment.year in _YEARS else None
