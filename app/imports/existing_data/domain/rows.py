@@ -174,7 +174,6 @@ def parse_day(text: str) -> date:
     return parsing.parse_date(text)
 
 
-_AMBIGUOUS_DATE_PATTERN = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}")  # 10/1/2024
 _CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
 _NO = {"", "nej", "n", "no", "false", "falskt", "0"}
 _EMPTY: Mapping[Type, Any] = {
@@ -210,15 +209,12 @@ def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
     """Return the row with typed values, errors and personnummer masked (rule GDPR)."""
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []
-    doubts = dict(row.doubts)
     for row_field, raw_text in zip(group.fields, format_row_fields(group, row).values(), strict=True):
         text = clean_text(_CONTROL.sub("", clean_text(raw_text)))
         if row_field.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
             text = sensitive.mask_personal_numbers(text)
-        if row_field.type is Type.DAY and _AMBIGUOUS_DATE_PATTERN.fullmatch(text):
-            doubts[row_field.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
         values[row_field.name] = _EMPTY.get(row_field.type)
         try:
             if text:
@@ -233,7 +229,7 @@ def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
         unread=unread,
         faults=faults,
         read=_mask_text(row.read, telephones),
-        doubts=_mask_nested(doubts),
+        doubts=_mask_nested(dict(row.doubts)),
         extra=_mask_nested(dict(row.extra)),
         children=tuple(validate_row(groups, child) for child in row.children),
     )

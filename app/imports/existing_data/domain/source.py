@@ -171,7 +171,8 @@ _PERSONAL_NUMBER_LABEL = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s
 _TELEPHONE_PATTERN = re.compile(r"0\d{9}")
 _AT = re.compile(r"(?<=\w) ?[(\[](?:at|snabel-?a)[)\]] ?(?=[\w-]+\.\w)")  # as on the web
 _NEAR = 20  # characters in which a word names the number after it
-_SLASHED = re.compile(r"^(\d\d?)/(\d\d?)/(\d{4})\b")
+_SLASHED = re.compile(r"(?:^|(?<=\d[-–])|(?<=\d [-–] ))(\d\d?)/(\d\d?)/(\d{4})\b")  # also as the end of a period
+_DOUBTFUL_DATE = re.compile(r"(?<![\d/])0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}\b")  # 10/1/2024
 _MONTHS = 12
 _WHOLE = re.compile(r"^(\d+)\.0$")  # as programs write a whole number
 _HARD_SPACES = str.maketrans("\u00a0\u2007\u202f", "   ")
@@ -198,6 +199,15 @@ def describe_struck_text(passages: Iterable[str]) -> tuple[str, ...]:
     return (remark,) if quotes else ()
 
 
+def describe_doubtful_dates(source: Source) -> tuple[str, ...]:
+    """Return the remark on dates whose day could be their month, if there are any."""
+    prose = [] if source.separated else [line.text for line in source.paragraphs if "\t" not in line.text]
+    text = "\n".join([*prose, *(line.text for table in source.tables for line in table.lines)])
+    quotes = quote_all(dict.fromkeys(match[0] for match in _DOUBTFUL_DATE.finditer(text)))
+    remark = f"Det står {quotes}, som läses med dagen först. Kontrollera vad som är dag och vad som är månad."
+    return (remark,) if quotes else ()
+
+
 def build_table(rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False) -> SourceTable:
     """Build a table from rows, masking any personnummer column whatever its format."""
     lines: list[SourceLine] = []
@@ -214,7 +224,7 @@ def build_table(rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, h
 
 def _normalize_us_dates(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
     """Rewrite dates year first if some can only be month first and none only day first."""
-    days = [match for line in lines for cell in line.cells if (match := _SLASHED.match(cell.text))]
+    days = [match for line in lines for cell in line.cells for match in _SLASHED.finditer(cell.text)]
     first, second = (max((int(date_match[n]) for date_match in days), default=0) for n in (1, 2))
     if not first <= _MONTHS < second:
         return tuple(lines)

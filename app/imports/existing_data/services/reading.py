@@ -8,7 +8,7 @@ from app.documents.files.domain import clean_filename
 from app.imports.existing_data import documents
 from app.imports.existing_data.domain.mapping import Choice, Mapper
 from app.imports.existing_data.domain.rows import Context, ImportRow
-from app.imports.existing_data.domain.source import Source, SourceFormat
+from app.imports.existing_data.domain.source import Source, SourceFormat, describe_doubtful_dates
 from app.imports.existing_data.domain.unread import Unread, Usage
 from app.imports.existing_data.services.kind import Kind
 from app.kernel.core.errors import DomainError, format_error
@@ -65,7 +65,7 @@ def read_source(source: Source, context: Context, kind: Kind, answers: Mapping[s
     choices = mapper.list_choices(usage)
     unread = [] if kind.keeps_file else usage.list_unread(source)
     unread += [Unread("", text) for text in source.unread]
-    remarks = [*source.remarks, *mapper.remarks]
+    remarks = [*source.remarks, *describe_doubtful_dates(source), *mapper.remarks]
     return Reading(
         source.name, kind, rows, source=source, answers=answers, choices=choices, unread=unread, remarks=remarks
     )

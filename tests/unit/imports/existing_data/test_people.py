@@ -126,25 +126,25 @@ def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_noth
 
 
 @pytest.mark.parametrize(
-    ("text", "first", "last", "unsure"),
+    ("text", "first", "last"),
     [
-        ("Namn;Roll;Mandattid\nÅsa Ek;Ledamot;2023-04-01 – 2027-03-31", "2023-04-01", "2027-03-31", 0),
-        ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;230401;tills vidare", "2023-04-01", None, 0),
-        ("Namn;Roll;Period\nÅsa Ek;Ledamot;2023–26", "2023-01-01", "2026-12-31", 0),
-        ("Styrelsen 2023-2026\nÅsa Ek, ledamot fr.o.m. 1/10 2024", "2024-10-01", "2026-12-31", 0),
-        ("Åsa Ek, ledamot\nt.o.m. 30 juni 2025", None, "2025-06-30", 0),
-        ("Namn;Roll;Från\nÅsa Ek;Ledamot;45017\nSumma;1", "2023-04-01", None, 0),
-        ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;10/1/2024;2/2/2025", "2024-01-10", "2025-02-02", 1),
-        ("Åsa Ek\tLedamot\t2023-01-01\t2024-09-30", "2023-01-01", "2024-09-30", 0),
-        ("Uppdaterad 2025-01-09\nÅsa Ek, ledamot", None, None, 0),
+        ("Namn;Roll;Mandattid\nÅsa Ek;Ledamot;2023-04-01 – 2027-03-31", "2023-04-01", "2027-03-31"),
+        ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;230401;tills vidare", "2023-04-01", None),
+        ("Namn;Roll;Period\nÅsa Ek;Ledamot;2023–26", "2023-01-01", "2026-12-31"),
+        ("Styrelsen 2023-2026\nÅsa Ek, ledamot fr.o.m. 1/10 2024", "2024-10-01", "2026-12-31"),
+        ("Åsa Ek, ledamot\nt.o.m. 30 juni 2025", None, "2025-06-30"),
+        ("Namn;Roll;Från\nÅsa Ek;Ledamot;45017\nSumma;1", "2023-04-01", None),
+        ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;10/1/2024;2/2/2025", "2024-01-10", "2025-02-02"),
+        ("Åsa Ek\tLedamot\t2023-01-01\t2024-09-30", "2023-01-01", "2024-09-30"),
+        ("Uppdaterad 2025-01-09\nÅsa Ek, ledamot", None, None),
     ],
 )
-def test_a_term_is_read_where_it_is_said_and_marked_where_it_is_ambiguous(text, first, last, unsure):
+def test_a_term_is_read_where_it_is_said(text, first, last):
     (row,) = parse_rows(text)
 
     days = [day and date.fromisoformat(day) for day in (first, last)]
     assert [row["valid_from"], row["valid_to"]] == days
-    assert len(row.doubts.keys() & {"valid_from", "valid_to"}) == unsure
+    assert not row.doubts.keys() & {"valid_from", "valid_to"}
 
 
 @pytest.mark.parametrize(
