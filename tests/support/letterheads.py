@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import zipfile
 from io import BytesIO
 from pathlib import Path
@@ -11,11 +12,13 @@ from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls
 from docx.shared import Cm, Pt
+from PIL import Image
 
 DATA = Path(__file__).parents[1] / "data" / "moving_in"
 LOGOTYPE = DATA / "6-logotyp" / "logga_genomskinlig.png"
 FIRST_PAGE = DATA / "7-brevmall" / "Brevmall.docx"
 WITH_TABLE = DATA / "7-brevmall" / "Mall tjänsteskrivelse med tabell i sidhuvudet.docx"
+YELLOW = (255, 200, 0)
 _PREFIXES = (
     f"{nsdecls('w', 'wp', 'a', 'r', 'pic')} xmlns:v='urn:schemas-microsoft-com:vml' "
     "xmlns:wps='http://schemas.microsoft.com/office/word/2010/wordprocessingShape' "
@@ -159,3 +162,50 @@ def in_landscape(template: bytes) -> bytes:
     """A template that the office has turned."""
     upright, lying = b'w:w="11906" w:h="16838"', b'w:w="16838" w:h="11906" w:orient="landscape"'
     return replace_in_part(template, "word/document.xml", upright, lying)
+
+
+WRAPS = {
+    "none": "<wp:wrapNone/>",
+    "square": '<wp:wrapSquare wrapText="bothSides"/>',
+    "top and bottom": "<wp:wrapTopAndBottom/>",
+}
+
+
+def build_letterhead_with_picture(
+    *,
+    side: str = "header",
+    wrap: str = "top and bottom",
+    origin: str = "paragraph",
+    top: float | str = 0,
+    height: float = 2.5,
+    after: str = "",
+    text: str = "",
+    is_vml: bool = False,
+) -> bytes:
+    """A floating yellow picture, ``top`` cm from its ``origin`` or aligned in it, ``after`` something else."""
+    document, page = _a4()
+    story = getattr(page, side)
+    Image.new("RGB", (60, 25), YELLOW).save(image := BytesIO(), "PNG")
+    key, _ = story.part.get_or_add_image(image)
+    paragraph = story.paragraphs[0]
+    if after == "space":
+        paragraph.paragraph_format.space_before = Cm(2)
+        paragraph = story.add_paragraph()
+    elif after:
+        table = story.add_table(3, 1, Cm(16))
+        paragraph = table.cell(2, 0).paragraphs[0] if after == "rows" else story.add_paragraph()
+    if is_vml:
+        place = f"mso-position-vertical:{top}" if isinstance(top, str) else f"margin-top:{top}cm"
+        xml = (
+            f'<w:r><w:pict><v:shape style="position:absolute;margin-left:0;{place};width:6cm;height:{height}cm;'
+            f'mso-position-vertical-relative:{origin}"><v:imagedata r:id="{key}"/></v:shape></w:pict></w:r>'
+        )
+    else:
+        place = f"<wp:align>{top}</wp:align>" if isinstance(top, str) else f"<wp:posOffset>{Cm(top)}</wp:posOffset>"
+        position = f'<wp:positionV relativeFrom="{origin}">{place}</wp:positionV>'
+        xml = re.sub("<wp:positionV.*</wp:positionV>", position, _picture(f'r:embed="{key}"', (0, 0)))
+        xml = xml.replace('H relativeFrom="page"', 'H relativeFrom="column"').replace("<wp:wrapNone/>", WRAPS[wrap])
+        xml = xml.replace(f'cy="{Cm(2)}"', f'cy="{Cm(height)}"')
+    add(paragraph, xml)
+    paragraph.add_run(text)
+    return to_docx_bytes(document)

@@ -170,6 +170,7 @@ class _BrandingApplier:
         for root in (part.element, *new_styles):
             page_layout.scale_widths(root, self.letterhead.page, page)
         page_layout.move_floats(part.element, self.letterhead.page, page)
+        page_layout.wrap_text(part.element, page)
 
     def _copy_content(self, source: XmlPart, part: XmlPart) -> list[Element]:
         """Copy the content of ``source``, adding its images, links and namespaces to ``part``."""
