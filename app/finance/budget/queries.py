@@ -5,7 +5,21 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal, TypeVar
 
-from sqlalchemy import Integer, Select, Subquery, case, cast, extract, func, literal, null, select, union, union_all
+from sqlalchemy import (
+    ColumnElement,
+    Integer,
+    Select,
+    Subquery,
+    case,
+    cast,
+    extract,
+    func,
+    literal,
+    null,
+    select,
+    union,
+    union_all,
+)
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
@@ -221,12 +235,25 @@ def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
 def _select_shares(today: date) -> Subquery:
     """Select each member's sums of each year, as ``MemberShare`` has them, for those who cannot load every year."""
     entry = models.ContributionEntry
-    signed = case((entry.kind == EntryKind.RECEIVED, entry.ore), else_=-entry.ore)
-    ahead = func.sum(signed).over(partition_by=entry.contribution_id, order_by=(entry.dated, entry.id))
-    entries = select(entry, ahead.label("ahead")).where(entry.struck_on.is_(None)).subquery()
+    is_payment, is_active = entry.kind == EntryKind.RECEIVED, entry.struck_on.is_(None)
+    signed = case((is_payment, entry.ore), else_=-entry.ore)
+
+    def select_ahead(is_counted: ColumnElement[bool], *order: Any) -> ColumnElement[int]:
+        ahead = func.sum(case((is_counted, signed), else_=0)).over(partition_by=entry.contribution_id, order_by=order)
+        return case((ahead > 0, ahead), else_=0)
+
+    entries = select(
+        entry.contribution_id,
+        entry.kind,
+        case((is_active, entry.due_on)).label("due_on"),
+        case((is_active, entry.ore), else_=0).label("ore"),
+        select_ahead(is_active, entry.dated, entry.id).label("by_date"),
+        select_ahead(is_active | is_payment, entry.id).label("as_entered"),
+    ).subquery()
     ore, is_request = entries.c.ore, entries.c.kind == EntryKind.REQUESTED
     decided = func.coalesce(Contribution.own_ore, Contribution.by_key_ore)
-    advance = func.max(case((entries.c.ahead > 0, entries.c.ahead), else_=0))
+    by_date, as_entered = func.max(entries.c.by_date), func.max(entries.c.as_entered)
+    advance = func.coalesce(case((by_date < as_entered, by_date), else_=as_entered), 0)
     asked = func.sum(case((is_request, ore), else_=0)) + advance
     covered = case((asked < decided, asked), else_=decided)
     statement = select(
@@ -306,7 +333,6 @@ def build_member_share(contribution_year: ContributionYear, contribution: Contri
     member = _to_member(contribution.member)
     payers = [_to_member(other.member) for other in contribution_year.contributions if other.by_key_ore]
     requests = contribution.list_active_entries(EntryKind.REQUESTED)
-    by_date = sorted(contribution.entries, key=lambda entry: entry.dated)  # and then as they were entered
     return MemberShare(
         member_id=member.id,
         name=member.name,
@@ -316,7 +342,9 @@ def build_member_share(contribution_year: ContributionYear, contribution: Contri
         received=sum(entry.ore for entry in contribution.list_active_entries(EntryKind.RECEIVED)),
         line=member.line,
         requests=tuple((entry.due_on or entry.dated, entry.ore) for entry in requests),
-        advance=sharing.compute_advance((entry.kind, entry.ore) for entry in by_date if not entry.struck_on),
+        advance=sharing.compute_advance(
+            [(row.kind, row.ore, row.dated, not row.struck_on) for row in contribution.entries]
+        ),
     )
 
 

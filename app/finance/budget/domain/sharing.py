@@ -1,7 +1,7 @@
 """Split the contributions between members, and track requests and payments. Pure, in öre."""
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -159,12 +159,16 @@ def describe_share(member: Member, key: int, basis: Basis, members: Sequence[Mem
     return f"{format_key(key, basis)} {connector} {owner_word} fjärdedel"
 
 
-def compute_advance(entries: Iterable[tuple[EntryKind, int]]) -> int:
-    """Return the most that the payments have been ahead of the requests, given both by date.
+def compute_advance(entries: Sequence[tuple[EntryKind, int, date, bool]]) -> int:
+    """Return the öre that a member paid before a request, and that the request's letter deducted.
 
-    A later request asks for another part of the share, so that money does not pay it.
+    ``entries`` are (kind, öre, date, is not voided), in the order of entry. A letter knows only the payments that were
+    entered before it. One of those may since have been voided and entered anew.
     """
-    return max(accumulate((ore if kind is EntryKind.RECEIVED else -ore for kind, ore in entries), initial=0))
+    signed = [(ore if kind is EntryKind.RECEIVED else -ore, day, is_active) for kind, ore, day, is_active in entries]
+    by_date = (ore for ore, _, is_active in sorted(signed, key=lambda entry: entry[1]) if is_active)
+    as_entered = (ore for ore, _, is_active in signed if is_active or ore > 0)
+    return min(max(accumulate(by_date, initial=0)), max(accumulate(as_entered, initial=0)))
 
 
 @dataclass(frozen=True, slots=True)

@@ -116,7 +116,7 @@ def test_requests_reminders_and_payments_add_up_to_the_share_in_any_order(member
 
 @pytest.mark.both_databases
 def test_an_advance_is_not_requested_again_even_if_it_is_entered_anew(member, desk, clock):
-    wrong = member.pay(5_000)
+    wrong = member.pay(55_000)
     clock.move(days=5)
     member.request(100_000, date(2018, 2, 1))
     member.void(wrong)
@@ -130,12 +130,18 @@ def test_an_advance_is_not_requested_again_even_if_it_is_entered_anew(member, de
         member.run(contributing.record_member_decision, member_id=member.id, decided=149_999 * KR, reference="§ 4")
 
 
-def test_an_advance_that_the_requests_overlook_pays_them(member):
-    member.request(SHARE, date(2018, 2, 1))
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("requested", "paid", "overdue"), [(SHARE, 50_000, 150_000), (100_000, 100_000, 0)])
+def test_a_payment_that_the_request_did_not_know_of_pays_it(member, requested, paid, overdue):
+    member.request(requested, date(2018, 2, 1))
 
-    member.pay(50_000, date(2018, 1, 2))
+    member.pay(paid, date(2018, 1, 2))
 
-    assert (member.share.to_request, member.share.overdue(date(2018, 2, 2))) == (0, 150_000 * KR)
+    late = date(2018, 2, 2)
+    assert (member.share.to_request, member.share.overdue(late)) == ((SHARE - requested) * KR, overdue * KR)
+    assert ("overdue" in [matter.kind for matter in queries.list_pending_matters(member.session, late)]) is bool(
+        overdue
+    )
 
 
 @pytest.mark.both_databases
