@@ -9,7 +9,7 @@ from app.funding.payments.domain.account import Key
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import join_words
 
-_INVOICE = re.compile(r"(faktura|fakt)?(nummer|nr)?0*(?P<number>\D*\d.*?)(?P<part>del.*)?")
+_INVOICE = re.compile(r"(faktura|fakt)?(nummer|nr)?0*(?P<number>\D*\d.*?)(\D{3,}?)??(?P<part>del.*)?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +29,7 @@ def describe_early_money(amounts: Mapping[Key, int], this_year: int) -> str:
 def _parse_invoices(text: str) -> set[tuple[str, str]]:
     """Return (number, part) for each invoice in a text such as "Faktura nr 040117 del 2, F-108".
 
-    A number is its letters and digits, without leading zeros. Words without a digit, such as "saknas", are no number.
+    A number is its letters and digits, without leading zeros or words after it, such as "kopia". "Saknas" is no number.
     """
     invoices = set()
     for invoice in re.split(r"[,;+&](?!\s*del)|\boch\b", text.casefold()):
