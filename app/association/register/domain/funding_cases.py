@@ -18,10 +18,10 @@ _DECIDING_VERB = re.compile(
     r"|stoppa|pausa|frysa|hålla inne|betala|utbetala|tilldela)\b",
     re.IGNORECASE,
 )
-_GRANT_TERMS = re.compile(  # the beginnings of words about a grant's money or period
-    r"\b(medel|medlen|belopp|bidrag|anslag|finansiering|utbetal|återbetal|återkr|bevilj|projekttid|slutdatum|avslut"
-    r"|avbr|avveckl|upphör|förläng|förkort|senarel|paus|stopp|ändra|fortsätt|pågå|löp|lägg\w* ne[dr]|säg\w* upp)"
-    r"|\d\s?(kr|tkr|mnkr)",
+_GRANT_TERMS = re.compile(  # words about a grant's money or period
+    r"\b(medel|medlen|belopp|bidrag|anslag|finansiering|utbetal|återbetal|återkr|bevilj|projekttid|slutdatum|avbr"
+    r"|avveckl|upphör|förläng|förkort|senarel|paus|stopp|ändra|lägg\w* ne[dr]|säg\w* upp)"
+    r"|\b(avsluta[rs]?|fortsätt(a|er)|pågår?|löp(a|er))\b|\d\s?(kr|tkr|mnkr)",
     re.IGNORECASE,
 )
 _VERDICT = re.compile(r"((delvis )?bevilja|bifalla|avslå|godkänna ansökan)\b", re.IGNORECASE)

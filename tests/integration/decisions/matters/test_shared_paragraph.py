@@ -71,7 +71,10 @@ def test_carrying_out_one_decision_leaves_the_other_findings_and_quotes_only_its
         ("Fyren och Fyren i norr ska upphöra den 30 juni", ["Fyren", "Fyren i norr"]),
         ("föra 40 000 kr till Fyren i norr", ["Fyren i norr"]),
         ("anteckna att budgeten är i balans och avsätta 40 000 kr för utbildning", []),
+        ("Fyren ska pågå till och med mars", ["Fyren"]),
         ("bjuda in Fyren till konferensen", []),
+        ("löpande utbyta erfarenheter med den pågående insatsen Fyren", []),
+        ("ta emot deltagare som har avslutat Fyren", []),
         ("lägga rapporten om medlen till Fyren till handlingarna", []),
         ("återföra outnyttjade medel från Ankaret", []),  # it has ended
     ],
