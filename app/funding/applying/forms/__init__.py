@@ -233,7 +233,11 @@ class DeclineForm(NumbersForm):
 class ContactForm(NamedForm):
     """The new contact for an application, and whom they replace."""
 
-    leaving = SelectField("Ersätter", coerce=int)
+    leaving = SelectField(
+        "Ersätter",
+        [InputRequired("Välj vem som ersätts.")],
+        coerce=lambda value: None if value in {"", None} else int(value),
+    )
     without_login = BooleanField(
         "Bjud inte in till något konto", description="Kontakten får handlingarna med e-post, men kan inte logga in."
     )
@@ -242,5 +246,6 @@ class ContactForm(NamedForm):
     def with_choices(cls, name_by_id: Mapping[int, str], **initial: Any) -> Self:
         """Build the form with the people who can be replaced."""
         form = cls(data=initial)
-        form.leaving.choices = [(0, "Ingen, alla är kvar"), *name_by_id.items()]
+        form.leaving.choices = [("", "Välj")] if name_by_id else []
+        form.leaving.choices += [*name_by_id.items(), (0, "Ingen, alla är kvar")]
         return form

@@ -59,6 +59,7 @@ def test_the_office_lets_somebody_into_a_draft_without_reading_it(db_session, wo
         "email": fatima.user.email,
     }
 
+    assert "Välj vem som ersätts" in office.post(url, data=form).words
     same = office.post(url, data=form | {"leaving": str(fatima.id)})
     assert same.status_code == 422
     assert "är den som ska ersättas" in same.words
