@@ -164,7 +164,7 @@ export const isSameAs = (draft, form) => normalizeFields(draft.fields) === norma
 export function saveDraft(form, refused) {
   if (isStale || "forgotten" in document.documentElement.dataset) return false;
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
-  const page = [document.title, location.href];
+  const page = [document.title.split(" – ")[0], location.href];
   const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER, refused, page };
   try {
     const earlier = draftsOf(form);

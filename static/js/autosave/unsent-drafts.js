@@ -91,7 +91,7 @@ export async function holdLogout(event, form) {
   addEventListener(DRAFTS_CHANGED, update);
   update();
   document.getElementById(LOGOUT_NOTICE)?.remove();
-  query(document, "main").prepend(notice);
+  query(document, ".content-area").prepend(notice);
   query(document, ".site-person").click(); // closes the menu
   notice.focus();
 }

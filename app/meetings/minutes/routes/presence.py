@@ -52,9 +52,9 @@ def tick_presence(day: date) -> ViewResponse:
         )
         if not is_saved:
             continue
-        if paragraph.place == 1 and not from_start_id:  # a roll call, so the attendance needs no confirming at locking
+        if paragraph.place == 1:  # a roll call, so the attendance needs no confirming at locking
             confirm_roll(require_actor(), facts)
-        else:
+        if paragraph.place > 1 or from_start_id:
             saved = queries.load_minutes(db.session(), meeting.id)
             flash(describe_presence(saved, db.or_404(saved.attendee(attendance_id))), "success")
     return redirect_to_editor(facts, "narvaro")
