@@ -3,6 +3,7 @@
  */
 import { queryAll } from "../core/dom.js";
 
+const ASK_AGAIN_MS = 10_000; // Firefox counts a worker as idle after 30 seconds
 const OFFLINE_MESSAGE =
   "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du öppnar Klubba med nät igen.";
 
@@ -47,19 +48,21 @@ function describeProgress({ done, all, failed }, isRetained, savedAt) {
 }
 
 /**
- * Asks the active worker to cache the page, and any that replaces it: a worker drops its messages when it gives way.
+ * Asks the active worker to cache the page until that has ended, since a browser stops a worker that it finds idle or
+ * slow, and a worker drops its messages when it gives way to another.
  * @param {ServiceWorkerRegistration} registration
  */
 function keepCached(registration) {
-  /** @type {ServiceWorker | null} */
-  let askedWorker = null;
-  const askActiveWorker = () => {
-    if (registration.active === askedWorker) return;
-    askedWorker = registration.active;
-    askedWorker?.postMessage({ parts: [...new Set(listAssetUrls())], papers: [...new Set(listPaperUrls())] });
-  };
-  navigator.serviceWorker.addEventListener("controllerchange", askActiveWorker);
-  askActiveWorker();
+  const ask = () =>
+    registration.active?.postMessage({ parts: [...new Set(listAssetUrls())], papers: [...new Set(listPaperUrls())] });
+  let hasEnded = false;
+  navigator.serviceWorker.addEventListener("message", ({ data }) => {
+    hasEnded = !data || data.done === data.all;
+  });
+  setInterval(() => hasEnded || ask(), ASK_AGAIN_MS);
+  navigator.serviceWorker.addEventListener("controllerchange", ask);
+  addEventListener("online", ask);
+  ask();
 }
 
 /** @param {HTMLElement} status shows the progress */

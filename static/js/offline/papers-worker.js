@@ -168,12 +168,11 @@ worker.addEventListener("fetch", (event) => {
 /**
  * Fetches what is not cached yet, and deletes papers that the page no longer links to.
  * @param {{parts: string[], papers: string[]}} urls
- * @param {(state: {done: number, all: number, failed: number}) => void} reportProgress
+ * @param {(state: {done: number, all: number, failed: number} | null) => void} reportProgress null if it cannot
  */
 async function syncCache({ parts, papers }, reportProgress) {
-  if (isMeetingOver() || !(await refetchPage())) return;
-  const cache = await openCache();
-  if (!cache) return;
+  const cache = !isMeetingOver() && (await refetchPage()) && (await openCache());
+  if (!cache) return reportProgress(null);
   const wantedUrls = new Set([SCOPE, ...parts, ...papers]);
   for (const { url } of await cache.keys()) {
     const { pathname, search } = new URL(url);
@@ -193,7 +192,12 @@ async function syncCache({ parts, papers }, reportProgress) {
   }
 }
 
+/** The ids of the pages whose papers are being saved. They keep asking meanwhile. */
+const savingPages = new Set();
 worker.addEventListener("message", (event) => {
-  const reportProgress = (state) => event.source?.postMessage(state);
-  event.waitUntil(event.data === "renew" ? scheduleRefresh() : syncCache(event.data, reportProgress));
+  const page = /** @type {Client} */ (event.source);
+  if (event.data === "renew") return event.waitUntil(scheduleRefresh());
+  if (savingPages.has(page.id)) return;
+  savingPages.add(page.id);
+  event.waitUntil(syncCache(event.data, (state) => page.postMessage(state)).finally(() => savingPages.delete(page.id)));
 });

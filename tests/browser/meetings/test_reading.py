@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import threading
 from collections.abc import Sequence
 from datetime import date, time, timedelta
 from typing import Any
@@ -203,6 +204,30 @@ def test_a_note_without_network_is_sent_from_whichever_page_is_opened_next(reade
     wait_until_true(page, f"async () => (await (await caches.match('{PAGE}')).text()).includes('hur det går')")
     assert list_stored_notes(app) == ["Fråga hur det går"]
     assert "hur det går" not in page.evaluate("JSON.stringify(localStorage)")
+
+
+def test_saving_goes_on_after_the_browser_has_stopped_the_worker(reader: Any, app: Any, monkeypatch: Any) -> None:
+    serve, is_line_free = app.wsgi_app, threading.Event()
+
+    def serve_slowly(environ: dict[str, Any], start_response: Any) -> Any:
+        if "/bilaga/" in environ["PATH_INFO"] and environ.get("HTTP_SEC_FETCH_DEST") == "empty":
+            is_line_free.wait(browser.PATIENCE / 1000)
+        return serve(environ, start_response)
+
+    monkeypatch.setattr(app, "wsgi_app", serve_slowly)
+    page = reader()
+    expect(page.locator("[data-worker]")).to_contain_text("Sparar handlingarna")
+    devtools = page.context.new_cdp_session(page)
+    devtools.send("ServiceWorker.enable")
+    devtools.send("ServiceWorker.stopAllWorkers")
+    is_line_free.set()
+
+    expect(page.locator("[data-worker]")).to_have_text(READY)
+    # Playwright cannot take a worker offline once it has been stopped, so the cache is asked.
+    are_saved = page.locator("[data-paper]").evaluate_all(
+        "(papers) => Promise.all(papers.map(async (paper) => (await caches.match(paper.href ?? paper.src))?.ok))"
+    )
+    assert set(are_saved) == {True}
 
 
 def test_page_warns_that_the_browser_may_clear_its_cache(reader: Any) -> None:
