@@ -27,7 +27,7 @@ class CalendarEvent:
 
 def read_events(content: bytes) -> Iterator[CalendarEvent]:
     """Yield the events of every calendar. A damaged file raises what icalendar raises, or ValueError."""
-    calendars = Calendar.from_ical(content, multiple=True)
+    calendars: list[Any] = Calendar.from_ical(content, multiple=True)
     if not calendars:
         raise ValueError("no calendar")
     for calendar in calendars:

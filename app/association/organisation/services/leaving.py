@@ -31,6 +31,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
+from app.kernel.text.json_notation import parse_iso_date
 
 _record_audit = audit_log.Recorder("leaving")
 
@@ -252,7 +253,7 @@ def _remove_later_seat(session: Session, actor: Actor, row: SeatRow, *, error_fi
 
 
 def _add_removed_seat(session: Session, actor: Actor, person_id: int, stored: Mapping[str, Any]) -> None:
-    days = {name: _parse_day(stored[name]) for name in ("valid_from", "valid_to")}
+    days = {name: parse_iso_date(stored[name]) for name in ("valid_from", "valid_to")}
     values: dict[str, Any] = {**stored, **days, "role": Role(stored["role"])}
     seat_services.add_seat(session, actor=actor, values=seat_services.SeatValues(person_id=person_id, **values))
 
@@ -386,16 +387,12 @@ def take_back_departure(session: Session, *, actor: Actor, person_id: int, depar
     session.flush()
 
 
-def _parse_day(text: str | None) -> date | None:
-    return date.fromisoformat(text) if text else None
-
-
 def _restore_seat(session: Session, actor: Actor, change: Mapping[str, Any]) -> None:
     seat = session.get(Seat, change["id"])
-    if seat is None or seat.valid_to != _parse_day(change["after"]):
+    if seat is None or seat.valid_to != parse_iso_date(change["after"]):
         return
     if not change["is_added"]:
-        values = db.from_row(seat_services.SeatValues, seat, valid_to=_parse_day(change["before"]))
+        values = db.from_row(seat_services.SeatValues, seat, valid_to=parse_iso_date(change["before"]))
         seat_services.edit_seat(session, actor=actor, seat_id=seat.id, values=values)
         return
     # The seat was added for a substitute who stepped in. Only past meetings prevent its removal, since she is

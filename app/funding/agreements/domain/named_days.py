@@ -10,11 +10,9 @@ from contextlib import suppress
 from datetime import date
 
 from app.kernel.text.parsing import MONTHS
+from app.kernel.text.search_terms import MONTH_PATTERN
 
-_MONTH = (
-    r"(?P<name>jan(?:uari)?|feb(?:ruari)?|mars?|apr(?:il)?|maj|juni?|juli?|aug(?:usti)?|sep(?:t|tember)?"
-    r"|okt(?:ober)?|nov(?:ember)?|dec(?:ember)?)\b"
-)
+_MONTH = rf"(?P<name>{MONTH_PATTERN})\b"
 _YEAR = r"(?:\.?,?\s+(?:år\s+)?(?P<year>20\d\d)\b)?"
 _PATTERNS = tuple(
     re.compile(rf"(?<![\w/.-]){pattern}", re.IGNORECASE)

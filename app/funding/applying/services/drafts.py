@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Mapping
 from copy import deepcopy
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
@@ -51,6 +51,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, is_preparatory_member
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import db
+from app.kernel.text.json_notation import parse_iso_date
 from app.kernel.text.stored_text import pack_texts, unpack_texts
 from app.kernel.text.swedish import pluralize
 
@@ -349,16 +350,12 @@ def _write_initiative(session: Session, application: Application, content: Answe
     application.kind = domain.ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")
     application.direction = domain.InitiativeDirection(direction) if direction else None
-    application.starts_on = _parse_day(content.get("starts_on"))
-    application.ends_on = _parse_day(content.get("ends_on"))
+    application.starts_on = parse_iso_date(content.get("starts_on"))
+    application.ends_on = parse_iso_date(content.get("ends_on"))
     is_own_place = ApplicationPlace.application_id == application.id
     session.execute(delete(ApplicationPlace).where(is_own_place))
     for name in content.get("municipalities") or ():
         session.add(ApplicationPlace(application_id=application.id, municipality=name))
-
-
-def _parse_day(text: str | None) -> date | None:
-    return date.fromisoformat(text) if text else None
 
 
 MAX_FILES = 30

@@ -11,14 +11,12 @@ from typing import TypeVar
 
 from app.kernel.text import parsing
 from app.kernel.text.cleaning import fold_for_search
+from app.kernel.text.search_terms import MONTH_PATTERN
 
 T = TypeVar("T")
 
 _YEAR = r"20\d\d"
-_MONTH = (
-    r"(?:jan(?:uari)?|feb(?:r|ruari)?|mars?|apr(?:il)?|ma[jy]|juni?|juli?|aug(?:usti)?"
-    r"|sep(?:t|tember)?|o[kc]t(?:ober)?|nov(?:ember)?|dec(?:ember)?)\b"
-)
+_MONTH = rf"(?:{MONTH_PATTERN}|may|oct(?:ober)?)\b"
 _DAY = (
     rf"{_YEAR}[-./]\d\d?[-./]\d\d?|\d\d?[./]\d\d?[./]{_YEAR}"
     rf"|\d\d?/\d\d?(?:[ -]{_YEAR}(?![-/:]\d\d?\b(?!/))|(?: -|-|/)\d\d(?![/.:\d]))?"
