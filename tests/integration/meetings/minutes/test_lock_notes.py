@@ -117,6 +117,8 @@ def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sig
     assert "arbetar hos sökanden" not in client.get(f"{DAY}/protokoll").words
     key = f"recusal:{paragraph_id}:{ulla.id}"
     confirm_attendance(client, LOCK)
+    (uppdrag,) = (note for name, note in map_notes(client.get(LOCK).text).items() if name.startswith("outcome:"))
+    press(client, uppdrag, "Följ inte upp uppdraget")
     note = map_notes(client.get(LOCK).text)[key]
     assert note.title == "Även Ulla kan vara jävig"
     assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."
