@@ -51,7 +51,7 @@ def _proposal_form(**values):
 
 def test_the_clauses_are_shown_before_the_proposal_is_saved(office, db_session, application):
     url = f"/ansokningar/{application.id}/forslag"
-    page = office.get(page_of(url)).text
+    page = office.get(url, follow_redirects=True).text
     assert "bevilja Medlefors folkhögskola medfinansiering" in page
     preview_html = office.post(
         url, data=_proposal_form(kind="reject", reasons="Insatsen ryms inte i ramen.", do="preview")
@@ -245,12 +245,12 @@ def test_rule_a5_decision_letter_states_outcome_and_is_registered_and_emailed(
     board.create_decided_application(db_session, world, kind, application=application, **values)
     before = len(outbox())
     url = f"/ansokningar/{application.id}/beslutsmeddelande"
-    page = office.get(page_of(url)).text
+    page = office.get(url, follow_redirects=True).text
     assert expected_text in page
     assert ("Hur man överklagar" in page) == (kind is not DecisionKind.REFER_BACK)
     office.post(url, data={"version": "1"})  # of another text
     assert outbox()[before:] == []
-    office.post(url, data=office.get(page_of(url)).form(url))
+    office.post(url, data=office.get(url, follow_redirects=True).form(url))
     (mail,) = outbox()[before:]
     assert mail.recipient == "fatima@medlefors.example"
     assert mail.attachments[0]["filename"].startswith("Beslutsmeddelande")
@@ -259,7 +259,7 @@ def test_rule_a5_decision_letter_states_outcome_and_is_registered_and_emailed(
     ).first()
     assert record.content.startswith("Beslutsmeddelande, den 24 februari 2017, §")
     assert office.get(f"{url}/word").data[:2] == b"PK"
-    assert "Registrerat" in office.get(page_of(url)).text
+    assert "Registrerat" in office.get(url, follow_redirects=True).text
     assert office.post(url).status_code == 422
     db_session.refresh(application)
     rejected = kind is DecisionKind.REJECT
@@ -273,9 +273,9 @@ def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(office, db_s
     )
     url = f"/ansokningar/{application.id}/beslutsmeddelande"
     until = "Sista dagen att överklaga det här beslutet är den 8 mars 2017."
-    assert "Sista dagen att överklaga" not in office.get(page_of(url)).words
+    assert "Sista dagen att överklaga" not in office.get(url, follow_redirects=True).words
     board.post_decision(db_session, world, application)
-    words = office.get(page_of(url)).words
+    words = office.get(url, follow_redirects=True).words
     assert until in words
     assert "sparas som filer och når ingen" in words
 
@@ -285,7 +285,7 @@ def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(office, db_s
     (mail,) = outbox()[before:]
     assert "ha kommit in till förvaltningsrätten inom tre veckor" in mail.body
     assert until in mail.body
-    assert "och skickat till" not in office.get(page_of(url)).words
+    assert "och skickat till" not in office.get(url, follow_redirects=True).words
 
 
 @pytest.mark.parametrize("reason", ["", "Det är ett beslutsnummer."])
@@ -351,8 +351,8 @@ def test_auditor_cannot_open_office_pages(new_client, sign_in, world, applicatio
 def test_two_who_lower_different_amounts_never_get_both_cuts(office, clock, application, choice, saved):
     url = f"/ansokningar/{application.id}/forslag"
     amounts = {"kind": "grant_in_part", "ore_2017_0": "150 000", "ore_2018_0": "50 000"}
-    office.post(url, data=office.get(page_of(url)).form() | amounts | {"do": "save"})
-    form = office.get(page_of(url)).form() | {"do": "save"}
+    office.post(url, data=office.get(url, follow_redirects=True).form() | amounts | {"do": "save"})
+    form = office.get(url, follow_redirects=True).form() | {"do": "save"}
     clock.move(minutes=1)
     office.post(url, data=form | {"ore_2017_0": "100 000"})
 
@@ -365,7 +365,7 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(office, clock, appl
     assert ("2017: 150 000" in own_text, "2018: 10 000" in own_text) == (True, True)
     assert ("2017: 100 000" in other_text, "2018: 50 000" in other_text) == (True, True)
     office.post(url, data=form_values(conflict.tree.findall(".//main//form")[choice]))
-    page = office.get(page_of(url))
+    page = office.get(url, follow_redirects=True)
     assert [parse_ore(page.value(f"ore_{year}_0")) for year in (2017, 2018)] == saved
     assert page.value("conditions") == "Rapport."
 
