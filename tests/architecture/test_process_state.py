@@ -60,7 +60,7 @@ SHARED = {
         association/accounts/routes/__init__:_get_cookie_serializer
         kernel/database/encryption:get_fernet kernel/http/authz:_signed_csrf_token
         documents/sealing/services/keys:_parse_key_file
-        meetings/signing/services/methods:_load_options_file
+        meetings/signing/services/methods:load_signing_options
     """,
     "set for the whole process, never in an association's file": "kernel/core/clock:_source",
 }

@@ -11,16 +11,18 @@ import logging
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Any, Generic, TypeVar, cast
 
 from sqlalchemy import ColumnElement, select, true, update
-from sqlalchemy.orm import InstrumentedAttribute, Session
+from sqlalchemy.orm import Session
 
 from app.kernel.core import clock, errors, state_machine
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import JobState, RetryableError, ServiceUnavailableError
 from app.kernel.database import db, outages, storage
+
+log = logging.getLogger(__name__)
 
 R = TypeVar("R", bound=db.Base)
 
@@ -39,25 +41,19 @@ class Lease:
     number: int
 
 
-class LeaseQueue(Generic[R]):
-    """Hands out leases on the rows of a table that match ``open`` and are due."""
+class JobQueue(Generic[R]):
+    """The queue of one kind of job, processed one job at a time."""
 
-    def __init__(
-        self,
-        model: type[R],
-        *,
-        open: ColumnElement[bool],  # noqa: A002 -- as opposed to finished
-        due_at: InstrumentedAttribute[datetime],
-        number: InstrumentedAttribute[int],
-        lease: timedelta = LEASE_DURATION,
-    ) -> None:
-        self._model: Any = model
-        self._open, self._due_at, self._number = open, due_at, number
-        self.lease_duration = lease
+    def __init__(self, model: type[R]) -> None:
+        self._model = cast("Any", model)
+        self._is_open = self._model.state.in_(state_machine.ACTIVE_JOB_STATES)
+        self.lease_duration = LEASE_DURATION
 
     def has_due(self, *conditions: ColumnElement[bool]) -> bool:
         """Look for a due row without taking SQLite's write lock, which a page may be waiting for."""
-        due = select(self._model.id).where(self._open, self._due_at <= clock.now(), *conditions).limit(1)
+        due = (
+            select(self._model.id).where(self._is_open, self._model.claimed_until <= clock.now(), *conditions).limit(1)
+        )
         with db.new_session(read_only=True) as session:
             return session.scalar(due) is not None
 
@@ -66,17 +62,16 @@ class LeaseQueue(Generic[R]):
         now = clock.now()
         row = session.scalar(
             select(self._model)
-            .where(self._open, self._due_at <= now, *conditions)
-            .order_by(self._due_at, self._model.id)
+            .where(self._is_open, self._model.claimed_until <= now, *conditions)
+            .order_by(self._model.claimed_until, self._model.id)
             .limit(1)
             .with_for_update(skip_locked=True)
         )
         if row is None:
             return None
-        number = getattr(row, self._number.key) + 1
-        setattr(row, self._number.key, number)
-        setattr(row, self._due_at.key, now + self.lease_duration)
-        return Lease(row.id, number), row
+        row.tries += 1
+        row.claimed_until = now + self.lease_duration
+        return Lease(row.id, row.tries), row
 
     @contextmanager
     def locked(self, lease: Lease) -> Iterator[tuple[Session, R]]:
@@ -84,37 +79,12 @@ class LeaseQueue(Generic[R]):
         with db.new_transaction() as session:
             row = session.scalar(
                 select(self._model)
-                .where(self._model.id == lease.row_id, self._number == lease.number, self._open)
+                .where(self._model.id == lease.row_id, self._model.tries == lease.number, self._is_open)
                 .with_for_update()
             )
             if row is None:
                 raise LeaseLost
             yield session, row
-
-    def run_ignoring_lost_lease(self, lease: Lease, work: Callable[[], None]) -> None:
-        """Run ``work``. Losing the lease meanwhile is logged and is not an error."""
-        try:
-            work()
-        except LeaseLost:
-            log.warning(
-                "%s %s har en annan worker tagit över eller gjort klart.", self._model.__tablename__, lease.row_id
-            )
-
-
-log = logging.getLogger(__name__)
-
-
-class JobQueue(LeaseQueue[R]):
-    """The queue of one kind of job, processed one job at a time."""
-
-    def __init__(self, model: type[R]) -> None:
-        self._job_model = cast("Any", model)
-        super().__init__(
-            model,
-            open=self._job_model.state.in_(state_machine.ACTIVE_JOB_STATES),
-            due_at=self._job_model.claimed_until,
-            number=self._job_model.tries,
-        )
 
     def run_next(self, work: Callable[[Lease], None], *conditions: ColumnElement[bool]) -> bool:
         """Of the jobs that meet the conditions, run the one that has waited longest. Returns False if none was due.
@@ -124,7 +94,12 @@ class JobQueue(LeaseQueue[R]):
         lease = self.claim_next(*conditions) if self.has_due(*conditions) else None
         if lease is None:
             return False
-        self.run_ignoring_lost_lease(lease, lambda: self._run_job(lease, work))
+        try:
+            self._run_job(lease, work)
+        except LeaseLost:
+            log.warning(
+                "%s %s har en annan worker tagit över eller gjort klart.", self._model.__tablename__, lease.row_id
+            )
         return True
 
     def claim_next(self, *conditions: ColumnElement[bool]) -> Lease | None:
@@ -145,7 +120,7 @@ class JobQueue(LeaseQueue[R]):
 
     def _run_job(self, lease: Lease, work: Callable[[Lease], None]) -> None:
         """Run the work; on an error, postpone, retry or fail the job by the error's kind."""
-        name = f"{self._job_model.__tablename__} {lease.row_id}"
+        name = f"{self._model.__tablename__} {lease.row_id}"
         try:
             work(lease)
         except LeaseLost:
@@ -170,7 +145,7 @@ class JobQueue(LeaseQueue[R]):
                 self._retry_or_fail(lease, state_machine.JOB_FAILED_MESSAGE)
             else:
                 message = f"{disk_problem.sentence} {disk_problem.advice}"
-                self._postpone(lease, message, self._job_model.id == lease.row_id)
+                self._postpone(lease, message, self._model.id == lease.row_id)
 
     def _postpone(self, lease: Lease, trouble: str, also_blocked: ColumnElement[bool]) -> None:
         """Requeue the job with fresh attempts, and delay the other blocked jobs too.
@@ -185,8 +160,8 @@ class JobQueue(LeaseQueue[R]):
             job.claimed_until = retry_at + timedelta(seconds=1)
             session.flush()
             session.execute(
-                update(self._job_model)
-                .where(self._job_model.state == JobState.QUEUED, self._job_model.claimed_until < retry_at, also_blocked)
+                update(self._model)
+                .where(self._model.state == JobState.QUEUED, self._model.claimed_until < retry_at, also_blocked)
                 .values(claimed_until=retry_at, trouble=trouble)
             )
 

@@ -189,7 +189,6 @@ class GroupMeetingForm(NumbersForm, EditForm):
     where = "anteckningarna"
     has_unversioned_data = True  # the ticks are of the seats as they are now
     autosaved = True
-    stores_early_default = False  # whether the ticks that Klubba has set are stored before the meeting's day
 
     place = TextField("Plats")
     seated = MultiCheckboxField("Närvarande", description="De som inte är markerade står som frånvarande i rapporten.")
@@ -286,7 +285,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         save = self.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
         values = self.service_kwargs
         is_default = not (self.others.data or "").strip()
-        if is_default and meeting.held_on > clock.today() and not self.stores_early_default:
+        if is_default and meeting.held_on > clock.today():
             values["present"] = ""  # the group may change before it meets
         save(session, actor=require_actor(), meeting_id=meeting.id, **values)
 
