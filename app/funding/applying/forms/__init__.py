@@ -246,6 +246,6 @@ class ContactForm(NamedForm):
     def with_choices(cls, name_by_id: Mapping[int, str], **initial: Any) -> Self:
         """Build the form with the people who can be replaced."""
         form = cls(data=initial)
-        form.leaving.choices = [("", "Välj")] if name_by_id else []
-        form.leaving.choices += [*name_by_id.items(), (0, "Ingen, alla är kvar")]
+        unanswered = [("", "Välj")] if name_by_id else []
+        form.leaving.choices = [*unanswered, *name_by_id.items(), (0, "Ingen, alla är kvar")]
         return form
