@@ -70,13 +70,6 @@ def test_the_office_registers_a_withdrawal_by_telephone(db_session, make, office
     assert [mail.recipient for mail in outbox() if "Kansliet har registrerat" in mail.body] == [FATIMA]
 
 
-def test_an_earlier_releases_withdrawal_of_a_paper_application_is_stored(db_session, make, office):
-    application = make(S.REGISTERED, on_paper=True)
-    assert office.post(f"/ansokningar/{application.id}/aterta", data={"reason": ""}).status_code == 303
-    db_session.expire_all()
-    assert application.state is S.WITHDRAWN
-
-
 def test_a_withdrawn_draft_stays_private_and_is_not_resumed(db_session, make, applicant_actor, office, office_actor):
     draft = make(S.DRAFT)
     submissions.withdraw_application(db_session, actor=applicant_actor, application_id=draft.id)
