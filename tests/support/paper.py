@@ -61,3 +61,10 @@ def confirm_attendance(client, lock_url: str) -> None:
     if note := map_notes(client.get(lock_url).text).get("attendance"):
         url, fields = note.presses["Det stämmer"]
         assert client.post(url, data=fields).status_code == 303
+
+
+def decline_follow_up(client, lock_url: str) -> None:
+    """Answer the lock page's question about each uppdrag that stands only in the text."""
+    for note in list_notes(client.get(lock_url).text):
+        if press := note.presses.get("Följ inte upp uppdraget"):
+            assert client.post(press[0], data=press[1]).status_code == 303

@@ -34,6 +34,7 @@ from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting, send_summons
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, TODAY, Sitting, grant, hold
 from tests.integration.meetings.minutes.exchange_help import reset_database
+from tests.support.paper import decline_follow_up
 
 LOWERED = "beloppet ändras till 200 000 kr"
 TO_SIGN = "uppdra till förbundschefen att teckna överenskommelsen"
@@ -129,6 +130,7 @@ def test_changed_amounts_and_own_clauses_are_both_signed(db_session, application
     sitting.assert_lock_refuses("unconfirmed", "bekrafta")
 
     sitting.save(do="confirm")
+    decline_follow_up(sitting.office, f"{sitting.home}/las")
     sitting.attest()
 
     assert application.granted_ore == 500_000 * KR
@@ -209,6 +211,7 @@ def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, s
     assert sitting.paragraph.clauses[1:] == (reworded, assignment.clause)
     sitting.office.post(f"/uppdrag/{assignment.id}/ta-bort")
     sitting.save(do="confirm")
+    decline_follow_up(sitting.office, f"{sitting.home}/las")
     sitting.attest()
 
     assert sitting.paragraph.clauses[1:] == (reworded,)

@@ -22,7 +22,7 @@ from app.meetings.minutes.services import access, writing
 from tests.factories import cycle
 from tests.factories.minutes import mark_present
 from tests.support.page_lint import text_of
-from tests.support.paper import confirm_attendance, map_notes
+from tests.support.paper import confirm_attendance, decline_follow_up, map_notes
 
 pytestmark = pytest.mark.slow
 
@@ -117,8 +117,7 @@ def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sig
     assert "arbetar hos sökanden" not in client.get(f"{DAY}/protokoll").words
     key = f"recusal:{paragraph_id}:{ulla.id}"
     confirm_attendance(client, LOCK)
-    (uppdrag,) = (note for name, note in map_notes(client.get(LOCK).text).items() if name.startswith("outcome:"))
-    press(client, uppdrag, "Följ inte upp uppdraget")
+    decline_follow_up(client, LOCK)
     note = map_notes(client.get(LOCK).text)[key]
     assert note.title == "Även Ulla kan vara jävig"
     assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."
