@@ -336,7 +336,8 @@ def _typed_text() -> str:
 
 def _list_echoed(posted: list[tuple[str, str]]) -> list[tuple[str, str]]:
     """Return the filled-in fields that may be shown: no technical ones, and no credentials."""
-    posted = [(name, value) for name, value in posted if name not in _NEVER_ECHOED and not name.endswith(TREE_SUFFIX)]
+    posted = [(name, value) for name, value in posted if name.rpartition("-")[2] not in _NEVER_ECHOED]
+    posted = [(name, value) for name, value in posted if not name.endswith(TREE_SUFFIX)]
     return [(name, value.strip()) for name, value in posted if "password" not in name and value.strip()]
 
 

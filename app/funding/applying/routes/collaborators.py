@@ -128,7 +128,7 @@ def change_contact(application_id: int) -> ViewResponse:
     has_no_login = application.on_paper and not (application.moved_in or names or is_changing)
     is_readable = application.on_paper or application.submitted_at
     named = services.find_named_contact(session, application) if is_readable else None
-    if named:
+    if named and named.name not in names.values():  # she is replaced along with her login
         names[services.NAMED_CONTACT] = named.name or named.email
     initial: dict[str, object] = {"without_login": True, "leaving": min(names, default=0)} if has_no_login else {}
     if named and has_no_login:  # so that a slip is corrected without typing the rest again

@@ -196,7 +196,7 @@ def replace_contact(
         log_text = f"gjorde {successor.name} till kontakt" + (f" i stället för {leaving.name}" if leaving else "")
         record_audit(session, actor, application, "replace_contact", log_text)
         return
-    sharing = list_sharing_contacts(session, application)
+    sharing, named = list_sharing_contacts(session, application), find_named_contact(session, application)
     earlier_recipients = notifications.list_recipients(session, application)
     for other in sharing:
         earlier_recipients += [row for row in notifications.list_recipients(session, other) if not row.named_only]
@@ -208,6 +208,8 @@ def replace_contact(
         _set_contact(session, actor, other, person, leaving_id)
     if leaving:
         retire_contact(session, actor, application, leaving.email, Recipient(person.name, person.email))
+    if leaving and named and named.name == leaving.name:  # the answers have her at another address than her login
+        retire_contact(session, actor, application, named.email, Recipient(person.name, person.email))
     notify_added_collaborator(session, application, person, colleague, page, actor=actor)
     email = render_email(
         "funding/applying/email/contact_replaced.txt", application=application, editor=actor.name, change=log_text

@@ -77,6 +77,19 @@ def test_contact_can_be_added_without_removing_one(db_session, office, fatima):
     assert [collaborator.person.name for collaborator in people] == [fatima.name, "Nils Nyström"]
 
 
+def test_a_contact_with_another_address_in_the_answers_is_offered_and_replaced_once(db_session, office, fatima):
+    application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=fatima)
+    in_answers = {"role": "contact", "name": fatima.name, "email": "fatima@hemma.example"}
+    merge_answers(db_session, fatima.name, application, "contacts", {"people": [in_answers]})
+    url = f"/ansokningar/{application.id}/byt-kontakt"
+
+    (offered,) = office.get(url).tree.xpath("//option[text()=$name]/@value", name=fatima.name)
+    office.post(url, data={"given_name": "Nils", "family_name": "Nyström", "email": NILS, "leaving": offered})
+
+    assert [row.email for row in list_recipients(db_session, application)] == [NILS]
+    assert find_contact(db_session, application.id)["email"] == NILS
+
+
 def list_parts(session, application):
     return [(row.person_id, row.part) for row in queries.list_remaining_collaborators(session, application.id)]
 

@@ -72,7 +72,9 @@ def test_a_groups_position_is_handed_back_and_cannot_be_sent_again(client, db_se
 
 
 def test_a_bare_amount_and_a_single_word_come_back_but_no_password(client, application):
-    page = post_from_other_release(client, URL, {"ore": "222000", "text": "avslag", "password": "Hemligt 123"})
+    page = post_from_other_release(
+        client, URL, {"ore": "222000", "text": "avslag", "round4-version": "1 cd4d", "password": "Hemligt 123"}
+    )
 
     assert list_values(page) == ["222000", "avslag"]
     assert "Hemligt" not in page.text
