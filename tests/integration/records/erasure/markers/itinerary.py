@@ -243,6 +243,7 @@ AFTER_WRITING = [
     ),
     Visit(APPLICANT, initiative("/rapporter/2/skicka"), press="Skicka"),
     Visit(OFFICE, meeting("drafting", "/kallelse"), press="Skicka"),
+    states.lock_unlocked_minutes,
 ]
 
 AFTER_ENDING = [Visit(OFFICE, "SELECT '/forbundet/organ/' || id || '/andra' FROM body WHERE kind = 'preparatory'")]

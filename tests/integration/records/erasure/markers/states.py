@@ -152,6 +152,12 @@ def add_paragraph_without_ruling(session: Session) -> None:
     decisions.record_paragraph(session, application.case_id, ["bevilja ansökan"])
 
 
+def lock_unlocked_minutes(session: Session) -> None:
+    """Lock the minutes that the typist has unlocked, so that a signer can send them back."""
+    meeting = session.scalars(select(Meeting).filter_by(state="minutes_drafting").order_by(Meeting.held_on)).first()
+    freezing.freeze_minutes(session, actor=_get_office(session), meeting=meeting)
+
+
 def lock_paragraph(session: Session) -> None:
     meeting = session.scalars(select(Meeting).filter_by(state="minutes_drafting").order_by(Meeting.held_on)).first()
     paragraph = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id, position=5)).one()
