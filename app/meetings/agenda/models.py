@@ -15,6 +15,7 @@ from app.association.register.domain import RecordDirection
 from app.association.register.models import FOLLOWS_RECORD, Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.secrecy.models import spares_published
+from app.kernel.core import clock
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only
@@ -454,6 +455,10 @@ class Summons(Base):
 
     file_version: Mapped[FileVersion | None] = relationship()
     recipients: Mapped[list[SummonsRecipient]] = relationship(order_by="SummonsRecipient.id")
+
+    @property
+    def sent_on(self) -> date:
+        return self.outside_on or clock.local_date(self.sent_at)
 
     @property
     def outside(self) -> OutsideSending | None:

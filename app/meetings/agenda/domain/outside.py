@@ -19,6 +19,7 @@ METHOD_CHOICES = {str(method): words.capitalize() for method, words in METHOD_WO
 SENTENCES = {
     "summons.outside_too_late": "Ange ett datum senast {last_day}.",
     "summons.outside_too_early": ("Den förra kallelsen skickades {first_day}. Ange det datumet eller ett senare."),
+    "meeting.before_summons": "Kallelsen skickades {day}. Ange det datumet eller ett senare.",
     "meeting.not_held_yet": "Sammanträdet har inte börjat. Ändra tiden om den är fel.",
     "meeting.no_members_that_day": (
         "Ingen ledamot har ett uppdrag som gäller {day}. Ändra uppdragens startdatum under Förbundet."

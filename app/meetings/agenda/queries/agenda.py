@@ -324,6 +324,20 @@ def list_generated_annexes(session: Session, item_ids: Iterable[int]) -> Sequenc
     return [annex for annex in annexes if annex.file_version.data]
 
 
+def map_item_groups(session: Session, meeting_id: int) -> dict[int, list[int]]:
+    """Map each main item's id to the ids that move with it: its own, then those of its sub-items."""
+    groups: list[list[int]] = []
+    for item in list_item_entities(session, meeting_id):
+        if not (item.subordinate and groups):
+            groups.append([])
+        groups[-1].append(item.id)
+    return {group[0]: group for group in groups}
+
+
+def list_sub_item_ids(session: Session, meeting_id: int, item_id: int) -> list[int]:
+    return map_item_groups(session, meeting_id).get(item_id, [])[1:]
+
+
 def list_waiting_matters(session: Session, *, body_id: int, day: date) -> Sequence[WaitingMatter]:
     """Return the matters waiting for a body's meeting on a day, in priority order.
 

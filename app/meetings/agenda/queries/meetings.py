@@ -461,6 +461,14 @@ def list_meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
     return list_meetings_where(session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED)
 
 
+def find_present_day(session: Session, body_id: int, day: date) -> date | None:
+    """Return the day of the meeting that is, or once was, planned for a day. None if it is cancelled or unknown."""
+    days = {meeting.id: meeting.held_on for meeting in list_meetings_of_body(session, body_id)}
+    former_days = session.scalars(select(FormerMeetingDay).order_by(FormerMeetingDay.id))
+    moved = {row.day.isoformat(): days[row.meeting_id] for row in former_days if row.meeting_id in days}
+    return next((held_on for held_on in days.values() if held_on == day), moved.get(day.isoformat()))
+
+
 def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
     return (
         select(

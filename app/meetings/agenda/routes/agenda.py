@@ -125,7 +125,8 @@ def _apply_drag_to_stored_order(meeting: Meeting, page_order: list[int], moved_i
     stored_order.remove(moved_id)
     index = page_order.index(moved_id)
     stored_order.insert(stored_order.index(page_order[index - 1]) + 1 if index else 0, moved_id)
-    return stored_order
+    groups = agenda_services.map_moving_groups(db.session(), meeting, moved_id)
+    return [each for first in stored_order for each in groups.get(first, ())]
 
 
 @routes.pages.route(f"{_AGENDA}/nytt", methods=GET_POST)
@@ -211,23 +212,28 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
 @routes.pages.route(f"{_ITEM}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def remove_item(day: date, item_id: int) -> ViewResponse:
-    """Remove an item from the agenda. The row's button asks first only if the item has been shared."""
+    """Remove an item from the agenda. The row's button asks first if it is shared, or has sub-items or co-authors."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     item_row = _get_item_row_or_404(meeting, item_id)
     stored_item = item_queries.get_item(db.session(), meeting_id=meeting.id, item_id=item_id)
     exposures = withdrawing.list_removal_exposures(db.session(), meeting, stored_item)
-    if exposures and request.form.get("do") == "ask_if_shared":
+    sub_item_ids = item_queries.list_sub_item_ids(db.session(), meeting.id, item_id)
+    has_authors = bool(item_queries.list_author_ids(db.session(), item_id))
+    if (exposures or sub_item_ids or has_authors) and request.form.get("do") == "ask_if_shared":
         return web.redirect_to("meetings.remove_item", day=day, item_id=item_id)
     if request.method == "POST":
         with db.transaction() as session:
-            agenda_services.remove_item(session, actor=require_actor(), meeting=meeting, item_id=item_id)
+            ticked_ids = request.form.getlist("sub_item", type=int)
+            for removed_id in (*(each for each in sub_item_ids if each in ticked_ids), item_id):
+                agenda_services.remove_item(session, actor=require_actor(), meeting=meeting, item_id=removed_id)
             is_withdrawn = _withdraw_ticked(session, exposures)
         message = f"Ärendet ”{item_row.heading}” är borttaget från dagordningen. Det kan återställas under Borttaget."
         if is_withdrawn:
             message += " De valda bilagorna är återkallade."
         return web.flash_and_redirect(message, "meetings.agenda", day=day)
     context = {"meeting": meeting, "item": item_row, "exposures": exposures, "back": parts.item_url(day, item_id)}
-    return render_template("meetings/agenda/remove_item.html", **context)
+    sub_items = [row for row in item_queries.load_agenda(db.session(), meeting.id) if row.id in sub_item_ids]
+    return render_template("meetings/agenda/remove_item.html", sub_items=sub_items, has_authors=has_authors, **context)
 
 
 @routes.pages.route(f"{_ITEM}/flytta", methods=GET_POST)
@@ -236,9 +242,12 @@ def move_to_meeting(day: date, item_id: int) -> ViewResponse:
     """Move an item that the office has written to another meeting of the body."""
     meeting, session = routes.get_authorized_meeting(day, PLAN_MEETINGS), db.session()
     item_row = _get_item_row_or_404(meeting, item_id)
-    if item_id not in [own_item.id for own_item in carrying.list_own_items(session, meeting)]:
-        flash("Ta bort ärendet här, och lägg sedan till det på det andra sammanträdets dagordning.", "info")
-        return sheet.redirect_to_item(day, item_id)
+    own_ids = {own_item.id for own_item in carrying.list_own_items(session, meeting)}
+    for moved_id in (item_id, *item_queries.list_sub_item_ids(session, meeting.id, item_id)):
+        if moved_id not in own_ids:
+            heading = _get_item_row_or_404(meeting, moved_id).heading
+            flash(f"Ta bort ärendet ”{heading}” här, och lägg sedan till det på det andra sammanträdet.", "info")
+            return sheet.redirect_to_item(day, moved_id)
     coming = item_queries.list_meetings_with_open_agenda(session, clock.today())
     targets = {other.id: other for other in coming if other.body_id == meeting.body_id and other is not meeting}
     form = forms.MoveItemForm()

@@ -443,11 +443,18 @@ def write_proposal_clauses(session: Session, item: models.AgendaItem, proposal: 
 
 
 def move_item(session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int) -> None:
-    """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
-    order = [item.id for item in item_queries.list_item_entities(session, meeting.id)]
-    if item_id not in order:
+    """Move an item ``step`` places (-1 up, 1 down), as far as it goes. Main items move with their sub-items."""
+    groups = map_moving_groups(session, meeting, item_id)
+    if item_id not in groups:
         raise DomainError("agenda.item_unknown")
-    order_items(session, actor=actor, meeting=meeting, order=agenda.move_in_order(order, item_id, step))
+    order = [each for first in agenda.move_in_order(list(groups), item_id, step) for each in groups[first]]
+    order_items(session, actor=actor, meeting=meeting, order=order)
+
+
+def map_moving_groups(session: Session, meeting: models.Meeting, moved_id: int) -> dict[int, list[int]]:
+    """Return the rows that stay together while an item moves. A sub-item passes one row at a time."""
+    groups = item_queries.map_item_groups(session, meeting.id)
+    return groups if moved_id in groups else {each: [each] for group in groups.values() for each in group}
 
 
 def order_items(session: Session, *, actor: Actor | None, meeting: models.Meeting, order: Sequence[int]) -> None:
@@ -482,7 +489,7 @@ def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]
 def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int) -> None:
     """Remove an item with its annexes and co-authors, and requeue its waiting matters.
 
-    Its text and proposal are kept in the audit log, and its case is told of the change.
+    Its sub-items become main items. Its text and proposal are kept in the audit log, and its case is told.
     """
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
     ensure_agenda_open(session, actor, meeting)
@@ -511,6 +518,8 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
     case_id = item.case_id
     marks.keep_item_marks(session, item, annexes)
     with changing_annexes(session, meeting), marks.keeping_sub_items_secret(session, meeting.id):
+        for sub_item_id in item_queries.list_sub_item_ids(session, meeting.id, item.id):
+            session.get_one(models.AgendaItem, sub_item_id).subordinate = False
         for annex in annexes:
             session.delete(annex)
         requeue_matters(session, matters)

@@ -22,7 +22,7 @@ from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter, Wait
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import marks
 from app.meetings.agenda.services.agenda import notify_case_of_agenda_change, remove_item, requeue_matters
-from app.meetings.agenda.services.waiting import copy_item, enqueue_matter
+from app.meetings.agenda.services.waiting import copy_item, enqueue_matter, follow_item
 
 
 def list_own_items(session: Session, meeting: Meeting) -> list[AgendaItem]:
@@ -97,12 +97,16 @@ def _enqueue_own_items(session: Session, actor: Actor | None, meeting: Meeting, 
 
 
 def move_item(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, target: Meeting) -> None:
-    """Move an item with its annexes to another meeting's agenda. The matters that it came from follow it."""
-    matters = queries.list_matters_of_item(session, item_id)
-    moved = copy_item(session, actor=actor, meeting=target, item_id=item_id, with_annexes=True)
-    for matter in matters:
-        matter.agenda_item_id = moved.id
-    remove_item(session, actor=actor, meeting=meeting, item_id=item_id)
+    """Move an item to another meeting's agenda, with its sub-items, annexes, co-authors and waiting matters."""
+    moved_ids = [item_id, *agenda.list_sub_item_ids(session, meeting.id, item_id)]
+    for moved_id in moved_ids:
+        moved = copy_item(session, actor=actor, meeting=target, item_id=moved_id, with_annexes=True)
+        moved.subordinate = moved_id != item_id
+        follow_item(session, actor, moved, session.get_one(AgendaItem, moved_id))
+        for matter in queries.list_matters_of_item(session, moved_id):
+            matter.agenda_item_id = moved.id
+    for moved_id in reversed(moved_ids):
+        remove_item(session, actor=actor, meeting=meeting, item_id=moved_id)
 
 
 def take_back_carried(session: Session, meeting: Meeting) -> set[int]:

@@ -90,7 +90,7 @@ def record_past_summons(session: Session, *, actor: Actor | None, meeting: Meeti
 
 
 def _validate_sent_on(meeting: Meeting, outside: OutsideSending, newest: Summons | None) -> None:
-    previous_on = (newest.outside_on or clock.local_date(newest.sent_at)) if newest else None
+    previous_on = newest.sent_on if newest else None
     outside.check(held_on=meeting.held_on, today=clock.today(), previous_on=previous_on)
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from datetime import date, time
 from typing import Any, Required, TypedDict, Unpack
 
+from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
@@ -19,11 +20,12 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import domain, queries
-from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
-from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, WaitingMatter
+from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState, SummonsKind, WaitingReason
+from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, Summons, WaitingMatter
 from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.queries.meetings import find_last_planned_meeting
+from app.meetings.agenda.queries.meetings import find_last_planned_meeting, find_present_day
 from app.meetings.agenda.queries.replies import list_reply_entities
+from app.meetings.agenda.queries.sending import find_last_summons
 from app.meetings.agenda.services import conveners, inviting, marks, notified_occasions
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
@@ -161,23 +163,17 @@ def edit_meeting(
     changed = {name: new_value for name, new_value in columns.items() if new_value != getattr(meeting, name)}
     if not changed:
         return meeting
+    _require_not_before_summons(session, meeting, values["held_on"])
     notified_occasions.store_before_change(session, meeting)
     audit_details: dict[str, object] = {"after": {name: editing.format_value(changed[name]) for name in changed}}
-    if moved_by:
-        is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
-        session.add(FormerMeetingDay(meeting_id=meeting.id, day=meeting.day, was_shared=is_shared))
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         audit_details |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
         if moved_by:
-            day = queries.allocate_meeting_date(session, meeting.body, meeting.held_on, meeting.id)
-            _rename_case(session, actor, meeting, day)
-            meeting.day = day
+            is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
+            _follow_new_day(session, actor, meeting, was_shared=is_shared)
         # subscribed calendars update before any e-mail
         if meeting.state is MeetingState.SUMMONED:
             meeting.calendar_sequence += 1
-    if moved_by:
-        for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
-            notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
     changed_fields = join_words([word for name, (_, word) in _FIELD_NAMES.items() if name in changed])
     _record_audit(session, actor, meeting, "edited", f"ändrade {changed_fields}", **audit_details)
     return meeting
@@ -196,30 +192,40 @@ def set_days_of_opened(session: Session, *, actor: Actor | None, meeting: Meetin
     """Give a meeting that has begun other days. The minutes say when that may be done.
 
     Raises:
-        DomainError: ``meeting.same_day``.
+        DomainError: ``meeting.same_day``, ``meeting.before_summons``.
     """
+    _require_not_before_summons(session, meeting, hours.held_on)
     require_no_overlap(session, body_id=meeting.body_id, hours=hours, own_id=meeting.id)
     sentence = f"rättade sammanträdets dag från {meeting.hours.dates} till {hours.dates}"
     advance_calendar_sequence(session, meeting)
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
-        if hours.held_on != meeting.held_on:
-            day = queries.allocate_meeting_date(session, meeting.body, hours.held_on, meeting.id)
-            session.add(
-                FormerMeetingDay(meeting_id=meeting.id, day=meeting.day, was_shared=meeting.calendar_sequence > 0)
-            )
-            _rename_case(session, actor, meeting, day)
-            meeting.day = day
+        is_moved = hours.held_on != meeting.held_on
         meeting.held_on = hours.held_on
         meeting.ends_on = hours.ends_on
-    for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
-        notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+        if is_moved:
+            _follow_new_day(session, actor, meeting, was_shared=meeting.calendar_sequence > 0)
     _record_audit(session, actor, meeting, "day_corrected", sentence)
 
 
-def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
-    """Put the meeting's new day in its case's heading, unless somebody has renamed the case."""
+def _require_not_before_summons(session: Session, meeting: Meeting, held_on: date) -> None:
+    """Refuse to move a meeting to a day before its last summons was sent, unless it already is on such a day."""
+    summons = find_last_summons(session, meeting.id, Summons.kind.in_([SummonsKind.FIRST, SummonsKind.REVISED]))
+    if summons and held_on < summons.sent_on <= meeting.held_on:
+        raise DomainError("meeting.before_summons", field="held_on", day=summons.sent_on.isoformat())
+
+
+def _follow_new_day(session: Session, actor: Actor | None, meeting: Meeting, *, was_shared: bool) -> None:
+    """Let the URLs, the case's heading, the items' cases and what was tabled to a meeting follow its ``held_on``."""
+    day = queries.allocate_meeting_date(session, meeting.body, meeting.held_on, meeting.id)
+    session.add(FormerMeetingDay(meeting_id=meeting.id, day=meeting.day, was_shared=was_shared))
+    tabled = select(WaitingMatter).filter_by(body_id=meeting.body_id, reason=WaitingReason.TABLED)
+    for matter in session.scalars(tabled.filter_by(not_before=meeting.day)).all():
+        matter.not_before = find_present_day(session, meeting.body_id, meeting.day)
     headings = (_format_case_heading(meeting.body.name, meeting.day), _format_case_heading(meeting.body.name, day))
     register_cases.follow_source(session, actor, meeting.case, heading=headings)
+    meeting.day = day
+    for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
+        notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
 
 def set_invitees(

@@ -15,7 +15,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda
 
@@ -48,13 +48,15 @@ def take_up_election(session: Session, *, actor: Actor, meeting: Meeting, office
     if office not in list_offices_to_elect(session, meeting):
         raise DomainError("waiting.gone")
     items = item_queries.list_item_entities(session, meeting.id)
-    # The chair's election also stays first, so that the vice chair's follows it.
-    leading = list(
-        takewhile(lambda item: item.standing in _FIRST_PARTS or item.election_of == Office.CHAIR.word, items)
-    )
+    leading = list(takewhile(_stays_first, items))
     details = ItemDetails(election_of=office.word)
     election = agenda.add_item(
         session, actor=actor, meeting=meeting, heading=format_heading(office), kind=ItemKind.ELECTION, details=details
     )
     order = [item.id for item in (*leading, election, *items[len(leading) :])]
     agenda.order_items(session, actor=actor, meeting=meeting, order=order)
+
+
+def _stays_first(item: AgendaItem) -> bool:
+    """Sub-items stay under their item. The chair's election also stays, so that the vice chair's follows it."""
+    return item.standing in _FIRST_PARTS or item.subordinate or item.election_of == Office.CHAIR.word

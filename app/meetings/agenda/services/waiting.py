@@ -82,7 +82,7 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     if former:
         session.add(ItemCopy(agenda_item_id=item.id, original_id=former.id))
         _attach_added_annexes(session, actor, item, former)
-        _follow_item(session, actor, item, former)
+        follow_item(session, actor, item, former)
         former_annexes = item_queries.list_item_annexes(session, former)
         text = former.read_text({annex.id: annex.number for annex in former_annexes})
         references.carry_references(session, item, text, _map_files(former_annexes))
@@ -124,7 +124,7 @@ def _find_former_item(session: Session, case_id: int) -> AgendaItem | None:
     return next((item for item in earlier.list_for_case(session, case_id) if item.ruling), None)
 
 
-def _follow_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem) -> None:
+def follow_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem) -> None:
     """Keep the annexes withdrawn that were, and the co-authors who can still write."""
     for annex in item_queries.list_annexes(session, former.meeting_id):
         if annex.item_id == former.id and annex.is_withdrawn:
@@ -433,7 +433,7 @@ def _copy_carried_item(
     """Copy an item that was not treated, as it last read and with its annexes."""
     paragraph = earlier.find_paragraph_summary(session, source)
     item = _copy_item(session, actor, meeting, source, with_annexes=True, paragraph=paragraph, into=into)
-    _follow_item(session, actor, item, source)
+    follow_item(session, actor, item, source)
     return item
 
 

@@ -1,0 +1,96 @@
+"""An item moves with its sub-items and co-authors, and a meeting not to a day before its summons."""
+
+from datetime import date, timedelta
+
+import pytest
+
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.services import agenda, planning, waiting
+from tests.factories import meetings as make
+
+PAGE = "/sammantraden/2017-02-24/dagordning"
+HEADINGS = ("Budget", "Rapporter", "Norr", "Syd", "Arvoden")
+
+
+@pytest.fixture
+def ids(db_session, director, meeting):
+    """Five items, of which Norr and Syd are sub-items."""
+    items = [agenda.add_item(db_session, actor=director, meeting=meeting, heading=heading) for heading in HEADINGS]
+    items[2].subordinate = items[3].subordinate = True
+    db_session.commit()
+    return {item.heading: item.id for item in items}
+
+
+def outline(session, meeting):
+    session.expire_all()
+    items = [item for item in item_queries.list_item_entities(session, meeting.id) if item.heading in HEADINGS]
+    return " ".join(f"-{item.heading}" if item.subordinate else item.heading for item in items)
+
+
+@pytest.mark.parametrize(
+    ("heading", "step", "expected"),
+    [
+        ("Rapporter", -1, "Rapporter -Norr -Syd Budget Arvoden"),
+        ("Budget", 1, "Rapporter -Norr -Syd Budget Arvoden"),
+        ("Rapporter", 1, "Budget Arvoden Rapporter -Norr -Syd"),
+        ("Arvoden", -1, "Budget Arvoden Rapporter -Norr -Syd"),
+        ("Syd", -1, "Budget Rapporter -Syd -Norr Arvoden"),
+    ],
+)
+def test_a_button_moves_whole_items(db_session, director, meeting, ids, heading, step, expected):
+    agenda.move_item(db_session, actor=director, meeting=meeting, item_id=ids[heading], step=step)
+    assert outline(db_session, meeting) == expected
+
+
+@pytest.mark.parametrize(
+    ("heading", "before", "expected"),
+    [
+        ("Rapporter", "Budget", "Rapporter -Norr -Syd Budget Arvoden"),
+        ("Budget", "Syd", "Rapporter -Norr -Syd Budget Arvoden"),
+        ("Syd", "Rapporter", "Budget -Syd Rapporter -Norr Arvoden"),
+    ],
+)
+def test_dragging_moves_whole_items(db_session, office, meeting, ids, heading, before, expected):
+    order = [item.id for item in item_queries.list_item_entities(db_session, meeting.id) if item.id != ids[heading]]
+    order.insert(order.index(ids[before]), ids[heading])
+    office.post(PAGE, data={"order": ",".join(map(str, order)), "moved": ids[heading]})
+    assert outline(db_session, meeting) == expected
+
+
+def test_sub_items_and_co_authors_follow_to_another_meeting(db_session, world, director, office, meeting, ids):
+    target, authors = make.create_meeting(db_session, world, held_on=date(2017, 4, 21)), [world.chair.person_id]
+    for heading in ("Rapporter", "Syd"):
+        waiting.set_authors(db_session, actor=director, meeting=meeting, item_id=ids[heading], person_ids=authors)
+    db_session.commit()
+
+    office.post(f"{PAGE}/{ids['Rapporter']}/flytta", data={"target_id": target.id})
+
+    assert (outline(db_session, meeting), outline(db_session, target)) == ("Budget Arvoden", "Rapporter -Norr -Syd")
+    moved = [item for item in item_queries.list_item_entities(db_session, target.id) if item.heading in HEADINGS]
+    assert [item_queries.list_author_ids(db_session, item.id) for item in moved] == [authors, [], authors]
+
+
+def test_removing_asks_about_sub_items(db_session, office, meeting, ids):
+    url = f"{PAGE}/{ids['Rapporter']}/ta-bort"
+    page = office.post(url, data={"do": "ask_if_shared"}, follow_redirects=True)
+    assert [box.get("value") for box in page.tree.iterfind(".//input[@name='sub_item']")] == [
+        str(ids["Norr"]),
+        str(ids["Syd"]),
+    ]
+    assert outline(db_session, meeting) == "Budget Rapporter -Norr -Syd Arvoden"
+
+    office.post(url, data={"sub_item": [ids["Norr"], ids["Budget"]]})
+    assert outline(db_session, meeting) == "Budget Syd Arvoden"
+
+
+def test_a_meeting_is_not_moved_to_a_day_before_its_summons(db_session, world, director, meeting):
+    def move(day):
+        values = {"held_on": day, "starts_at": meeting.starts_at, "ends_at": meeting.ends_at, "place": meeting.place}
+        planning.edit_meeting(db_session, actor=director, meeting=meeting, version=meeting.version_id, **values)
+
+    sent_on = make.send_summons(db_session, world, meeting).sent_on
+    with pytest.raises(DomainError, match=r"meeting\.before_summons"):
+        move(sent_on - timedelta(days=1))
+    move(sent_on)
+    assert meeting.held_on == sent_on
