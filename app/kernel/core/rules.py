@@ -245,8 +245,8 @@ MINUTES: tuple[Rule, ...] = (
     Rule(
         "ATT",
         "Ordföranden, sekreteraren och de valda justerarna justerar samma låsta fil. Den som leder "
-        "eller för protokollet vid vissa paragrafer justerar dem. Ingen justerar två gånger, och "
-        "ingen justerar en paragraf som den var jävig i.",
+        "eller för protokollet vid vissa paragrafer, eller utses för dem, justerar dem. Ingen justerar två "
+        "gånger, och ingen justerar en paragraf som den var jävig i.",
         "arbetsordningen; kommunallagen 5 kap. 69 § låter styrelsen bestämma hur protokollet justeras",
         (E,),
         "meetings.minutes.models",

@@ -150,6 +150,9 @@ class AttendanceChange(Base):
     # set when it applies to only one question of the §
     question: Mapped[str] = mapped_column(default="", info=holds.minuted("Fråga som ett jäv gäller"))
 
+    def copy(self) -> AttendanceChange:
+        return AttendanceChange(**{each.key: getattr(self, each.key) for each in self.__table__.c if each.key != "id"})
+
 
 class Adjournment(Base):
     """A break in the meeting, recorded at the § that it came in or after.

@@ -124,12 +124,9 @@ SENTENCES = {
         "Paragrafen har fått sitt nummer och kan inte flyttas eller tas bort. Nya paragrafer läggs efter de numrerade."
     ),
     "minutes.used_in_attendance": (
-        "Någon kommer, går eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
+        "Någon kommer, går, är jävig eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
     ),
-    "minutes.breaks_attendance": (
-        "Paragrafen kan inte flyttas dit, eftersom en närvaroändring då skulle sluta innan den "
-        "börjar. Ändra närvaron först."
-    ),
+    "minutes.breaks_attendance": "Flytten skulle ändra närvaron för {name} vid en annan paragraf. Ändra den först.",
     "minutes.no_agenda_paragraph": "Protokollet har ingen paragraf om dagordningen.",
     "minutes.no_additions": "Inget ärende har lagts till på sammanträdet.",
     "attendance.all_are_remote": "Någon står som På plats. Avmarkera först Alla deltar på distans.",

@@ -1,15 +1,18 @@
 """Checks on attendance before the minutes are frozen (rules F16, K12, ATT). Pure."""
 
 from collections.abc import Container, Iterator
+from dataclasses import replace
 
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
+from app.meetings.minutes.domain.movements import is_attending, list_repeats
 from app.meetings.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, has_recusal
-from app.meetings.minutes.domain.sentences import list_remote_attendees
+from app.meetings.minutes.domain.sentences import describe_change, list_remote_attendees
 from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Mode, Problem, Severity
 
 _DUTIES = {
     ChangeKind.CHAIRING: ("leda", Presence.WHOLE),
     ChangeKind.WRITING: ("föra protokollet vid", Presence.PARTLY),
+    ChangeKind.ATTESTING: ("justera", Presence.WHOLE),
     ChangeKind.SERVING: ("tjänstgöra vid", Presence.PARTLY),
 }
 
@@ -138,6 +141,17 @@ def check_paragraph_duties(facts: MinutesFacts, paragraph: ParagraphFacts) -> It
     if facts.secretary is not None and not all(facts.table.secretary(paragraph.place, q) for q in questions):
         sentence = f"{facts.secretary.name} är inte med. Ange i närvaron vem som förde protokollet."
         yield paragraph.problem("nobody_wrote", sentence, FixLocation.ATTENDANCE)
+
+
+def check_contradictions(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Report a repeated arrival or departure at a §, and a recusal or an abstention by somebody who is not there."""
+    for person in facts.attendees if paragraph.immediate_version is None else ():
+        repeats = [change for run in list_repeats(person) for change in run[1:]]
+        for change in (change for change in person.changes if change.first == paragraph.place):
+            is_away = change.kind in {ChangeKind.RECUSED, ChangeKind.ASIDE} and not is_attending(person, change.first)
+            if is_away or change in repeats:
+                sentence = f"”{describe_change(facts, change)}” strider mot närvaron för {person.name}. Rätta närvaron."
+                yield replace(paragraph.problem("contradicts", sentence, FixLocation.ATTENDANCE), attendee_id=person.id)
 
 
 def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict[int, int]:

@@ -20,7 +20,7 @@ from app.meetings.agenda.domain.agenda import is_close
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.drafts import Draft, draft_from_text
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.presence import Attendee, PresenceTable, build_presence_table
+from app.meetings.minutes.domain.presence import Attendee, PresenceTable, build_presence_table, has_recusal
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 
 _QUESTION_PREFIX = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
@@ -440,6 +440,15 @@ class MinutesFacts:
     def attesters(self) -> tuple[Attendee, ...]:
         """Return the elected attesters."""
         return tuple(person for person in self.attendees if person.attests)
+
+    def attesters_at(self, place: int) -> list[Attendee]:
+        """Return who attests a §: the meeting's attesters and any for that § alone, unless recused (rule ATT)."""
+        return [
+            person
+            for person in self.attendees
+            if person.attests or any(c.kind is terms.ChangeKind.ATTESTING and c.covers(place) for c in person.changes)
+            if not has_recusal(person, place)
+        ]
 
     def attendee(self, attendee_id: int | None) -> Attendee | None:
         """Return one person of the roster."""

@@ -9,7 +9,12 @@ from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import MeetingState, StandingPart
 from app.meetings.minutes.domain.acts import check_deliberation, warn_of_missing_propositions
-from app.meetings.minutes.domain.attending import check_paragraph_duties, check_roster, warn_of_unused_link
+from app.meetings.minutes.domain.attending import (
+    check_contradictions,
+    check_paragraph_duties,
+    check_roster,
+    warn_of_unused_link,
+)
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
@@ -20,10 +25,11 @@ from app.meetings.minutes.domain.facts import (
 )
 from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems, untreated_problems
 from app.meetings.minutes.domain.presence import Attendee, PresenceTable, has_recusal
-from app.meetings.minutes.domain.sittings import check_sittings
+from app.meetings.minutes.domain.sittings import check_sittings, warn_of_times
 from app.meetings.minutes.domain.terms import (
     SIGNER_WORDS,
     Capacity,
+    ChangeKind,
     FixLocation,
     Outcome,
     Problem,
@@ -73,6 +79,7 @@ def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] =
         *warn_of_items_left_out(left_out),
         *_check_unwritten_paragraphs(facts),
         *check_sittings(facts),
+        *warn_of_times(facts),
         *_check_closing_and_attestation(facts),
     ]
 
@@ -159,7 +166,9 @@ def _choose_signer_role(person: Attendee, *, led: bool, wrote: bool) -> SignerRo
         return SignerRole.ATTESTER
     if led:
         return SignerRole.CHAIR
-    return SignerRole.SECRETARY if wrote else None
+    if wrote:
+        return SignerRole.SECRETARY
+    return SignerRole.ATTESTER if any(change.kind is ChangeKind.ATTESTING for change in person.changes) else None
 
 
 def format_signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
@@ -176,8 +185,7 @@ def list_places_to_sign(facts: MinutesFacts, signer: SignerFacts) -> list[int]:
     """
     table = facts.table
     person = signer.replaced or facts.by_person(signer.person_id)
-    duty_places = [place for place in table.every if person in table.on_duty(place)]
-    places = table.every if signer.role is SignerRole.ATTESTER else duty_places
+    places = [place for place in table.every if person in (*table.on_duty(place), *facts.attesters_at(place))]
     if signer.replaced:
         witnessed = list_places_witnessed(facts, facts.by_person(signer.person_id), signer.role)
         places = [place for place in places if place in witnessed]
@@ -281,9 +289,11 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
                 f"Annars kan ärendet bara bordläggas, antecknas eller lämnas obehandlat.{assumed}",
             )
     yield from check_paragraph_duties(facts, paragraph)
+    yield from check_contradictions(facts, paragraph)
     if facts.attesters and not _list_eligible_attesters(facts, paragraph.place):
-        sentence = "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare en justerare."
-        yield paragraph.problem("nobody_to_attest", sentence, FixLocation.DUTIES)
+        advice = "Välj Ändra på raden för den ledamot som justerar i stället, och sedan Justerar paragrafen."
+        sentence = f"den som justerar ledde ärendet, förde protokollet eller var jävig. {advice}"
+        yield paragraph.problem("nobody_to_attest", sentence, FixLocation.ATTENDANCE)
     yield from outcome_problems(paragraph)
     yield from untreated_problems(facts, paragraph)
     yield from break_problems(facts, paragraph.place)
@@ -294,7 +304,7 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 def _list_eligible_attesters(facts: MinutesFacts, place: int) -> list[Attendee]:
     """Return the attesters who neither led nor wrote the § nor were recused (rule ATT)."""
     on_duty = facts.table.on_duty(place)
-    return [p for p in facts.attesters if p not in on_duty and not has_recusal(p, place)]
+    return [person for person in facts.attesters_at(place) if person not in on_duty]
 
 
 def _check_attester_presence(facts: MinutesFacts) -> Iterator[Problem]:

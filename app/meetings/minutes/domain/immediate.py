@@ -18,7 +18,7 @@ from app.meetings.minutes.domain.freezing import (
     with_stand_ins,
 )
 from app.meetings.minutes.domain.outcomes import ATTESTED_AT_ONCE
-from app.meetings.minutes.domain.presence import Attendee, has_recusal
+from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
 from app.meetings.minutes.domain.sittings import build_days_of_paragraphs, format_moment
@@ -63,11 +63,10 @@ def list_appointed_paragraph_signers(facts: MinutesFacts, place: int) -> list[Si
     An attester who was recused from the § does not sign it. A person with two roles signs once.
     """
     table = facts.table
-    attesting = [person for person in facts.attesters if not has_recusal(person, place)]
     candidates: list[tuple[Attendee | None, SignerRole]] = [
         *((table.chair(place, question), SignerRole.CHAIR) for question in table.questions_at(place)),
         *((table.secretary(place, question), SignerRole.SECRETARY) for question in table.questions_at(place)),
-        *((person, SignerRole.ATTESTER) for person in attesting),
+        *((person, SignerRole.ATTESTER) for person in facts.attesters_at(place)),
     ]
     signers_by_id: dict[int, SignerFacts] = {}
     for person, role in candidates:

@@ -3,7 +3,9 @@
 A ``place`` is a §'s position in the minutes, counted from 1.
 """
 
+from collections.abc import Sequence
 from dataclasses import replace
+from itertools import groupby
 
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.facts import MinutesFacts
@@ -15,11 +17,10 @@ from app.meetings.minutes.domain.presence import (
     Service,
     compute_presence,
     list_available_substitutes,
+    list_movements,
 )
 from app.meetings.minutes.domain.shortcuts import ROLL_CALL_HEADINGS
-from app.meetings.minutes.domain.terms import ChangeKind
-
-_MOVEMENTS = (ChangeKind.ARRIVED, ChangeKind.LEFT)
+from app.meetings.minutes.domain.terms import MOVEMENTS, ChangeKind, group_into_runs
 
 
 def is_attending(person: Attendee, place: int) -> bool:
@@ -39,9 +40,10 @@ def find_tick_place(facts: MinutesFacts, place: int) -> int:
     return 1
 
 
-def list_movements(person: Attendee) -> list[Change]:
-    """List a person's arrivals and departures in the order that they happened."""
-    return sorted((change for change in person.changes if change.kind in _MOVEMENTS), key=_get_start)
+def list_repeats(person: Attendee) -> list[list[Change]]:
+    """List each run of arrivals without a departure between them, and of departures without an arrival."""
+    runs = (list(run) for _, run in groupby(list_movements(person), key=lambda change: change.kind))
+    return [run for run in runs if len(run) > 1]
 
 
 def _get_start(movement: Change) -> int:
@@ -72,7 +74,7 @@ def with_presence_from(person: Attendee, place: int, *, present: bool) -> Attend
     changes = [change for change in person.changes if change not in removed]
     if place > 1 and not opposite_here:
         changes.append(Change(kind, place if present else place - 1))
-    has_movements = any(change.kind in _MOVEMENTS for change in changes)
+    has_movements = any(change.kind in MOVEMENTS for change in changes)
     if not (present or has_movements):  # absent throughout, but a substitute who is set to serve counts as present
         changes = [change for change in changes if change.kind is not ChangeKind.SERVING]
     changed = replace(person, present=present or has_movements, changes=tuple(changes))
@@ -121,3 +123,37 @@ def describe_presence(facts: MinutesFacts, person: Attendee) -> str:
     if len(places) == facts.table.places:
         return f"{person.name} står som närvarande under hela sammanträdet."
     return f"{person.name} står som närvarande vid {facts.spans(places)}."
+
+
+def with_order(person: Attendee, order: Sequence[int], moved: int) -> Attendee | None:
+    """Return the person's changes at their new places, once the § at the place ``moved`` is moved or inserted.
+
+    ``order`` lists the old places in their new order, with 0 for a new § and twice for one that is divided. A span
+    keeps its §§, in several parts if need be. An arrival or a departure at the moved § passes to its neighbour, if
+    following the § would change the presence at another one. None means that neither keeps that presence.
+    """
+    spans = [part for change in person.changes if change.kind not in MOVEMENTS for part in _split_span(change, order)]
+    places = {old: new for new, old in enumerate(order, start=1) if old}
+    first, last = order.index(moved) + 1, places.get(moved, 0)
+    for arrival, departure in ((first, last), (first, first), (places.get(moved + 1, 1), places.get(moved - 1, last))):
+        at_moved = {ChangeKind.ARRIVED: arrival, ChangeKind.LEFT: departure}
+        movements = [
+            replace(move, first=at_moved[move.kind] if move.first == moved else places[move.first])
+            for move in list_movements(person)
+        ]
+        changed = replace(person, changes=(*movements, *spans))
+        others = places.keys() - {moved}
+        if all(compute_presence(changed, places[old]) == compute_presence(person, old) for old in others):
+            return changed
+    return None
+
+
+def _split_span(span: Change, order: Sequence[int]) -> list[Change]:
+    """Return a span's parts in a new order. A § that is inserted within it is covered too, but not by a recusal."""
+    places = [new for new, old in enumerate(order, start=1) if span.covers(old, span.question)]
+    if 0 in order and span.kind is not ChangeKind.RECUSED:
+        places = list(range(places[0], (places[-1] if span.last else len(order)) + 1))
+    open_end = None if span.last else len(order)
+    return [
+        replace(span, first=first, last=None if last == open_end else last) for first, last in group_into_runs(places)
+    ]

@@ -122,7 +122,11 @@ def immediate_sentence(paragraph: ParagraphFacts) -> str:
 
 
 def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
-    """Point out a referral without a reason, and a withdrawn matter that has a decision."""
+    """Point out a referral without a reason, and a withdrawn matter that has a decision or a dissent from one."""
+    deliberation, is_locked = paragraph.deliberation, paragraph.immediate_version is not None
+    if paragraph.outcome in UNDECIDED and (deliberation.dissents or deliberation.not_taking_part) and not is_locked:
+        sentence = "inget beslut fattas, men någon reserverar sig eller deltar inte i det. Ändra det eller utfallet."
+        yield paragraph.problem("dissent_undecided", sentence)
     if paragraph.outcome is Outcome.REFERRED_BACK and not paragraph.outcome_reason:
         yield paragraph.warning(
             "referred_no_reason", "det framgår inte varför ärendet återremitteras. Ange det under Utfall."

@@ -355,15 +355,18 @@ def _apply_exception(presence: Presence, change: Change) -> Presence:
     return presence
 
 
+def list_movements(person: Attendee) -> list[Change]:
+    """List a person's arrivals and departures in the order that they happened."""
+    movements = (change for change in person.changes if change.kind in terms.MOVEMENTS)
+    return sorted(movements, key=lambda change: (change.first, change.kind is ChangeKind.LEFT, change.id))
+
+
 def _presence_after_arrivals(person: Attendee, place: int, question: str) -> Presence:
     """Compute a person's presence at a § from their arrivals and departures up to it.
 
     Without any, a person marked as serving at the § is present, even if not ticked for the meeting.
     """
-    moves = sorted(
-        (c for c in person.changes if c.kind in {ChangeKind.ARRIVED, ChangeKind.LEFT}),
-        key=lambda c: (c.first, c.kind is ChangeKind.LEFT, c.id),
-    )
+    moves = list_movements(person)
     serves = any(c.kind is ChangeKind.SERVING and c.covers(place, question) for c in person.changes)
     is_present = moves[0].kind is ChangeKind.LEFT if moves else person.present or serves
     partly = False

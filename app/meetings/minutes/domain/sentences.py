@@ -113,6 +113,8 @@ def _describe_movement(facts: MinutesFacts, person: Attendee, change: Change) ->
         where = f"under {label}" if change.partly else f"efter {label}"
         leaves = f"{person.name} lämnar sammanträdet{time_text}"
         return f"{leaves}, {where}." if time_text else f"{leaves} {where}."
+    if change.kind is ChangeKind.ATTESTING:
+        return f"{person.name} utses att justera {_format_change_span(facts, change)}."
     where = format_question_suffix(change.question) or f" under {_format_change_span(facts, change)}"
     if change.kind is ChangeKind.ABSENT:
         return f"{person.name} är inte närvarande{where}."
@@ -215,6 +217,7 @@ def describe_change(facts: MinutesFacts, change: Change) -> str:
         ChangeKind.SERVING: f"tjänstgör {_format_seat(regular)}{span}",
         ChangeKind.RECUSED: f"jäv{at_span}" if change.takes_out else f"prövat, ej jäv{at_span}",
         ChangeKind.CHAIRING: f"leder{span}",
+        ChangeKind.ATTESTING: f"justerar{span}",
         ChangeKind.ASIDE: f"deltar inte i beslutet{at_span}",
         ChangeKind.WRITING: f"för protokollet{at_span}",
     }

@@ -10,10 +10,10 @@ from datetime import date, time
 from typing import Any
 
 from app.kernel.text.swedish import format_day, format_time, join_words
-from app.meetings.agenda.domain import Hours
+from app.meetings.agenda.domain import Hours, minutes_between
 from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import DayBreak, MinutesFacts
-from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
+from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Problem, Severity
 
 
 def format_moment(day: date, at: time) -> str:
@@ -82,6 +82,34 @@ def find_disorder(facts: MinutesFacts) -> DayBreak | None:
     return None
 
 
+def warn_of_times(facts: MinutesFacts) -> Iterator[Problem]:
+    """Ask about a time that is outside its sitting or against the order of the §§, and about an early attestation."""
+    # An event's turn is its §'s place, or half a place from it for what happens between two §§.
+    events = [(float(each.place), each.place, each.starts_at, "ajourneringen") for each in facts.breaks]
+    for person in facts.attendees:
+        for move in (change for change in person.changes if change.clock):
+            verb, side = ("kommer", -0.5) if move.kind is ChangeKind.ARRIVED else ("går", 0.5)
+            turn = move.first if move.partly else move.first + side
+            events.append((turn, move.first, move.clock or time.min, f"att {person.name} {verb}"))
+    for sitting in (sitting for sitting in list_sittings(facts) if not sitting.several_days):
+        has_ended = facts.closed_at is not None or sitting.last_day < facts.hours.last_day
+        earlier: list[tuple[float, int]] = []
+        for turn, place, at, what in sorted(each for each in events if facts.day_of(each[1]) == sitting.held_on):
+            minutes = minutes_between(sitting.starts_at, at)
+            if minutes is None or (has_ended and minutes > sitting.minutes):
+                other = "sammanträdets tid"
+            else:
+                earlier.append((turn, minutes))
+                other = "ett tidigare klockslag" if any(t < turn and m > minutes for t, m in earlier) else ""
+            if other:
+                fix = FixLocation.PARAGRAPH if what == "ajourneringen" else FixLocation.ATTENDANCE
+                yield facts.at(place).warning("time", f"{what} kl. {format_time(at)} stämmer inte med {other}.", fix)
+    attestation = (facts.attestation_on or date.max, facts.attestation_time or time.max)
+    if attestation < (facts.hours.last_day, facts.closed_at or time.min):
+        sentence = "Justeringen är satt till en tid innan sammanträdet är avslutat."
+        yield Problem("freeze.early_attestation", None, sentence, weight=Severity.WARNING, field="attestation_on")
+
+
 def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
     """Yield the problems with an adjourned meeting's days and times, and warn of an unchanged attendance."""
     for paragraph in facts.paragraphs:
@@ -98,9 +126,6 @@ def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
         resumed = format_moment(last.resumes_on, last.ends_at)
         sentence = f"Sammanträdet återupptas {resumed} men avslutas tidigare. Rätta när det avslutades."
         yield Problem("freeze.closed_before_resumed", None, sentence, field="closed_at")
-    if facts.attestation_on and facts.attestation_on < last.resumes_on:
-        sentence = f"Justeringen är satt till den {format_day(facts.attestation_on)}, innan sammanträdet återupptas."
-        yield Problem("freeze.early_attestation", None, sentence, weight=Severity.WARNING, field="attestation_on")
     for day_break in facts.day_breaks:
         if facts.table.present(day_break.place) == facts.table.present(max(day_break.place - 1, 1)):
             day = format_day(day_break.resumes_on)

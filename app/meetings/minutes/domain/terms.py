@@ -59,7 +59,11 @@ class ChangeKind(StrEnum):
     RECUSED = "recused"
     CHAIRING = "chairing"  # leads these §§ in the ordinary chair's place
     WRITING = "writing"  # takes the minutes of these §§
+    ATTESTING = "attesting"  # attests these §§ only, as when the elected attester is recused
     ASIDE = "aside"  # is there, and takes no part in the decision of one question
+
+
+MOVEMENTS = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT})
 
 
 class RecusalGround(StrEnum):

@@ -20,12 +20,13 @@ from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.attending import check_roster
 from app.meetings.minutes.domain.duties import are_duties_settled
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.movements import describe_presence, list_movements
+from app.meetings.minutes.domain.movements import describe_presence
 from app.meetings.minutes.domain.presence import (
     Attendee,
     Presence,
     PresenceTable,
     list_available_substitutes,
+    list_movements,
     list_returned_to_service,
 )
 from app.meetings.minutes.domain.roster import list_quorum_runs
@@ -38,7 +39,7 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.routes.notes import confirm_roll
 from app.meetings.minutes.routes.outcomes import describe_substitute
 from app.meetings.minutes.services import attendance as attendance_services
-from app.meetings.minutes.services import changes, remote, roster
+from app.meetings.minutes.services import changes, movements, remote, roster
 from app.meetings.minutes.services import duties as duty_services
 from app.meetings.minutes.services import session as session_services
 
@@ -258,7 +259,7 @@ def exceptions(day: date, attendance_id: int) -> ViewResponse:
     meeting, facts = routes.load_for_writer(day)
     person = db.or_404(facts.attendee(attendance_id))
     form = _build_exception_form(facts, person)
-    if form.run_on_submit(changes.add_change, meeting=meeting, attendance_id=attendance_id):
+    if form.run_on_submit(movements.record_change, meeting=meeting, attendance_id=attendance_id):
         message = f"Närvaron för {person.name} är ändrad."
         if place := request.args.get("oppen", type=int):
             return routes.redirect_to_paragraph(message, day, place)

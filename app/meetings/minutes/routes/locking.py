@@ -19,6 +19,7 @@ from app.meetings.minutes.documents import compute_attestation_dates
 from app.meetings.minutes.domain.assumed import with_closing
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.freezing import SignerFacts, filter_blocking, format_signed_spans, list_signers
+from app.meetings.minutes.domain.sittings import warn_of_times
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
 from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes, require_answers
@@ -100,7 +101,7 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     context = access.build_current_context(session, facts)
     # ``context`` is the data that the minutes are printed from. Its hash lets only the previewed text be locked.
     form.version.data = freezing.hash_context(context)
-    notes = list_notes(session, facts, problems, facts.paragraphs)
+    closing_notes = []
     if isinstance(form, CloseAndFreezeForm) and facts.paragraphs:
         # The meeting is still in session, so preview the minutes as closed at the time in the form.
         has_closing_time = form.closed_at.data is not None and not form.errors
@@ -108,14 +109,15 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         context = access.build_current_context(session, closed)
         # A one-click confirmation closes the meeting. It is offered only if nothing else needs attention first.
         can_confirm = has_closing_time and not (form.opened_at.data or facts.lacks_quorum)
-        notes.append(build_closing_note(facts, closed, can_confirm=can_confirm))
+        closing_notes.append(build_closing_note(facts, closed, can_confirm=can_confirm))
+        problems += [problem for problem in warn_of_times(closed) if problem not in problems]
     signers = list_signers(facts)
     return form.render(
         "meetings/minutes/freeze.html",
         meeting=meeting,
         facts=facts,
         d=context,
-        notes=notes,
+        notes=[*list_notes(session, facts, problems, facts.paragraphs), *closing_notes],
         subject=build_subject(facts),
         is_blocked=is_blocked,
         unsaved=queries.list_unsaved_texts(session, meeting.id),

@@ -79,6 +79,6 @@ def movement(day: date, place: int) -> ViewResponse:
     form = MovementForm.of(facts, paragraph, request.args.get("person", type=int))
     if form.validate_on_submit():
         change = form.to_change(facts, paragraph)
-        if form.run_service(movements.record_movement, actor=require_actor(), meeting=meeting, **change):
+        if form.run_service(movements.record_change, actor=require_actor(), meeting=meeting, **change):
             return routes.redirect_to_paragraph("Närvaron är ändrad.", day, paragraph.place)
     return render_in_paragraph("meetings/minutes/movement.html", form, meeting, facts, paragraph)

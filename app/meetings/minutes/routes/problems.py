@@ -28,7 +28,6 @@ ANCHORS = {
     "no_secretary": "secretary",
     "no_attester": "attesters",
     "two_roles": "attesters",
-    "nobody_to_attest": "attesters",
     "no_decision": "clauses",
     "annex": "background",
     "annex_in_clause": "clauses",

@@ -15,6 +15,7 @@ from app.kernel.database.db import or_404
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import attending, terms
 from app.meetings.minutes.domain.facts import MinutesFacts, strip_question_prefix
+from app.meetings.minutes.domain.movements import list_repeats
 from app.meetings.minutes.domain.presence import Attendee, Change, list_available_substitutes
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange
@@ -23,9 +24,7 @@ from app.meetings.minutes.services import access
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_MOVES = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT})
-_DUTIES = frozenset({ChangeKind.CHAIRING, ChangeKind.WRITING})
-_DUTY_VERBS = {ChangeKind.CHAIRING: "leder", ChangeKind.WRITING: "för protokollet vid"}
+_DUTIES = {ChangeKind.CHAIRING: "leder", ChangeKind.WRITING: "för protokollet vid", ChangeKind.ATTESTING: "justerar"}
 
 
 def add_change(
@@ -48,7 +47,8 @@ def add_change(
 
     With a ``question`` it applies only to that question of the §: "stödet till Vägen vidare". A
     substitute serves for ``replaces_id``, or in a ``vacant`` seat. A stand-in chair or secretary
-    must be present, and be the only one at those §§ (rule ATT).
+    must be present, and be the only one at those §§ (rule ATT). An arrival corrects the
+    person's other arrival unless a departure lies between them, and a departure likewise.
 
     Raises:
         DomainError: on ``to_paragraph``, ``question``, ``kind`` or ``replaces``;
@@ -63,9 +63,9 @@ def add_change(
         meeting,
         kind=kind,
         from_paragraph_id=from_paragraph_id,
-        to_paragraph_id=None if kind in _MOVES else to_paragraph_id,
+        to_paragraph_id=None if kind in terms.MOVEMENTS else to_paragraph_id,
         partly=partly and kind not in _DUTIES,
-        clock=at if kind in _MOVES else None,
+        clock=at if kind in terms.MOVEMENTS else None,
         replaces_id=replaces_id if kind is ChangeKind.SERVING else None,
         ground=ground.strip() if kind is ChangeKind.RECUSED else "",
         ruling=Ruling.UNDISPUTED if kind is ChangeKind.RECUSED else None,
@@ -74,6 +74,11 @@ def add_change(
     if kind in _DUTIES:
         _check_duty(session, meeting, row, change)
     row.changes.append(change)
+    if kind in terms.MOVEMENTS:
+        session.flush()
+        for run in list_repeats(or_404(queries.load_minutes(session, meeting.id).attendee(row.id))):
+            if change.id in (repeated_ids := {each.id for each in run}):
+                row.changes = [each for each in row.changes if each is change or each.id not in repeated_ids]
     _audit_change(session, actor, meeting, row, "change_added")
     return change
 
@@ -93,11 +98,11 @@ def _check_service(
 
 def _check_duty(session: Session, meeting: Meeting, row: Attendance, new_row: AttendanceChange) -> None:
     """Refuse a duty for an absent or recused person, or one that is already taken (rule ATT)."""
-    if new_row.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
+    if new_row.kind is not ChangeKind.WRITING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
     facts = queries.load_minutes(session, meeting.id)
     person, change = or_404(facts.attendee(row.id)), to_change_fact(facts, new_row)
-    verb = _DUTY_VERBS[new_row.kind]
+    verb = _DUTIES[new_row.kind]
     away_places = attending.list_places_away(facts.table, person, change)
     if away_places:
         span = facts.spans(away_places)

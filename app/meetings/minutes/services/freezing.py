@@ -53,6 +53,7 @@ from app.meetings.minutes.services.between_warnings import warn_of_changed_propo
 from app.meetings.minutes.services.cases import warn_of_named_cases
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
+from app.meetings.minutes.services.returning import warn_of_moved_meeting
 from app.meetings.review import notifications as review_notifications
 
 if TYPE_CHECKING:
@@ -109,6 +110,7 @@ def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence
     return [
         *(problem for paragraph in paragraphs for problem in rulings.list_ruling_problems(session, facts, paragraph)),
         *warn_of_frame(session, facts, *paragraphs),
+        *(problem for paragraph in paragraphs for problem in warn_of_moved_meeting(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_decisions_between(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_changed_proposal(session, facts, paragraph)),
         *(problem for problem in hook_findings if problem.position in places),

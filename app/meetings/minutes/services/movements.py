@@ -9,8 +9,8 @@ present and serves at each §.
 
 from __future__ import annotations
 
-from datetime import time
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -19,7 +19,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.db import or_404
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import movements
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import ChangeKind
+from app.meetings.minutes.models import AttendanceChange
 from app.meetings.minutes.services import access, attendance, changes
 
 if TYPE_CHECKING:
@@ -63,33 +65,38 @@ def set_presence_from(
     access.audit_roster_change(session, actor, meeting, "attendance", f"ändrade närvaron för {person.name}")
 
 
-def record_movement(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    attendance_id: int,
-    kind: ChangeKind,
-    from_paragraph_id: int,
-    at: time | None = None,
-) -> None:
-    """Record an arrival before a § or a departure after it. It replaces the same one from ``set_presence_from``."""
-    row = access.get_meeting_attendance(session, meeting, attendance_id)
-    row.changes = [each for each in row.changes if (each.kind, each.from_paragraph_id) != (kind, from_paragraph_id)]
-    changes.add_change(
-        session,
-        actor=actor,
-        meeting=meeting,
-        attendance_id=attendance_id,
-        kind=kind,
-        from_paragraph_id=from_paragraph_id,
-        at=at,
-    )
-    if kind is ChangeKind.ARRIVED:  # an arrival implies absence until then, which can affect the earlier §§ too
-        attendance.seat_substitutes(session, meeting, {attendance_id})
-    else:
-        place = queries.load_minutes(session, meeting.id).by_id(from_paragraph_id).place
-        _seat_substitute(session, meeting, attendance_id, place + 1)
+def record_change(session: Session, *, meeting: Meeting, **values: Any) -> None:
+    """Add a change as ``changes.add_change`` does. If it is an arrival or a departure, seat any free substitute."""
+    change = changes.add_change(session, meeting=meeting, **values)
+    if change.kind is ChangeKind.ARRIVED:  # an arrival implies absence until then, which can affect the earlier §§ too
+        attendance.seat_substitutes(session, meeting, {values["attendance_id"]})
+    elif change.kind is ChangeKind.LEFT:
+        place = queries.load_minutes(session, meeting.id).by_id(change.from_paragraph_id).place
+        _seat_substitute(session, meeting, values["attendance_id"], place + 1)
+
+
+def follow_order(session: Session, meeting: Meeting, before: MinutesFacts, ids: Sequence[int], source_id: int) -> None:
+    """Keep everybody's presence and recusals at the other §§, when the §§ get the order ``ids``.
+
+    ``source_id`` is the § that is moved, or that the new § is divided from. It is 0 for any other new §.
+
+    Raises:
+        DomainError: ``minutes.breaks_attendance``.
+    """
+    places = {paragraph.id: paragraph.place for paragraph in before.paragraphs}
+    moved = places.get(source_id, 0)
+    for person in (person for person in before.attendees if person.changes):
+        changed = movements.with_order(person, [places.get(each, moved) for each in ids], moved)
+        if changed is None:
+            raise DomainError("minutes.breaks_attendance", name=person.name)
+        row = access.get_meeting_attendance(session, meeting, person.id)
+        unplaced = {stored.id: stored for stored in row.changes}
+        for change in changed.changes:
+            if (stored := unplaced.pop(change.id, None)) is None:  # a further part of a span that was split
+                stored = session.get_one(AttendanceChange, change.id).copy()
+                row.changes.append(stored)
+            stored.from_paragraph_id = ids[change.first - 1]
+            stored.to_paragraph_id = ids[change.last - 1] if change.last else None
 
 
 def _seat_substitute(session: Session, meeting: Meeting, attendance_id: int, place: int) -> None:

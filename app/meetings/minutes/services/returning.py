@@ -1,6 +1,6 @@
 """Putting what a § tabled or referred back in the queue for a later meeting."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -13,12 +13,13 @@ from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.queries.agenda import list_item_entities, list_matters_ever_of_item
 from app.meetings.agenda.queries.earlier import ParagraphSummary
+from app.meetings.agenda.queries.meetings import find_present_day
 from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.returning import list_returning
-from app.meetings.minutes.domain.terms import ClauseSource, Outcome
+from app.meetings.minutes.domain.terms import ClauseSource, Outcome, Problem
 from app.meetings.minutes.models import Paragraph
 
 _REASONS = {Outcome.TABLED: WaitingReason.TABLED, Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK}
@@ -30,6 +31,9 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
     if not returning or only_notifies(session, paragraph):
         return
     for number, part in enumerate(returning, start=1):
+        until = part.ending.until
+        if until and part.ending.at_meeting:  # that meeting may have moved since the decision
+            until = find_present_day(session, facts.body_id, until) or until
         agenda_services.enqueue_matter(
             session,
             actor=None,
@@ -41,11 +45,21 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
             clauses=part.clauses,
             case_id=paragraph.case_id,
             presenter=paragraph.presenter,
-            not_before=part.ending.until,
+            not_before=until,
             source_label=f"{paragraph.label}, {format_day(facts.day_of(paragraph.place))}",
             earlier_item_id=paragraph.agenda_item_id,
             origin=Origin(paragraph_id=paragraph.id, part=number),
         )
+
+
+def warn_of_moved_meeting(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Ask about the wording of a § that tables a matter to a meeting which is no longer held on that day."""
+    for part in list_returning(facts, paragraph) if paragraph.immediate_version is None else ():
+        until = part.ending.until
+        if until and part.ending.at_meeting and (day := find_present_day(session, facts.body_id, until)) != until:
+            change = f"är flyttat till den {format_day(day)}" if day else "är inställt eller inte planerat"
+            sentence = f"sammanträdet den {format_day(until)} {change}. Kontrollera att beslutet är rätt återgivet."
+            yield paragraph.warning("tabled_to_moved", sentence)
 
 
 def queue_untreated(session: Session, facts: MinutesFacts) -> None:

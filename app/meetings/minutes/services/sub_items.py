@@ -75,9 +75,8 @@ def separate_sub_item(
     # If the shared § was handled behind closed doors, so was the new one.
     closed_doors = secrecy.Ground(secrecy.CLOSED_DOORS, shared.__tablename__, shared.id)
     is_closed = closed_doors in secrecy.list_grounds(session, shared)
-    new_paragraph = add_paragraph(
-        session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, after_id=after_id, is_lettered=True
-    )
+    where = {"after_id": after_id, "divided_id": shared.id}
+    new_paragraph = add_paragraph(session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, **where)
     new_paragraph.agenda_item_id = item.id
     new_paragraph.case_id = item.case_id
     new_paragraph.presented_by = item.presenter

@@ -23,6 +23,7 @@ from app.meetings.agenda.domain.agenda import move_in_order, strip_heading_numbe
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.entering import with_ruling
+from app.meetings.minutes.domain.presence import has_recusal
 from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
 from app.meetings.minutes.models import Paragraph, QuotedParagraph, UnsavedText
 from app.meetings.minutes.queries import whole, writing
@@ -41,6 +42,7 @@ from app.meetings.minutes.services.decisions import (
     store_decision,
     write_clauses,
 )
+from app.meetings.minutes.services.movements import follow_order
 from app.meetings.minutes.services.rulings import drop_worded_clauses
 
 if TYPE_CHECKING:
@@ -158,11 +160,11 @@ def add_paragraph(
     heading: str,
     kind: ItemKind = ItemKind.DECISION,
     after_id: int | None = None,
-    is_lettered: bool = False,
+    divided_id: int = 0,
 ) -> Paragraph:
     """Add a § for something that came up at the meeting, after another one or last, but before the close.
 
-    It comes after every § that has its number already (rule NUM). ``is_lettered``: it is a sub-item's own §.
+    It comes after every § that has its number already (rule NUM). ``divided_id`` is the § that a sub-item leaves.
 
     Raises:
         DomainError: ``minutes.heading_missing`` on ``heading``; ``minutes.not_open``.
@@ -176,10 +178,11 @@ def add_paragraph(
     if rows and rows[-1].is_close:
         index = min(index, len(rows) - 1)
     index = max(index, sum(row.number is not None for row in rows))
+    before = queries.load_minutes(session, meeting.id)
     paragraph = Paragraph(
         meeting_id=meeting.id, position=index + 1, kind=kind, heading=strip_heading_number(heading), from_proposal=False
     )
-    paragraph.is_lettered = is_lettered
+    paragraph.is_lettered = bool(divided_id)
     if paragraph.is_close:
         paragraph.standing = StandingPart.CLOSING
         paragraph.kind = ItemKind.INFORMATION
@@ -187,7 +190,9 @@ def add_paragraph(
         paragraph.position = index + 1
     session.add(paragraph)
     session.flush()
-    _write_order(session, [*ids[:index], paragraph.id, *ids[index:]])
+    order = [*ids[:index], paragraph.id, *ids[index:]]
+    follow_order(session, meeting, before, order, divided_id)
+    _write_order(session, order)
     record_audit(session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{paragraph.heading}”")
     return paragraph
 
@@ -209,8 +214,14 @@ def move_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting, p
     order = (*numbered_ids, *sorted(moved_ids, key=lambda n: rows[n].is_close))
     if order == tuple(rows):
         return
-    _require_spans_stay_ordered(session, meeting, order)
+    before = queries.load_minutes(session, meeting.id)
+    follow_order(session, meeting, before, order, paragraph.id)
+    following = before.beside(before.by_id(paragraph.id), 1)
+    for adjournment in writing.list_adjournments(session, meeting.id):
+        if adjournment.resumes_on and adjournment.paragraph_id == paragraph.id and following:
+            adjournment.paragraph_id = following.id  # it begins a new day, which the other §§ must not enter or leave
     _write_order(session, order)
+    require_frozen_unchanged(session, meeting)
     record_audit(session, actor, meeting, "paragraph_moved", f"flyttade ”{paragraph.heading}”")
 
 
@@ -222,14 +233,6 @@ def _write_order(session: Session, order: Sequence[int]) -> None:
             .where(Paragraph.id == paragraph_id, Paragraph.position != position)
             .values(position=position)
         )
-
-
-def _require_spans_stay_ordered(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
-    """Refuse an order in which an attendance exception would end before it begins."""
-    for change in writing.list_attendance_changes(session, meeting.id):
-        last_id = change.to_paragraph_id
-        if last_id is not None and order.index(last_id) < order.index(change.from_paragraph_id):
-            raise DomainError("minutes.breaks_attendance")
 
 
 def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> None:
@@ -245,7 +248,9 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
     if paragraph.number is not None:
         raise DomainError("minutes.numbered")
     changes = writing.list_attendance_changes(session, meeting.id)
-    if any(paragraph.id in {c.from_paragraph_id, c.to_paragraph_id} for c in changes):
+    facts = queries.load_minutes(session, meeting.id)
+    is_recused = any(has_recusal(person, facts.by_id(paragraph.id).place) for person in facts.attendees)
+    if is_recused or any(paragraph.id in {c.from_paragraph_id, c.to_paragraph_id} for c in changes):
         raise DomainError("minutes.used_in_attendance")
     if any(adjournment.paragraph_id == paragraph.id for adjournment in writing.list_adjournments(session, meeting.id)):
         raise DomainError("minutes.has_break")

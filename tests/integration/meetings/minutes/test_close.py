@@ -48,7 +48,7 @@ def test_a_sub_items_own_paragraph_is_not_the_close(opened):
     about = {"actor": opened.actor, "meeting": opened.meeting}
     first, second, *others = (paragraph.id for paragraph in opened.facts.paragraphs)
     own = writing.add_paragraph(
-        opened.session, heading="Avslutning", kind=ItemKind.INFORMATION, after_id=first, is_lettered=True, **about
+        opened.session, heading="Avslutning", kind=ItemKind.INFORMATION, after_id=first, divided_id=first, **about
     )
     own.from_proposal = True
 

@@ -145,7 +145,7 @@ def test_a_substitute_serves_until_the_member_arrives(opened, pair):
     member, substitute = pair
     move(opened, movements.set_presence_from, substitute, paragraph_id=opened.facts.at(1).id, present=True)
 
-    move(opened, movements.record_movement, member, kind=ChangeKind.ARRIVED, from_paragraph_id=opened.facts.at(5).id)
+    move(opened, movements.record_change, member, kind=ChangeKind.ARRIVED, from_paragraph_id=opened.facts.at(5).id)
 
     assert (list_served(opened, substitute), list_served(opened, member)) == ([1, 2, 3, 4], [*range(5, 15)])
 
@@ -154,6 +154,6 @@ def test_nobody_replaces_a_member_who_leaves_after_the_last_paragraph(opened, pa
     member, substitute = pair
     move(opened, movements.set_presence_from, substitute, paragraph_id=opened.facts.at(1).id, present=True)
 
-    move(opened, movements.record_movement, member, kind=ChangeKind.LEFT, from_paragraph_id=opened.facts.at(14).id)
+    move(opened, movements.record_change, member, kind=ChangeKind.LEFT, from_paragraph_id=opened.facts.at(14).id)
 
     assert (list_served(opened, substitute), list_served(opened, member)) == ([], [*range(1, 15)])

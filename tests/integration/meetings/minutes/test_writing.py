@@ -139,11 +139,11 @@ def test_paragraphs_move_up_and_down_but_not_out(opened: SeedMeeting) -> None:
     assert list_headings(opened)[0] == before[0]
 
 
-def test_move_that_reverses_an_absence_span_is_refused(opened: SeedMeeting) -> None:
+def test_an_absence_keeps_its_paragraphs_when_they_change_places(opened: SeedMeeting) -> None:
     mark_karin_absent(opened, 62, 63)
-    with pytest.raises(DomainError, match=r"minutes\.breaks_attendance"):
-        move_paragraph(opened, 62, 1)
-    move_paragraph(opened, 66, 1)
+    move_paragraph(opened, 62, 1)
+    [absence] = opened.facts.attendee(opened.attendee("karin")).changes
+    assert (absence.first, absence.last) == (6, 7)
 
 
 def test_a_paragraph_named_in_the_attendance_is_not_removed(opened: SeedMeeting) -> None:

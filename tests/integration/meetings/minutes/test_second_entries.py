@@ -1,0 +1,193 @@
+"""A corrected arrival, a moved § or a moved meeting leaves no contradiction in the minutes."""
+
+from datetime import date, time
+
+import pytest
+from sqlalchemy import select
+
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.models import WaitingMatter
+from app.meetings.agenda.services import planning, summoning
+from app.meetings.minutes.domain.freezing import filter_blocking, format_signed_spans, list_signers
+from app.meetings.minutes.domain.immediate import list_paragraph_signers
+from app.meetings.minutes.domain.movements import is_attending
+from app.meetings.minutes.domain.presence import has_recusal, list_movements
+from app.meetings.minutes.domain.sentences import presence_sentences
+from app.meetings.minutes.domain.terms import ChangeKind, Outcome, SignerRole
+from app.meetings.minutes.services import adjourning, changes, freezing, outcomes, redating, writing
+from tests.factories import cycle
+from tests.factories import meetings as make
+from tests.factories.minutes import add_change
+
+DAY = "/sammantraden/2016-11-18"
+ARRIVED, LEFT = ChangeKind.ARRIVED, ChangeKind.LEFT
+
+
+def act(seed, service, **values):
+    return service(seed.session, actor=seed.actor, meeting=seed.meeting, **values)
+
+
+def list_karins(opened):
+    moves = list_movements(opened.facts.attendee(opened.attendee("karin")))
+    return [(move.kind, move.first, move.clock) for move in moves]
+
+
+def collect_ids(opened, holds):
+    facts = opened.facts
+    karin = facts.attendee(opened.attendee("karin"))
+    return {paragraph.id for paragraph in facts.paragraphs if holds(karin, paragraph.place)}
+
+
+@pytest.mark.parametrize(("movement", "kind"), [("came", ARRIVED), ("left_after", LEFT)])
+@pytest.mark.parametrize("place", [3, 5, 7])
+def test_a_second_entry_corrects_the_first_on_both_pages(office, opened, movement, kind, place):
+    karin = opened.attendee("karin")
+    office.post(f"{DAY}/narvaro/{karin}", data={"kind": kind, "from_paragraph": opened.paragraph(61), "at": "10.00"})
+    assert list_karins(opened) == [(kind, 5, time(10))]
+
+    values = {"person": karin, "movement": movement, "at": "10.15"}
+    office.post(f"{DAY}/protokoll/skriv/{place}/kom-eller-gick", data=values)
+    assert list_karins(opened) == [(kind, place, time(10, 15))]
+
+    office.post(f"{DAY}/narvaro/{karin}", data={"kind": kind, "from_paragraph": opened.paragraph(62)})
+    assert list_karins(opened) == [(kind, 6, None)]
+
+
+def test_somebody_can_leave_and_come_back_twice(opened):
+    for kind, number in ((LEFT, 59), (ARRIVED, 61), (LEFT, 63), (ARRIVED, 65), (ARRIVED, 66)):
+        add_change(opened, "karin", kind, number)
+    assert list_karins(opened) == [(LEFT, 3, None), (ARRIVED, 5, None), (LEFT, 7, None), (ARRIVED, 10, None)]
+
+
+@pytest.mark.parametrize("kind", [ARRIVED, LEFT])
+@pytest.mark.parametrize(("number", "step"), [(62, 1), (62, -1), (61, 1), (63, -1)])
+def test_a_move_changes_nobodys_presence_at_another_paragraph(opened, kind, number, step):
+    add_change(opened, "karin", kind, 62)
+    before, moved_id = collect_ids(opened, is_attending), opened.paragraph(number)
+    act(opened, writing.move_paragraph, paragraph_id=moved_id, step=step)
+    assert collect_ids(opened, is_attending) - {moved_id} == before - {moved_id}
+
+
+@pytest.mark.parametrize(("direction", "is_told"), [("down", False), ("up", True)])
+def test_the_secretary_is_told_when_a_paragraph_passes_an_arrival(office, opened, direction, is_told):
+    add_change(opened, "karin", ARRIVED, 62)
+    opened.session.commit()
+    page = office.post(f"{DAY}/protokoll/skriv/6/flytta", data={"do": direction}, follow_redirects=True)
+    assert ("står som närvarande vid §§ 63–70" in page.words) == is_told
+
+
+def test_a_recusal_keeps_its_own_paragraphs(opened):
+    first, last = opened.paragraph(61), opened.paragraph(62)
+    span = {"from_paragraph_id": first, "to_paragraph_id": last}
+    act(opened, changes.recuse, attendance_id=opened.attendee("karin"), ground="Egen sak", **span)
+
+    act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(63), step=-1)
+    assert collect_ids(opened, has_recusal) == {first, last}
+    assert [each.ground for each in opened.facts.attendee(opened.attendee("karin")).changes] == ["Egen sak"] * 2
+
+
+def test_an_inserted_paragraph_gets_no_recusal(opened):
+    first, last = opened.paragraph(61), opened.paragraph(62)
+    act(opened, changes.recuse, attendance_id=opened.attendee("karin"), from_paragraph_id=first, to_paragraph_id=last)
+    act(opened, writing.add_paragraph, heading="Ny lokal", after_id=first)
+    assert collect_ids(opened, has_recusal) == {first, last}
+
+
+def test_a_paragraph_within_a_recusal_is_not_removed(opened):
+    """It would be restored without the recusal."""
+    span = {"from_paragraph_id": opened.paragraph(62), "to_paragraph_id": opened.paragraph(64)}
+    act(opened, changes.recuse, attendance_id=opened.attendee("karin"), **span)
+    with pytest.raises(DomainError, match=r"minutes\.used_in_attendance"):
+        act(opened, writing.remove_paragraph, paragraph_id=opened.paragraph(63))
+
+
+def test_a_move_that_would_change_the_presence_at_another_paragraph_is_refused(opened):
+    add_change(opened, "karin", ARRIVED, 62, partly=True)
+    with pytest.raises(DomainError, match=r"minutes\.breaks_attendance"):
+        act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(62), step=1)
+
+
+def test_a_divided_paragraph_keeps_its_attendance_in_both_parts(opened):
+    shared = opened.paragraph(61)
+    add_change(opened, "karin", ARRIVED, 61)
+    add_change(opened, "karin", LEFT, 61)
+    act(
+        opened, changes.recuse, attendance_id=opened.attendee("karin"), from_paragraph_id=shared, to_paragraph_id=shared
+    )
+    part = act(opened, writing.add_paragraph, heading="Team Norr", after_id=shared, divided_id=shared)
+    assert collect_ids(opened, has_recusal) == collect_ids(opened, is_attending) == {shared, part.id}
+
+
+@pytest.mark.parametrize(("step", "place"), [(1, 6), (-1, 7)])
+def test_a_move_keeps_the_day_of_the_other_paragraphs(opened, step, place):
+    days = {"starts_on": date(2016, 11, 18), "resumes_on": date(2016, 11, 25)}
+    first_id = opened.paragraph(62)
+    act(opened, adjourning.adjourn_to_day, first_paragraph_id=first_id, starts_at=time(12), resumes_at=time(9), **days)
+    act(opened, writing.move_paragraph, paragraph_id=first_id, step=step)
+    assert [day_break.place for day_break in opened.facts.day_breaks] == [place]
+
+
+def test_a_recused_attester_gets_a_second_one_for_that_paragraph_alone(held_meeting):
+    before, paragraph = held_meeting.facts, held_meeting.about("Förlängning")
+    [elected] = before.attesters
+    second = next(person for person in before.table.servers(paragraph.place) if not (person.attests or person.chairs))
+    span = {"from_paragraph_id": paragraph.id, "to_paragraph_id": paragraph.id}
+    act(held_meeting, changes.recuse, attendance_id=elected.id, **span)
+    assert "freeze.nobody_to_attest" in list_codes(held_meeting)
+
+    act(held_meeting, changes.add_change, attendance_id=second.id, kind=ChangeKind.ATTESTING, **span)
+
+    facts = held_meeting.facts
+    others = facts.spans(place for place in facts.table.every if place != paragraph.place)
+    signers = [signer for signer in list_signers(facts) if signer.role is SignerRole.ATTESTER]
+    spans = {signer.name: format_signed_spans(facts, signer) for signer in signers}
+    assert spans == {elected.name: others, second.name: paragraph.label}
+    assert list_paragraph_signers(facts, paragraph.place)[-1].name == second.name
+    assert f"{second.name} utses att justera {paragraph.label}." in presence_sentences(facts, paragraph.place)
+    assert [each.clauses for each in facts.paragraphs] == [each.clauses for each in before.paragraphs]
+    assert filter_blocking(freezing.list_freezing_problems(held_meeting.session, facts)) == []
+    assert second.name in [signer.name for signer in act(held_meeting, freezing.freeze_minutes).signers]
+
+
+def list_codes(held_meeting):
+    return [problem.code for problem in freezing.list_freezing_problems(held_meeting.session, held_meeting.facts)]
+
+
+@pytest.fixture
+def later(held_meeting):
+    """The meeting that a matter is tabled to."""
+    meeting = make.create_meeting(held_meeting.session, held_meeting.world, held_on=date(2017, 3, 16))
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=meeting.held_on)
+    assert "freeze.tabled_to_moved" not in list_codes(held_meeting)
+    return meeting
+
+
+def move(session, meeting, day):
+    values = {"starts_at": meeting.starts_at, "ends_at": meeting.ends_at, "place": meeting.place}
+    planning.edit_meeting(session, actor=None, meeting=meeting, version=meeting.version_id, held_on=day, **values)
+    session.flush()
+
+
+def test_a_tabled_matter_follows_its_meeting_before_and_after_the_signing(db_session, held_meeting, later):
+    move(db_session, later, date(2017, 3, 9))
+    assert "freeze.tabled_to_moved" in list_codes(held_meeting)
+    held_meeting.attested()
+    matter = db_session.scalars(select(WaitingMatter)).one()
+    assert matter.not_before == date(2017, 3, 9)
+
+    for day in (date(2017, 3, 2), date(2017, 3, 16), date(2017, 3, 23)):
+        move(db_session, later, day)
+        assert matter.not_before == day
+
+
+def test_the_lock_asks_about_a_matter_tabled_to_a_cancelled_meeting(db_session, held_meeting, later):
+    summoning.cancel_meeting(db_session, actor=held_meeting.actor, meeting=later, reason="Storm.")
+    assert "freeze.tabled_to_moved" in list_codes(held_meeting)
+
+
+def test_the_day_is_not_corrected_to_one_before_the_summons(db_session, world):
+    meeting = make.create_meeting(db_session, world)
+    make.send_summons(db_session, world, meeting)
+    cycle.open_with_duties(db_session, world, meeting)
+    with pytest.raises(DomainError, match=r"meeting\.before_summons"):
+        redating.correct_day(db_session, actor=None, meeting=meeting, held_on=date(2016, 10, 3))
