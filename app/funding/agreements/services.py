@@ -52,6 +52,8 @@ if TYPE_CHECKING:
 
 agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook()
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
+signing_postponed: Hook[[Session, domain.SignedAgreement], None] = Hook()
+"""Called before the day of signing is corrected to a later one. It may raise DomainError."""
 
 
 def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -453,6 +455,8 @@ def correct_signing(
         if application.extends_id:  # the day is in a sealed row, and decides the order of the grant's changes
             raise DomainError("agreement.day_of_change", field="signed_on")
         _validate_signing_date(application, signed_on)
+        if signed_on > db.require(agreement.signed_on):
+            signing_postponed(session, domain.SignedAgreement(agreement.id, application.id, signed_on))
         changes.append(f"dagen för underskriften från {agreement.signed_on} till {signed_on}")
         agreement.signed_on = signed_on
     if filename or content:

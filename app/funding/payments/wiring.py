@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.register.services.hooks import case_panels
 from app.association.reminders.services import awaited
-from app.funding.agreements.services import agreement_signed
+from app.funding.agreements.services import agreement_signed, signing_postponed
 from app.funding.initiatives.services import last_day_changed
 from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
@@ -22,6 +22,7 @@ def init_app(app: Flask) -> None:
     for part in (requesting, payees, accounts, paying):
         app.register_blueprint(part.pages)
     agreement_signed.subscribe(adjusting.on_agreement_signed)
+    signing_postponed.subscribe(adjusting.on_signing_postponed)
     claimed_costs.provide(queries.list_claimed_costs)
     settled_versions.provide(queries.is_settled_against)
     last_day_changed.subscribe(adjusting.on_last_day_changed)

@@ -276,10 +276,8 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
     claims = [claim for claim in ledger.list_claims(activity) if claim.year <= year]
     claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
     cost = this_year.cost if this_year.is_complete else YearCost(0, 0, 0)
-    has_returns = bool(ledger.list_at(Stage.RETURNED, activity, year))
-    # After a return to the frame, that is the likelier cause of an overspent line, and the remark names it instead.
-    unused_budget = 0 if has_returns else this_year.granted - this_year.accepted
-    reports = ledger.list_at(Stage.USED, activity, year)
+    unused_budget = this_year.granted - ledger.total(Measure.RETURNED, year, activity) - this_year.accepted
+    lines = [text for report in ledger.list_at(Stage.USED, activity, year) for text in report.overspent_lines]
     estimate = find_owner_estimate(ledger, year, activity)
     return Accrual(
         activity,
@@ -293,8 +291,8 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
         brought_forward=brought_forward,
         unreported_years=[row.year for row in earlier if row.paid and not row.is_complete],
         overspent=cost.overspent,
-        movable=max(min(cost.overspent, unused_budget - cost.assumed), 0),
-        overspent_lines=[text for report in reports for text in report.overspent_lines],
+        movable=max(min(cost.overspent, unused_budget - cost.assumed), 0) if lines else 0,
+        overspent_lines=lines,
         claimed=claimed,
         claimed_later=min(claimed_later, claimed + claimed_earlier),
         claimed_earlier=claimed_earlier,
@@ -305,7 +303,7 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
         disallowed=cost.disallowed,
         assumed=cost.assumed,
         undecided=sum_undecided(ledger, year, activity),
-        has_returns=has_returns,
+        has_returns=bool(ledger.list_at(Stage.RETURNED, activity, year)),
     )
 
 

@@ -15,6 +15,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Entry, Ledger, Stage
 from app.funding.ledger.domain.balance import Balance, compute_balance
 from app.funding.ledger.queries import build_initiative_activity, read_initiative
+from app.funding.payments.domain.account import LineAccount
 from app.funding.payments.queries.balances import get_account
 from app.funding.payments.queries.debts import map_groundless_waivers
 from app.funding.reports.domain.acceptance import compute_accepted
@@ -39,8 +40,10 @@ def add_line_facts(session: Session, entries: Sequence[Entry], is_wanted: Callab
     for index, entry in enumerate(entries):
         # With only one line, the year's total already shows any overspending.
         if entry.stage is Stage.USED and entry.has_several_lines and entry.counts_on(None) and is_wanted(entry):
-            overspent = _map_overspent_lines(session, _get_initiative(session, entry), entry.year)
-            completed[index] = entry._replace(beyond_lines=sum(overspent.values()), overspent_lines=tuple(overspent))
+            overspent = _list_overspent_lines(session, _get_initiative(session, entry), entry.year)
+            # A line that is only short of what was released from it has kept its budget.
+            names = tuple(line.key.text for line, ore in overspent if ore > line.released)
+            completed[index] = entry._replace(beyond_lines=sum(ore for _, ore in overspent), overspent_lines=names)
         elif entry.stage is Stage.WAIVED and entry.counts_on(None) and is_wanted(entry):
             waivers[entry.activity, entry.year] = entry
     for waiver in waivers.values():
@@ -52,16 +55,16 @@ def _get_initiative(session: Session, entry: Entry) -> Initiative:
     return session.get_one(Initiative, db.require(entry.activity).initiative_id)
 
 
-def _map_overspent_lines(session: Session, initiative: Initiative, year: int) -> dict[str, int]:
-    """Map the names of a year's lines to the accepted cost beyond their budgets."""
+def _list_overspent_lines(session: Session, initiative: Initiative, year: int) -> list[tuple[LineAccount, int]]:
+    """List a year's lines that have accepted cost beyond their budgets, with that cost."""
     if initiative.is_own:  # the association's own project has no granted lines
-        return {}
-    overspent = {}
+        return []
+    overspent = []
     for line in get_account(session, initiative).list_year_lines(year):
         # ``in_force`` is the line's granted amount, less what has been released to the funding budget.
         ore = compute_accepted(line.reported, line.disallowed) - max(line.in_force, 0)
         if ore > 0:
-            overspent[line.key.text] = ore
+            overspent.append((line, ore))
     return overspent
 
 

@@ -6,7 +6,8 @@ showed: of two people acting at once, the second gets an error that something ha
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import update
@@ -19,9 +20,11 @@ from app.funding.applications.services import store_text_file
 from app.funding.payments import domain, queries
 from app.funding.payments.domain.account import GrantedPart
 from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
+from app.funding.payments.queries.entries import sum_paid_through
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.money import sum_by_key
 from app.kernel.database import audit_log, db
 
 if TYPE_CHECKING:
@@ -39,6 +42,29 @@ def raise_first(errors: Iterable[DomainError]) -> None:
     """Raise the first of the errors, if there is any."""
     for error in errors:
         raise error
+
+
+def _map_unbacked(session: Session, initiative: Initiative) -> dict[tuple[str, Any], int]:
+    """Map a refusal's code and its line, day or year to the öre that are repaid or claimed beyond what is paid."""
+    account, claims = queries.get_account(session, initiative), queries.list_outstanding_claims(session, initiative)
+    unbacked: dict[tuple[str, Any], int] = {("payment.line_repaid", line.key): -line.paid for line in account.lines}
+    for day in [each.paid_on for each in queries.list_payments(session, initiative) if each.ore < 0 and each.paid_on]:
+        unbacked["payment.before_paid", day] = -sum_paid_through(session, initiative, day)
+    unbacked["payment.claimed", "insatsen"] = sum(claim.outstanding for claim in claims) - account.paid
+    for year, ore in sum_by_key(pair for claim in claims for pair in claim.outstanding_by_year.items()).items():
+        unbacked["payment.claimed", year] = ore - account.paid_by_year.get(year, 0)
+    return unbacked
+
+
+@contextmanager
+def keeping_returns_backed(session: Session, initiative: Initiative) -> Iterator[None]:
+    """Refuse a change that leaves more repaid or claimed than is paid, unless it was as bad before (rule BACK)."""
+    before = _map_unbacked(session, initiative)
+    yield
+    session.flush()
+    for (code, place), ore in _map_unbacked(session, initiative).items():
+        if ore > max(before.get((code, place), 0), 0):
+            raise DomainError(code, field="day", place=place)
 
 
 def advance_request(

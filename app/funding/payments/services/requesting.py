@@ -34,11 +34,11 @@ from app.funding.payments.models import (
     RequestWriter,
     UndonePayment,
 )
-from app.funding.payments.queries.entries import sum_paid_through
 from app.funding.payments.queries.payees import resolve_payee_name
 from app.funding.payments.services import (
     add_payment,
     advance_request,
+    keeping_returns_backed,
     lock_request,
     raise_first,
     register_outgoing_text,
@@ -618,12 +618,9 @@ def correct_paid_day(
             session, actor, request, RequestEvent.REDATE, f"rättade betalningsdagen från {wrong_day} till {day}"
         )
         flag_modified(request, "state")  # a page that showed the old day is out of date
-        _undo_paid_day(session, payment)
-        _set_paid_day(payment, day)
-        for repayment in queries.list_payments(session, request.initiative):
-            is_passed = repayment.ore < 0 and not repayment.struck_on and db.require(repayment.paid_on) < day
-            if is_passed and sum_paid_through(session, request.initiative, db.require(repayment.paid_on)) < 0:
-                raise DomainError("payment.after_repayment", field="day", day=repayment.paid_on)
+        with keeping_returns_backed(session, request.initiative):
+            _undo_paid_day(session, payment)
+            _set_paid_day(payment, day)
 
 
 def mark_unpaid(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
@@ -631,9 +628,7 @@ def mark_unpaid(session: Session, *, actor: Actor, row: PaymentRequest, version:
     lock_request(session, row, version)
     check_typed_text(session, row.initiative, note=note)
     advance_request(session, actor, row, RequestEvent.UNPAY, f"registrerade att rekvisitionen inte är betald: {note}")
-    _undo_paid_day(session, _require_payment(row))
-    for line in queries.get_account(session, row.initiative).lines:
-        if line.paid < 0:
-            raise DomainError("payment.needed", line=line.key)
+    with keeping_returns_backed(session, row.initiative):
+        _undo_paid_day(session, _require_payment(row))
     email = render_email("funding/payments/email/request_unpaid.txt", initiative=row.initiative, request=row, note=note)
     notifications.queue_to_payees(session, row, email)

@@ -12,7 +12,8 @@ from app.funding.agreements.queries import in_force
 from app.funding.initiatives.queries.granted import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
-from app.funding.payments.queries import check_request, list_payments
+from app.funding.payments.domain import RequestContent
+from app.funding.payments.queries import check_request, list_payments, load_payee
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.routes.requesting import list_approver_warnings
 from app.funding.payments.services import adjusting, requesting
@@ -520,3 +521,23 @@ def test_the_annual_reports_rows_lead_from_the_grant_to_its_cost(db_session, clo
     table = build_initiative_amounts_table(at_year_end, 2017, accrual.activity, accrual.balance)
 
     assert {row.key: row.cells[0].value // KR for row in table.rows} == rows
+
+
+def test_a_deduction_returns_the_request_that_no_longer_fits(paid_grant):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    giro = load_payee(grant.session, grant.initiative).giros[0].split()
+    amounts = {line.key: line.free for line in grant.account.list_year_lines(2018)}
+    content = RequestContent(amounts, "Löner", *giro, "Gunvor Hedlund")
+    request = requesting.save_request(
+        grant.session, actor=grant.owner, initiative=grant.initiative, version=0, content_entered=content
+    )
+    grant.step(requesting.submit_request, request, grant.owner)
+    grant.session.commit()
+    office, page = grant.story.office, f"/insatser/{grant.initiative.id}/pengar/avrakna"
+
+    result = office.post(page, data=office.get(page).form(), follow_redirects=True)
+
+    grant.session.expire_all()
+    assert f"Rekvisition {request.number} ryms inte längre" in result.words
+    assert request.state == "returned"

@@ -76,7 +76,7 @@ class Office:
 
     def _adjust(self, service, **values):
         version = queries.get_account_version(self.session, self.initiative)
-        service(self.session, adjusting.Adjustment(self.clerk, self.initiative, version, "Enligt samtal"), **values)
+        service(self.session, adjusting.Adjustment(self.clerk, self.initiative, version, f"Ver {version}"), **values)
 
     def _require_refusal(self, step):
         try:

@@ -106,7 +106,7 @@ class Team:
     def _adjust(self, service, actor=None, **values):
         self.deduction = None
         version = queries.get_account_version(self.session, self.initiative)
-        adjustment = adjusting.Adjustment(actor or self.clerk, self.initiative, version, "Enligt samtal")
+        adjustment = adjusting.Adjustment(actor or self.clerk, self.initiative, version, f"Ver {version}")
         service(self.session, adjustment, **values)
 
     @property
