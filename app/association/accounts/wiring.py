@@ -5,12 +5,22 @@ from flask_login import LoginManager
 
 from app.association.accounts import cli, queries, routes
 from app.association.accounts.domain import SENTENCES, outside
-from app.association.accounts.routes import account, answers, bindings, demonstration, entry_links, people, visits
+from app.association.accounts.routes import (
+    account,
+    answers,
+    bindings,
+    demonstration,
+    entry_links,
+    people,
+    repeats,
+    visits,
+)
 from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
 from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
+from app.kernel.mail import outbox
 from app.kernel.ops import secret_check
 
 
@@ -24,6 +34,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(entry_links.pages)
     app.before_request(routes.redirect_limited_login)
+    outbox.queued.subscribe(repeats.note_mail)
     app.cli.add_command(cli.accounts)
     worker.periodic_tasks.subscribe(worker.throttle(sessions.delete_expired_records, worker.SWEEP_INTERVAL))
     conditions.health_checks.subscribe(strong.check_authenticator_apps)

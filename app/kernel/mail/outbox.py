@@ -96,6 +96,8 @@ class OutboxMessage(Base):
 
 attaching: Hook[[str, str, str], None] = Hook()
 """Called with the SHA-256, name and media type of a file that is about to be attached. It may raise DomainError."""
+queued: Hook[[Session, OutboxMessage], None] = Hook()
+"""Called with each e-mail that is put in the outbox."""
 quotes_secret: Hook[[Session, OutboxMessage], bool] = Hook()
 """Subscribers say whether an e-mail quotes a row that is now secret, other than the one that it is filed under."""
 
@@ -153,6 +155,7 @@ def queue_mail(
         clearance=Clearance.WITHHELD if is_neutral and not attachments else clearance,
     )
     session.add(message)
+    queued(session, message)
     bell.ring_after_commit(session)
     return message
 

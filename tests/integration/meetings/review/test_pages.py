@@ -406,3 +406,19 @@ def test_a_reminder_goes_to_the_corrected_address(db_session, world, as_user, ou
     assert [message.recipient for message in outbox()[before + 1 :]] == ["rattad.igen@example.org"]
     listed = db_session.scalars(select(Reminder)).one()  # the day's first stands for both
     assert db_session.scalars(select(ReminderMessage.reminder_id)).all() == [listed.id] * 2
+
+
+@pytest.mark.both_databases
+def test_a_repeated_post_sends_one_reminder_and_a_later_one_another(db_session, world, as_user, outbox, clock):
+    _meeting, _version, page = freeze_minutes(db_session, world)
+    office, before = as_user(world.director), len(outbox())
+    action = f"{page}/paminn/{world.chair.person_id}"
+
+    assert office.post(action).status_code == 303
+    for browser in (office, as_user(world.director)):  # no cookie tells of the first post
+        assert "Det här gjordes nyss" in browser.post(action).words
+    assert len(outbox()) == before + 1
+
+    clock.move(minutes=2)
+    assert office.post(action).status_code == 303
+    assert len(outbox()) == before + 2
