@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from enum import StrEnum
 
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
@@ -22,8 +22,10 @@ KIND_HELP = {
     DecisionKind.URGENT: "Ordföranden eller en annan ledamot, när ärendet inte kan vänta "
     "och styrelsen har delegerat sådana ärenden.",
 }
+MAX_BACKDATING = timedelta(days=183)  # a correction that goes further back has a mistyped year
 
 SENTENCES = {
+    "delegation.long_before": "Dagen ligger mer än ett halvår före ärendet och det rättade beslutet. Se över årtalet.",
     "delegation.no_heading": "Fyll i vad beslutet gäller.",
     "delegation.no_decision": "Skriv minst en att-sats.",
     "delegation.no_ground": (

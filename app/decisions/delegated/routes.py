@@ -156,7 +156,7 @@ def decision(decision_id: int) -> ViewResponse:
         "decisions/delegated/decision.html",
         decision=stored_decision,
         delegation_rules=list_delegation_rules(session, require_actor(), stored_decision.decided_on),
-        correction=services.find_correction(session, stored_decision),
+        correction=queries.find_correction(session, stored_decision),
         may_correct=may_correct or (is_office and services.is_replaceable(session, stored_decision)),
         matter_path=get_matter(session, stored_decision.case_id).path if may_correct else "",
         context=stored_decision.file_version.data,

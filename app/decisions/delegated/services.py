@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date
 from functools import partial
-from itertools import pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from sqlalchemy.orm import Session
@@ -127,6 +126,8 @@ def register_decision(
     domain.check_decision(facts, today=clock.today())
     if replaces and not (is_replaceable(session, replaces) and case_id == replaces.case_id):
         raise DomainError("delegation.replaced", label=replaces.label)
+    if replaces and decided_on < min(replaces.decided_on, replaces.case.opened_on) - domain.MAX_BACKDATING:
+        raise DomainError("delegation.long_before", field="decided_on")
     body = organisation_queries.get_board(session)
     decision = DelegatedDecision(
         kind=kind,
@@ -202,12 +203,6 @@ def find_correctable_ruling(session: Session, decision: DelegatedDecision) -> Ma
     return (
         in_effect.ruling if in_effect and in_effect.decision_id == decision.id and not in_effect.is_annulled else None
     )
-
-
-def find_correction(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
-    """Return the decision that has corrected this one."""
-    ruling_decisions = map_ruling_decisions(session, decision.case_id).values()
-    return next((later for earlier, later in pairwise(ruling_decisions) if earlier is decision), decision.replacement)
 
 
 def build_case_choices(session: Session) -> dict[str, str]:

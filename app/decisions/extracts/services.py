@@ -162,7 +162,7 @@ def send_extracts(
 
     The extract is made once, registered as outgoing on the case of each §, and queued for the
     e-mail recipients. Safe to run again: recipients already served are left out, and no address
-    gets the same extract twice.
+    gets the same extract twice, unless it lacks one of the annexes.
 
     Raises:
         DomainError: ``dispatch.secret`` on ``release_reason`` when something that may have to stay
@@ -377,8 +377,12 @@ class _Sending:
         counts = dict.fromkeys(DeliveryMethod, 0)
         for (way, address), lines in lines_by_address.items():
             dispatch = queries.find_dispatch(self.session, extract_id=self.extract.id, address=address)
-            if dispatch is None:
-                dispatch = self._create_dispatch(mail, way, address, lines)
+            sent = {file["sha256"] for file in dispatch.message.attachments} if dispatch and dispatch.message else None
+            has_new_annex = sent is not None and any(annex.sha256 not in sent for annex in self.annexes)
+            if dispatch and has_new_annex:
+                dispatch.message = self.session.get_one(outbox.OutboxMessage, self.queue(mail, address))
+            if dispatch is None or has_new_annex:
+                dispatch = dispatch or self._create_dispatch(mail, way, address, lines)
                 counts[way] += 1
                 mailed += lines if way is DeliveryMethod.MAIL else []
             for line in lines:

@@ -15,6 +15,7 @@ SENTENCES = {
     "decision.in_doubt": "{sentence}",
     "appeal.day": "Ange ett datum från och med {first}, senast i dag.",
     "appeal.court_case": "Skriv målnumret som 1234-27. Skilj flera nummer med kommatecken.",
+    "appeal.twice": "Ett överklagande den dagen är redan registrerat. Är det ett annat, ange dess målnummer.",
     "appeal.no_stay": "Ange också när domstolen beslutade om inhibition.",
     "appeal.no_outcome": "Välj också hur målet slutade, eller lämna datumet tomt.",
     "appeal.no_remedy_due": (

@@ -56,8 +56,6 @@ class _AppealFields(forms.Form):
 
 
 class NewAppealForm(_AppealFields):
-    prevent_double_submit = True
-
     decision = SelectField("Beslut", coerce=forms.coerce_id)
 
     def validate_decision(self, field: Any) -> None:

@@ -141,7 +141,7 @@ def search_records(session: Session, request: RecordRequest, text: str) -> Seque
 
 
 def list_decisions(session: Session, case_id: int) -> list[Decision]:
-    """Return the delegated decisions and the signed §§ of a case, the newest first."""
+    """Return the delegated decisions in force and the signed §§ of a case, the newest first."""
     decisions = [
         Decision(
             f"delegated:{decision.id}",
@@ -152,6 +152,7 @@ def list_decisions(session: Session, case_id: int) -> list[Decision]:
             tuple(decision.clauses),
         )
         for decision in delegated.list_for_case(session, case_id)
+        if not delegated.find_correction(session, decision)
     ]
     signed = select(Paragraph, Record).join(Record, Record.id == Paragraph.record_id)
     decisions += [

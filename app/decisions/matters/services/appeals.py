@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from dataclasses import asdict
 from itertools import count
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
@@ -40,6 +41,9 @@ hold_recipients: QuestionHook[[Session, int], list[str]] = QuestionHook()
 def record_appeal(session: Session, *, actor: Actor, decision: Appealable, course: AppealCourse) -> Appeal:
     """Record that a decision is appealed. Several people may appeal the same one."""
     check_appeal_course(course, decided_on=decision.decided_on, today=clock.today())
+    same = select(Appeal).filter_by(paragraph_id=decision.paragraph_id, record_id=decision.record_id)
+    if session.scalar(same.filter_by(appealed_on=course.appealed_on, court_case=course.court_case).limit(1)):
+        raise DomainError("appeal.twice", field="court_case")
     appeal = Appeal(
         paragraph_id=decision.paragraph_id,
         record_id=decision.record_id,

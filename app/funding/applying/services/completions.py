@@ -1,6 +1,7 @@
 """Request a completion from the applicant, withdraw the request, or receive the answer."""
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -38,6 +39,7 @@ from app.kernel.text.stored_text import spell_out_links
 from app.kernel.text.swedish import format_day, pluralize
 
 _record_audit = audit_log.Recorder("completion")
+_OTHER_PAGE = "Ändra tillbaka, eller be kansliet om en ny begäran som också gäller den delen."
 
 
 def restore_last_submission(session: Session, *, actor: Actor | None, completion: CompletionRequest) -> None:
@@ -323,10 +325,14 @@ def tell_of_answer(session: Session, actor: Actor, application: Application, sub
 def list_remaining_problems(
     session: Session, application: Application, completion: CompletionRequest
 ) -> tuple[FormProblem, ...]:
-    """Return the blocking problems on the pages that the request asks about."""
+    """Return the blocking problems on the requested pages, and those that the answer causes on other pages."""
     requested_keys = {point.key for point in completion.points}
+    before = queries.get_submission(session, application.id, completion.before_number).content["sections"]
+    known = {(each.section, each.field, each.code) for each in check_answers(session, application, before).blockers}
     return tuple(
-        problem for problem in check_answers(session, application).blockers if problem.section in requested_keys
+        problem if problem.section in requested_keys else replace(problem, text=f"{problem.text} {_OTHER_PAGE}")
+        for problem in check_answers(session, application).blockers
+        if problem.section in requested_keys or (problem.section, problem.field, problem.code) not in known
     )
 
 

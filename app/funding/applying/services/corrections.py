@@ -17,6 +17,7 @@ from app.funding.applications.services import record_audit
 from app.funding.applying.queries import list_received_records
 from app.funding.applying.services.submissions import check_arrival_day
 from app.funding.initiatives.queries import find_initiative_for_application
+from app.funding.preparation.queries import list_rounds
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -57,7 +58,9 @@ def correct_arrival_day(session: Session, actor: Actor | None, application: Appl
         raise DomainError("registering.sent_in_klubba", field=field, day=str(former))
     check_arrival_day(day)
     completed = [version.arrived_on for version in application.submissions[1:] if not version.is_correction]
-    if day > (latest := min([*completed, application.decided_on or day])):
+    rounds = list_rounds(session, application.id)
+    prepared = [each.meets_on for each in rounds] + [row.received_on for each in rounds for row in each.opinions]
+    if day > former and day > (latest := min(filter(None, [*completed, *prepared, application.decided_on, day]))):
         raise DomainError("registering.arrived_later", field=field, day=str(latest))
     case = db.require(application.case)
     application.submitted_at, case.opened_on = datetime.combine(day, time(12), clock.STOCKHOLM), day

@@ -40,7 +40,7 @@ SENTENCES = {
         "Styrelsen har behandlat ansökan med de filer som den har. Diarieför den nya filen som en handling i ärendet."
     ),
     "registering.sent_in_klubba": "Ansökan skickades in i Klubba {day}, så den dagen gäller. Ange den.",
-    "registering.arrived_later": "Ansökan kompletterades eller avgjordes {day}. Ange den dagen eller en tidigare.",
+    "registering.arrived_later": "Ansökan kompletterades, bereddes eller avgjordes {day}. Ange senast den dagen.",
     "registering.unsent": "En komplettering är påbörjad. Registrera den eller återkalla begäran innan du rättar.",
     "registering.stale": "Uppgifterna har ändrats sedan du öppnade sidan. Välj Avbryt och börja om.",
     "registering.unchanged": "Ingen uppgift är ändrad.",

@@ -29,7 +29,7 @@ from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import recipients, requests, summoning
 from app.funding.preparation.services.opinions import require_open_round
-from app.funding.preparation.services.planning import make_calendar_uid, require_not_cancelled
+from app.funding.preparation.services.planning import make_calendar_uid, require_not_cancelled, require_while_pending
 from app.funding.preparation.services.sheet import load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -91,9 +91,18 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
     return None
 
 
+def _fit_round_to_day(round_: Preparation, day: date, former_day: date | None, field: str) -> None:
+    """Check a round's new meeting day, and let its opinions be due by then."""
+    require_while_pending(round_.application, day, field, stored=former_day)
+    if round_.open and round_.due_on and round_.due_on > day:
+        round_.due_on = day
+
+
 def _change_meeting(session: Session, actor: Actor, round_: Preparation, meeting: GroupMeeting | None) -> None:
     """Move a round. The notes of a meeting that postponed it become an earlier wording, outside the next report."""
     former_day = round_.meets_on
+    if meeting:
+        _fit_round_to_day(round_, meeting.held_on, former_day, "meets_on")
     if meeting is not round_.meeting:
         requests.leave_summons(round_)
     round_.meeting, round_.has_lost_meeting = meeting, False
@@ -138,8 +147,7 @@ def move_meeting(
     meeting.held_on = held_on
     summoning.redate_case(session, actor, meeting, earlier_day)
     for round_ in queries.list_meeting_rounds(session, meeting.id):
-        if round_.open and round_.due_on and round_.due_on > held_on:
-            round_.due_on = held_on
+        _fit_round_to_day(round_, held_on, earlier_day, "held_on")
     _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier)
     if held_on < clock.today() or meeting.is_cancelled:
         return 0

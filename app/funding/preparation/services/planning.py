@@ -5,15 +5,17 @@ import uuid
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict
+from datetime import date
 
 from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
 from app.documents.files.services.versions import unlink_source
-from app.funding.applications.models import GroupMeeting
+from app.funding.applications.models import Application, GroupMeeting
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.models import GroupGuest, GroupPoint, PointFile
 from app.funding.preparation.queries import summonses as summons_queries
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, editing
@@ -28,6 +30,15 @@ def require_not_cancelled(meeting: GroupMeeting) -> GroupMeeting:
     if meeting.is_cancelled:
         raise DomainError("group.cancelled", day=meeting.held_on.isoformat())
     return meeting
+
+
+def require_while_pending(application: Application, day: date, field: str, *, stored: date | None = None) -> None:
+    """Refuse a meeting or an opinion before the application or after its decision, if worse than the ``stored`` day."""
+    first, last = clock.local_date(db.require(application.submitted_at)), application.decided_on or date.max
+    if day < min(first, stored or first):
+        raise DomainError("preparation.before_application", field=field, name=application.name, day=first)
+    if day > max(last, stored or last):
+        raise DomainError("preparation.after_decision", field=field, name=application.name, day=last)
 
 
 def make_calendar_uid() -> str:

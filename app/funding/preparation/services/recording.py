@@ -13,6 +13,7 @@ from app.funding.applications.services import IN_OPINION, record_audit, require_
 from app.funding.preparation import queries
 from app.funding.preparation.domain import OPINION_MACHINE, Ground, OpinionEvent, OpinionFacts, validate_stance
 from app.funding.preparation.services.opinions import require_open_round
+from app.funding.preparation.services.planning import require_while_pending
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -52,6 +53,7 @@ def record_opinion(
         raise DomainError("opinion.locked")
     if receipt.day > clock.today():
         raise DomainError("opinion.received_in_future", field="received_on")
+    require_while_pending(application, receipt.day, "received_on")
     text, given_by = text.strip(), receipt.given_by.strip()
     place = get_screening_place(application)
     require_no_personal_numbers(session, place, IN_OPINION, text=text, given_by=given_by)

@@ -23,6 +23,7 @@ from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services import links, meetings, notices, opinions, requests
+from app.funding.preparation.services.planning import require_while_pending
 from app.funding.rulings.queries.agenda import find_placement
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -77,6 +78,8 @@ def assign_to_group(
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
     domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=meeting_only)
     _enter_preparation(session, actor, application, body)
+    if meets_on:
+        require_while_pending(application, meets_on, "meets_on")
     last_round = rows.find_latest_round_for_update(session, application.id)
     round_ = Preparation(
         application_id=application.id,

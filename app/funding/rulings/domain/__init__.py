@@ -108,6 +108,7 @@ SENTENCES = {
     "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
     "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
     "grant.end_outside_period": "Ange en dag från {first} till {last}. Längre tid kräver en ansökan om förlängning.",
+    "grant.year_outside": "Insatsen pågår inte {year}. Bevilja inget för det året, eller begär en komplettering.",
     "grant.after_shortened_end": "Medel beviljas för {year}, efter slutdatumet. Skriv 0 för året, eller ändra dagen.",
     "revision.period_agreed": (
         "Överenskommelsen är undertecknad och gäller till och med {day}, så perioden kan inte ändras genom det "
@@ -394,6 +395,14 @@ def _normalise_shortened_end(
         if year > ruling.ends_on.year:
             raise DomainError("grant.after_shortened_end", field="ends_on", year=year)
     return ruling
+
+
+def require_years_in_period(ruling: Ruling, subject: Subject) -> None:
+    """Refuse to grant money for a year in which the initiative does not run."""
+    first, last = subject.starts_on or date.min, subject.ends_on or date.max
+    for year, ore in ruling.by_year.items():
+        if ore > 0 and not first.year <= year <= last.year:
+            raise DomainError("grant.year_outside", year=year)
 
 
 def describe_unfunded_end(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> str:

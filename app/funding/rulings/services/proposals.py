@@ -86,10 +86,12 @@ def validate_proposed_ruling(session: Session, application: Application, propose
         day = queries.find_board_day(session, application.id) or clock.today()
         if ruling.table_to <= day:
             raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
-    attested = bool(application.topic and queries.find_paragraph_awaiting_ruling(session, application))
+    attested = bool(queries.find_paragraph_awaiting_ruling(session, application))
     agreed_end = application.extends.ends_on if ruling.ends_on and application.extends else None
     subject = queries.build_subject(application)
     ruling = domain.normalise_end_date(ruling, subject, attested=attested, agreed_end=agreed_end)
+    if not (attested or subject.change or application.decided_on):
+        domain.require_years_in_period(ruling, subject)
     require_no_personal_numbers(
         session,
         notifications.get_screening_place(application),

@@ -14,6 +14,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Case, Record
 from app.decisions.delegated.domain import format_label as delegated_label
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.delegated.queries import find_correction
 from app.decisions.governing.domain import KIND_LABELS
 from app.decisions.governing.models import GoverningDocument
 from app.decisions.matters.queries.appeals import has_meeting_appeals, map_public_doubts
@@ -99,12 +100,15 @@ def _load_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     clauses = _map_clauses_by_owner(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
         select(Paragraph, Meeting.state, Meeting.body_id, *_MEETING, Case.number)
+        .add_columns(has_meeting_appeals(Meeting.id).label("has_appeals"))
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Meeting.body)
         .outerjoin(Case, Case.id == Paragraph.case_id)
         .where(Paragraph.id.in_(ids))
     )
-    for row in session.execute(rows):
+    found = session.execute(rows).all()
+    doubts = map_public_doubts(session, {row.Paragraph.meeting_id for row in found if row.has_appeals})
+    for row in found:
         paragraph, year = row.Paragraph, row.held_on.year
         name = (
             format_label(charter.get_paragraph_pattern(row.body_id, year), paragraph.number, year)
@@ -113,7 +117,9 @@ def _load_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
         )
         text = _join_texts(*clauses[paragraph.id], paragraph.background, paragraph.notes, row.number)
         note, draft = _format_meeting_label(row.body, row.day), row.state in WRITING_STATES
-        yield SearchDocument(paragraph.id, paragraph.heading, row.held_on, name, note, text, (row.day, name), draft)
+        hit = SearchDocument(paragraph.id, paragraph.heading, row.held_on, name, note, text, (row.day, name), draft)
+        doubt = doubts.get((paragraph.meeting_id, name))
+        yield hit._replace(warning=doubt.public_sentence) if doubt else hit
 
 
 def _load_legacy_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]:
@@ -187,7 +193,9 @@ def _load_delegated_decisions(session: Session, ids: Ids) -> Iterator[SearchDocu
         name = delegated_label(decision.kind, decision.number, decision.year)
         text = _join_texts(*decision.clauses, decision.background, case_number)
         document = SearchDocument(decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text)
-        yield document._replace(warning="Sekretess.") if is_secret else document
+        correction = find_correction(session, decision)
+        warnings = ("Sekretess." if is_secret else "", f"Ersatt av {correction.label}." if correction else "")
+        yield document._replace(warning=" ".join(filter(None, warnings)))
 
 
 def _load_per_capsulam_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:

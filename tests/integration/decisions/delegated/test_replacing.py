@@ -9,6 +9,9 @@ from app.decisions.delegated import queries
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.services.waiting import take_up_matter
+from app.records.record_requests.queries import list_decisions
+from app.site.search.domain import Kind
+from app.site.search.queries.sources import load_documents
 from tests.factories import meetings as make
 
 PATH = "/delegationsbeslut"
@@ -74,3 +77,22 @@ def test_a_correction_changes_something_and_is_made_once(office, decide):
     assert correct(office, old, ground="Punkt 4", case_id="").status_code == 422
     assert correct(office, old, ground="Punkt 4").status_code == 303
     assert correct(office, old, ground="Punkt 5").status_code == 422
+
+
+def test_a_replaced_decision_is_marked_in_the_search_and_not_offered(office, db_session, decide):
+    old = decide()
+    correct(office, old, heading="Ny rubrik")
+    db_session.expire_all()
+
+    hit = load_documents(db_session, Kind.DELEGATED, [old.id])[old.id]
+
+    assert hit.warning == f"Ersatt av {old.replacement.label}."
+    assert [decision.label for decision in list_decisions(db_session, old.case_id)] == [old.replacement.label]
+
+
+def test_a_correction_to_the_year_before_is_refused(office, decide):
+    old = decide()
+
+    response = correct(office, old, decided_on=str(old.decided_on.replace(year=old.decided_on.year - 1)))
+
+    assert "mer än ett halvår före" in response.words

@@ -129,3 +129,13 @@ def test_too_large_annexes_are_refused(desk, monkeypatch):
 
     assert attach(desk, "Plan").status_code == 422
     assert desk.outbox() == []
+
+
+def test_an_address_that_has_the_extract_gets_it_again_with_a_new_annex(desk):
+    submit(desk, {})
+    services.reopen_recipient(desk.session, actor=None, meeting_id=desk.meeting.id, recipient_id=desk.rows[0].id)
+    desk.session.commit()
+
+    attach(desk, "Plan")
+
+    assert [len(list_annex_names(message)) for message in desk.outbox()] == [0, 1]

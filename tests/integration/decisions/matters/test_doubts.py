@@ -255,6 +255,8 @@ def test_a_stay_holds_a_decision_between_meetings(db_session, clock, new_client)
     (decision,) = appeal_queries.list_decisions_between_meetings(db_session, office.cases[0].case_id)
     course = AppealCourse(decision.decided_on, stayed_on=decision.decided_on)
     appeals.record_appeal(db_session, actor=office.actor, decision=decision, course=course)
+    with pytest.raises(DomainError, match=r"appeal\.twice"):
+        appeals.record_appeal(db_session, actor=office.actor, decision=decision, course=course)
     db_session.commit()
 
     links = office.get_writer(0).get(f"/diarium/{decision.case_id}", follow_redirects=True).tree.xpath("//a/@href")

@@ -300,3 +300,18 @@ def test_an_extract_names_the_first_day_on_the_associations_own_boards(db_sessio
     sentence = services.describe_announcement(db_session, version.id)
 
     assert sentence == "Justeringen tillkännagavs på förbundets anslagstavla den 21 november 2016."
+
+
+def test_a_new_notice_is_never_dated_by_the_broken_one(db_session, world, physical, clock):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    first = put_up(db_session, meeting, physical)
+    db_session.flush()
+    clock.move(days=5)
+    where = {"actor": None, "meeting_id": meeting.id}
+    services.mark_broken(db_session, posting_id=first.id, **where)
+
+    with pytest.raises(DomainError, match="before_earlier"):
+        services.repost_notice(db_session, posting_id=first.id, posted_on=first.posted_on, **where)
+    new = services.repost_notice(db_session, posting_id=first.id, posted_on=date(2016, 11, 26), **where)
+    with pytest.raises(DomainError, match="before_earlier"):
+        services.correct_posting_day(db_session, posting_id=new.id, posted_on=first.posted_on, all_boards=True, **where)

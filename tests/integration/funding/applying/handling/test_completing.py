@@ -232,3 +232,16 @@ class TestAnswer:
         change(application, "budget", financing=financing)
         completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert application.applied_ore == lowered
+
+
+def test_an_answer_cannot_move_the_period_away_from_the_budget(db_session, make, ask, change, answer):
+    application = make()
+    request = ask(application, points=[("initiative", "Se över tiden.")])
+    change(application, "initiative", starts_on="2021-01-01", ends_on="2021-12-31")
+
+    problems = completions.list_remaining_problems(db_session, application, request)
+
+    assert {problem.code for problem in problems} == {"budget.year_outside"}
+    assert "Ändra tillbaka" in problems[0].text
+    with pytest.raises(DomainError, match="still_missing"):
+        answer(application)
