@@ -79,15 +79,12 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
 def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     desk.approved()
     desk.step(desk.clerk, "pay", day=TODAY)
-    assert "högst det utbetalda" in desk.enter("aterkrav", disallowed="0", amount="50 001", giro=GIRO)
-    assert "från 0 kr till det belopp" in desk.enter("aterkrav", disallowed="6", amount="5", giro=GIRO)
-    assert "efter i dag" in desk.enter("aterkrav", disallowed="0", amount="5", giro=GIRO, day=TODAY)
-    shown = desk.enter("aterkrav", disallowed="2 000", amount="9 000", giro=GIRO, may_exceed_debt="y")
-    assert "Av kravet gäller 2 000 kr kostnader som inte godtas." in shown
-    assert "varav 2 000 kr för kostnader som inte godtas" in shown
-    assert "högst 41 000 kr till" in desk.enter("aterkrav", disallowed="0", amount="41 001")
+    assert "högst det utbetalda" in desk.enter("aterkrav", amount="50 001", giro=GIRO)
+    assert "efter i dag" in desk.enter("aterkrav", amount="5", giro=GIRO, day=TODAY)
+    desk.enter("aterkrav", amount="9 000", giro=GIRO, may_exceed_debt="y")
+    assert "högst 41 000 kr till" in desk.enter("aterkrav", amount="41 001")
     assert "som har betalats ut" in desk.enter("aterbetalning", rent="10 001", day=TODAY)
-    assert "var 0 kr utbetalt" in desk.enter("aterbetalning", rent="1", day="2017-04-02")
+    assert "mer vara återbetalt än utbetalt" in desk.enter("aterbetalning", rent="1", day="2017-04-02")
     desk.enter("aterbetalning", rent="3 000", day=TODAY, goes_to="initiative")
     assert (desk.frame, desk.money.left) == (100_000, 53_000 * KR)
     desk.enter("aterbetalning", rent="2 000", day=TODAY)
@@ -95,7 +92,7 @@ def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     desk.enter("aterfor", staff="1 000")
     assert (desk.frame, desk.money.left) == (97_000, 52_000 * KR)
     assert "ska betalas tillbaka" not in void_entry(desk, "aterkrav")
-    assert "bygger på den" in desk.step(desk.clerk, "unpay").words
+    assert "bygger på utbetalningen" in desk.step(desk.clerk, "unpay").words
 
 
 def test_listed_payment_exceeding_final_report_is_held(desk):

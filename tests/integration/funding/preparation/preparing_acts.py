@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from types import SimpleNamespace
 from typing import Any
 
@@ -27,9 +28,10 @@ def member(world: World, index: int) -> Actor:
 
 
 @snapshot
-def create_application_in_preparation(session: Session, world: World, **values: Any) -> Application:
-    """Create an application and assign it to the preparation group."""
+def create_application_in_preparation(session: Session, world: World, days_old: int = 0, **values: Any) -> Application:
+    """Create an application that came ``days_old`` days ago, and assign it to the preparation group."""
     application = create_application(session, state=ApplicationState.REGISTERED)
+    application.submitted_at -= timedelta(days=days_old)
     rounds.assign_to_group(
         session, actor=director_actor(world), application_id=application.id, body_id=world.group.id, **values
     )

@@ -78,7 +78,7 @@ def mark_confidential(application):
 
 
 def add_application_to_meeting(db_session, world, meeting):
-    application = create_application_in_preparation(db_session, world)
+    application = create_application_in_preparation(db_session, world, days_old=10)
     meetings.add_matter(
         db_session,
         actor=director_actor(world),
@@ -303,7 +303,7 @@ def test_the_day_of_another_meeting_is_refused_beside_the_field(client, sign_in,
 
 
 def test_a_matter_is_taken_up_and_off_on_the_page(client, sign_in, db_session, world, meeting):
-    application = create_application_in_preparation(db_session, world)
+    application = create_application_in_preparation(db_session, world, days_old=10)
     sign_in(client, world.director)
     page = client.get(meeting_url(meeting))
     values = page.form(action=meeting_url(meeting, "/arende"))

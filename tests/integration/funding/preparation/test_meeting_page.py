@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from sqlalchemy import select
@@ -536,6 +536,10 @@ def test_no_money_is_counted_where_the_association_has_turned_it_off(db_session,
 
 
 def test_nobody_is_told_of_a_move_to_a_day_that_has_passed(client, db_session, applications, outbox):
+    for application in applications:
+        application.submitted_at -= timedelta(days=10)
+    db_session.commit()
+
     client.post(f"{URL}/flytta", data={"held_on": "2017-02-14"})
 
     db_session.expire_all()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from sqlalchemy import select
@@ -38,6 +38,7 @@ def world(db_session):
 
 
 def test_an_opinion_by_telephone_is_marked_in_brief_and_report(client, sign_in, db_session, world, application):
+    application.submitted_at -= timedelta(days=10)
     opinion_id = snapshot_opinion(db_session, application, 0).id
     url = f"/ansokningar/{application.id}/beredning/yttrande/{opinion_id}/registrera"
     values = {"stance": "Avstyrker", "text": "För dyr.", "given_by": "Gun Berg"}
@@ -78,7 +79,7 @@ def test_the_office_undoes_only_its_own_entry(db_session, world, application):
 @pytest.mark.parametrize("meeting_only", [True, False])
 def test_position_can_be_taken_without_written_opinions(db_session, world, meeting_only):
     day = date(2017, 2, 10)
-    application = create_application_in_preparation(db_session, world, meets_on=day, meeting_only=meeting_only)
+    application = create_application_in_preparation(db_session, world, 10, meets_on=day, meeting_only=meeting_only)
     rounds.set_position(
         db_session,
         actor=director_actor(world),
