@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
 
 from app.decisions.matters.domain import AppealCourse, AppealOutcome
@@ -9,6 +11,8 @@ from app.decisions.matters.queries.appeals import list_signed_paragraphs
 from app.decisions.matters.services import appeals
 from app.decisions.notice_board import queries as notice_board
 from app.site.search import services as search
+from app.site.search.domain import Kind
+from app.site.search.queries.sources import load_documents
 from tests.factories import cycle
 
 ANNULLED = "Domstolen har upphävt beslutet."
@@ -18,10 +22,11 @@ STAYED = "Beslutet är överklagat, och domstolen har beslutat att det inte får
 @pytest.fixture
 def appeal(db_session, world, granted, meeting, clock):
     clock.stop(f"{granted.decided_on}T23:00")
+    numbers = itertools.count(1001)
 
     def record(**course):
         (decision,) = [row for row in list_signed_paragraphs(db_session, meeting) if row.case_id == granted.case_id]
-        course = AppealCourse(granted.decided_on, **course)
+        course = AppealCourse(granted.decided_on, f"{next(numbers)}-17", **course)
         appeals.record_appeal(db_session, actor=cycle.office(world), decision=decision, course=course)
         db_session.commit()
 
@@ -75,3 +80,12 @@ def test_appeals_cost_one_statement_however_many_they_are(client, publish, appea
     appeal(outcome=AppealOutcome.ANNULLED)
 
     assert count() == without_appeals + 1
+
+
+def test_the_offices_search_tells_of_an_annulment(db_session, meeting, appeal):
+    appeal(outcome=AppealOutcome.ANNULLED)
+    ids = [row.paragraph_id for row in list_signed_paragraphs(db_session, meeting)]
+
+    hits = load_documents(db_session, Kind.PARAGRAPH, ids).values()
+
+    assert [hit.warning.startswith(ANNULLED) for hit in hits if hit.warning] == [True]
