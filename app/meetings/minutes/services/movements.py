@@ -65,7 +65,7 @@ def set_presence_from(
     access.audit_roster_change(session, actor, meeting, "attendance", f"ändrade närvaron för {person.name}")
 
 
-def record_change(session: Session, *, meeting: Meeting, **values: Any) -> None:
+def record_change(session: Session, /, *, meeting: Meeting, **values: Any) -> None:
     """Add a change as ``changes.add_change`` does. If it is an arrival or a departure, seat any free substitute."""
     change = changes.add_change(session, meeting=meeting, **values)
     if change.kind is ChangeKind.ARRIVED:  # an arrival implies absence until then, which can affect the earlier §§ too
