@@ -124,7 +124,8 @@ def test_imported_file_gives_the_expected_minutes(imported):
 def test_imported_file_exports_identically(imported, file):
     session, _ = imported
 
-    assert exchange.export_meeting(session, hard.HELD) == file.read_bytes()
+    in_todays_version = json.loads(file.read_bytes()) | {"version": exchange.MEETING.version}
+    assert json.loads(exchange.export_meeting(session, hard.HELD)) == in_todays_version
 
 
 @pytest.mark.parametrize("file", [RELEASE_2], ids=["release 2"])

@@ -29,7 +29,7 @@ def list_findings(office: HtmlClient) -> list[str]:
 def test_the_usual_questions_are_offered_and_one_choice_is_enough(office: HtmlClient, opened: SeedMeeting) -> None:
     submit_form(office, "proposition", finding=move_referral_and_rejection(office, opened))
     submit_form(office, "proposition", finding=APPROVED)
-    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
+    words = office.get(PARAGRAPH_URL.replace("/skriv/", "/skriv?oppen=")).words
     assert "Ordföranden ställer först proposition på återremiss mot avgörande i dag" in words
     assert "därefter proposition på bifall respektive avslag och finner att styrelsen" in words
     put = get_deliberation(opened).propositions[1]
