@@ -1,7 +1,5 @@
 """Gunicorn settings. The application is loaded once, and the workers share its memory."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

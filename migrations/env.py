@@ -1,7 +1,5 @@
 """How Alembic runs: with the address the application gives it, one transaction per migration."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds new statements that assign several values at once, as ``a, b = f(), g()``. Those that exist may stay."""
 
-from __future__ import annotations
-
 import ast
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping

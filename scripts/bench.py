@@ -4,8 +4,6 @@ A load benchmark is skipped if its subject is as at the last release, or if it h
 Naming it runs it anyway. `make release` requires that `klubba bench` has passed here on the program as it is.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

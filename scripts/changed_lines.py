@@ -1,7 +1,5 @@
 """Finds the changed lines of a Python file, numbered as a coverage report numbers them."""
 
-from __future__ import annotations
-
 import ast
 from difflib import SequenceMatcher
 

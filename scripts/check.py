@@ -5,8 +5,6 @@ the quick tier. Afterwards, the changed lines of domain, policies and services t
 They do not fail the check, since a test that was not chosen may reach them.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Names the content of a set of files by a key, so that a check that has passed on it need not run again."""
 
-from __future__ import annotations
-
 import hashlib
 import subprocess
 import tempfile

@@ -1,7 +1,5 @@
 """Fails when a rule, policy or service has an untested branch, or other files too many."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -8,33 +8,29 @@ lock="requirements/$kind.txt"
 editor="requirements/editor.txt"
 unfinished=".venv/.unfinished" # an interrupted installation may have left half a package
 
+is_new_enough() {
+    "$1" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null
+}
+
 if [ -x .venv/bin/klubba ] && cat "$lock" "$editor" | cmp -s - "$stamp"; then
     exit 0
 fi
 
 echo "Setting up .venv. That is only needed the first time."
 python=""
-for name in "${PYTHON:-python3}" python3.14 python3.13 python3.12 python3.11; do
-    if command -v "$name" >/dev/null 2>&1 &&
-        "$name" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+for name in "${PYTHON:-python3}" python3.15; do
+    if is_new_enough "$name"; then
         python="$name"
         break
     fi
 done
-# A Python built without optimisations, as pyenv does by default, runs Klubba much more slowly.
-# Unless PYTHON names another, use the system's instead if it is suitable.
-if [ "$python" = python3 ] &&
-    python3 -c 'import sys, sysconfig; sys.exit("--enable-optimizations" in sysconfig.get_config_var("CONFIG_ARGS"))' &&
-    /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
-    python=/usr/bin/python3
-fi
 if [ -z "$python" ]; then
-    echo "Klubba needs Python 3.11 or newer, and none was found." >&2
-    echo "Install it, or name it: make run PYTHON=/path/to/python3.12" >&2
+    echo "Klubba needs Python 3.15 or newer, and none was found." >&2
+    echo "Install it, or name it: make run PYTHON=/path/to/python3.15" >&2
     exit 1
 fi
 
-if [ -e "$unfinished" ] || ! .venv/bin/python -c '' 2>/dev/null; then
+if [ -e "$unfinished" ] || ! is_new_enough .venv/bin/python; then
     if ! "$python" -c 'import ensurepip' 2>/dev/null; then
         if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; then
             DEBIAN_FRONTEND=noninteractive apt-get install -y -qq python3-venv >/dev/null

@@ -5,8 +5,6 @@ that the part depends on (part_inputs.py). A later run skips the part while that
 commit. `make release` requires every part, and `make sure` reads the combined coverage.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

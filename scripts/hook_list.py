@@ -1,5 +1,6 @@
 """Lists the hooks with their subscribers. The application must have been created, since that subscribes them."""
 
+import annotationlib
 import inspect
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -61,7 +62,7 @@ def list_hooks() -> list[ListedHook]:
     hooks = []
     for module_name in sorted(modules):
         module = import_module(module_name)
-        for name in sorted(inspect.get_annotations(module)):
+        for name in sorted(annotationlib.get_annotations(module, format=annotationlib.Format.STRING)):
             value = getattr(module, name, None)
             if isinstance(value, Hook | QuestionHook):
                 hooks.append(ListedHook(module_name, name, value))

@@ -8,7 +8,7 @@ target=.cache/js-tools
 
 cmp -s "$source/package-lock.json" "$target/installed" && exit 0
 if ! command -v npm >/dev/null 2>&1; then
-    echo "Checking scripts and styles needs Node 20 or later, with npm." >&2
+    echo "Checking scripts and styles needs Node 26 or later, with npm." >&2
     exit 1
 fi
 mkdir -p "$target"

@@ -1,7 +1,5 @@
 """Writes the next numbered migration from the models: migration.py MESSAGE [TABLE.OLD:NEW …]."""
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from collections.abc import Sequence

@@ -4,8 +4,6 @@
 evaluate again also gets a function that says whether the mutant changes its value. Texts are never mutated.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from copy import deepcopy

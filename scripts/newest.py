@@ -3,8 +3,6 @@
 ``newest.sh`` installs what this needs and runs it. The argument is a folder for the results.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import platform

@@ -10,8 +10,6 @@ a mistake costs time and never skips a test. To those a part adds:
 The architecture tests read every file, and the tests of the server and the releases all docs.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from functools import cache

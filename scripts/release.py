@@ -1,7 +1,5 @@
 """Makes a release: release.py VERSION keeps what it stores and its templates, and gathers the changes."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -3,8 +3,6 @@
 Needs the developer's packages, a chromium and LibreOffice; the pictures come out the same on the same machine.
 """
 
-from __future__ import annotations
-
 import argparse
 import io
 import os

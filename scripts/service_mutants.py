@@ -5,8 +5,6 @@ they run again, the quickest first. Where a living mutant would first make a dif
 forks, and the child finishes the test with the mutant switched on. A mutant thus costs only the rest of a test.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

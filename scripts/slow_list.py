@@ -3,8 +3,6 @@
 The quick tier gets a share of the time and not a number of seconds, so a slow machine writes the same list.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

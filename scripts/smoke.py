@@ -3,8 +3,6 @@
 ``smoke.py`` tests ``make run``; ``smoke.py installed`` tests the package, installed elsewhere.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import signal

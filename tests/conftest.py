@@ -1,7 +1,5 @@
 """Fixtures of every test: two real databases, a client that reads its pages, time, mail."""
 
-from __future__ import annotations
-
 import gc
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Many people who answer a survey at once, from one address; `make bench` sends 5 000."""
 
-from __future__ import annotations
-
 import http.client
 import os
 import re

@@ -1,7 +1,5 @@
 """Fetches 1 000 and 10 000 messages from a real Dovecot, for `make bench`."""
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

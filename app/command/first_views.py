@@ -35,7 +35,7 @@ def render_pages(app: Flask) -> list[str]:
     rendered = []
     try:
         rendered = [path for path in _list_paths(app) if _render(app, path)]
-    except (SQLAlchemyError, NotFound):
+    except SQLAlchemyError, NotFound:
         pass  # the checks at the start have said so, or there is no board yet
     except Exception:
         log.exception("En sida gick inte att förbereda.")
@@ -77,6 +77,6 @@ def _render(app: Flask, path: str) -> bool:
         g._login_user = SessionUser("", _WARM_UP_ACTOR)  # noqa: SLF001 -- where Flask-Login looks first
         try:
             app.view_functions[str(request.endpoint)](**(request.view_args or {}))
-        except (HTTPException, NotFound):  # such as a feature that is turned off
+        except HTTPException, NotFound:  # such as a feature that is turned off
             return False
     return True

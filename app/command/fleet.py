@@ -1,8 +1,6 @@
 """``klubba fleet``, ``--for`` and the fleet's worker (docs/operations/fleet.md)."""
 
 # ruff: noqa: PLC0415 -- the application is imported late, so that --help answers at once
-from __future__ import annotations
-
 import os
 import signal
 import sys

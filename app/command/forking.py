@@ -72,7 +72,7 @@ def fork(work: Callable[[], object]) -> BaseProcess:
         except click.ClickException as error:
             error.show()
             raise SystemExit(error.exit_code) from None
-        except (click.Abort, KeyboardInterrupt):
+        except click.Abort, KeyboardInterrupt:
             raise SystemExit(1) from None
 
     process = multiprocessing.get_context("fork").Process(target=report_errors)

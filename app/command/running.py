@@ -231,7 +231,7 @@ def _wait_until_healthy(port: int, web: BaseProcess) -> bool:
                 connection.request("GET", "/halsa")
                 if connection.getresponse().status == HTTPStatus.OK:
                     return True
-            except (OSError, HTTPException):
+            except OSError, HTTPException:
                 pass
         time.sleep(0.1)
     return False

@@ -7,11 +7,9 @@ import tomllib
 from dataclasses import is_dataclass
 from enum import EnumType
 from types import UnionType
-from typing import Any, TypeVar, get_args, get_origin, get_type_hints
+from typing import Any, get_args, get_origin, get_type_hints
 
 from app.config import ROOT
-
-Row = TypeVar("Row")
 
 
 def read_seed(name: str) -> dict[str, Any]:
@@ -19,7 +17,7 @@ def read_seed(name: str) -> dict[str, Any]:
     return tomllib.loads((ROOT / "demonstration" / f"{name}.toml").read_text(encoding="utf-8"))
 
 
-def to_dataclass(kind: type[Row], table: dict[str, Any]) -> Row:
+def to_dataclass[Row](kind: type[Row], table: dict[str, Any]) -> Row:
     """Convert a TOML table to a dataclass, coercing each value to its field's type."""
     types = get_type_hints(kind)
     return kind(**{name: _coerce(types[name], value) for name, value in table.items()})

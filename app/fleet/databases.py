@@ -24,7 +24,7 @@ def build_url(admin_url: str, association: str) -> URL:
     """Build the URL, with a random password, of a new database on the admin's server."""
     try:
         url = make_url(admin_url)
-    except (ArgumentError, ValueError):
+    except ArgumentError, ValueError:
         url = None
     if url is None or url.get_backend_name() not in {"postgres", "postgresql"}:
         raise SettingsError("Skriv --postgresql postgresql://ROLL@SERVER/postgres.")
@@ -64,7 +64,7 @@ def creating(admin_url: str, url: URL) -> Iterator[None]:
                 for statement in reversed(undo):
                     execute(statement)
                 raise
-    except (psycopg.errors.DuplicateObject, psycopg.errors.DuplicateDatabase):
+    except psycopg.errors.DuplicateObject, psycopg.errors.DuplicateDatabase:
         raise SettingsError(
             f"Rollen eller databasen {url.database} finns redan i PostgreSQL. Välj ett annat namn, "
             "eller ta bort dem med dropdb och dropuser om de är rester som ingen behöver."

@@ -60,7 +60,7 @@ class Tenant:
                 descriptor = os.open(self.file, os.O_RDONLY)
                 stack.callback(os.close, descriptor)
                 fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
-            except (FileNotFoundError, BlockingIOError):
+            except FileNotFoundError, BlockingIOError:
                 raise ClosedError from None
             except PermissionError:
                 pass  # root has replaced the file; the settings are read, and leave refuses it
@@ -73,7 +73,7 @@ class Register:
     common: Mapping[str, str] = field(repr=False)
 
     @classmethod
-    def open(cls, env: MutableMapping[str, str]) -> "Register":
+    def open(cls, env: MutableMapping[str, str]) -> Register:
         """Read the common settings, and give ``env`` those that concern the whole process.
 
         Apart from these and KLUBBA_HOME, an association inherits nothing from the process.
@@ -168,7 +168,7 @@ class Register:
                 refuse_bad_settings(settings)
         except SettingsError as error:
             return replace(tenant, problem=error.message)
-        except (ArgumentError, ValueError):
+        except ArgumentError, ValueError:
             return replace(tenant, problem="DATABASE_URL går inte att tolka som en adress.")
         except OSError as error:
             return replace(tenant, problem=f"{error.filename} går inte att läsa ({error.strerror}).")

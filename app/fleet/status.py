@@ -94,7 +94,7 @@ def _measure_database_and_file_bytes(session: Session) -> int:
 def format_table(statuses: Sequence[Status]) -> str:
     rows = [_HEADINGS, *map(_format_cells, statuses)]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    lines = ["  ".join(map(str.ljust, row, widths, strict=True)).rstrip() for row in rows]
     problems = [f"STOPP {status.name}: {status.problem}" for status in statuses if status.problem]
     return "\n".join([*lines, *problems])
 

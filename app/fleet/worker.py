@@ -108,7 +108,7 @@ class _Task:
 class _Loop:
     """The background work of one association."""
 
-    def __init__(self, tenant: Tenant, app: Flask, fleet: "FleetWorker", phase: float) -> None:
+    def __init__(self, tenant: Tenant, app: Flask, fleet: FleetWorker, phase: float) -> None:
         """``phase``, from 0 to 1, spreads the associations' health checks over their interval."""
         self._tenant, self._app, self._fleet = tenant, app, fleet
         self._mark: object = None

@@ -1,7 +1,5 @@
 """Finds the citations of statutes in every text that can reach a user."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

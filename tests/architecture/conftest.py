@@ -1,7 +1,5 @@
 """Frees the shared syntax trees after the last architecture check."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.architecture import shape, syntax

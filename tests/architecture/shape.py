@@ -1,7 +1,5 @@
 """Repository layout checks: each takes a root and lists the violations of one rule."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

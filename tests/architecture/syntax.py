@@ -1,7 +1,5 @@
 """Syntax trees that the architecture checks share, so that a process parses each file once. Never change one."""
 
-from __future__ import annotations
-
 import ast
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Checks that need the running application: permissions and error messages."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -1,7 +1,5 @@
 """`make bench` always measures the pages, and runs a load benchmark when its subject has changed."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

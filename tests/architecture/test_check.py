@@ -1,7 +1,5 @@
 """`make check` finds every change, and chooses the tests that its folder owns."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

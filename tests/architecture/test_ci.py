@@ -1,7 +1,5 @@
 """`.ci/run` fails early, reports both tiers, and repeats any part. Its commands are stubs here."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

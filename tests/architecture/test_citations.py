@@ -1,7 +1,5 @@
 """Every citation that can reach a user has a row in the table of statutes, and every row is cited."""
 
-from __future__ import annotations
-
 import pytest
 from docx import Document
 

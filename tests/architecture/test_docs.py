@@ -1,7 +1,5 @@
 """Generated docs are up to date, and every rule is cited in the code and in a test."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The export file of a meeting or an application covers everything stored about it."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import inspect
 

@@ -1,7 +1,5 @@
 """A release needs every part of the full run on the content that the part depends on, and the run can be resumed."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

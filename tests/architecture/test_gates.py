@@ -1,7 +1,5 @@
 """Every gate is proved by a deliberate violation: a gate that cannot fail is no gate."""
 
-from __future__ import annotations
-
 import fnmatch
 import importlib.util
 import re

@@ -1,7 +1,5 @@
 """A hook is used only where a plain call cannot be, and every question has its provider (ADR 9)."""
 
-from __future__ import annotations
-
 import ast
 from importlib import import_module
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Two packages of an area may import each other, if the reason is listed here (ADR 51)."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.architecture import shape

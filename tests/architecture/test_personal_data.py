@@ -1,7 +1,5 @@
 """Every table that names somebody is in the copy of personal data, or left out for a reason."""
 
-from __future__ import annotations
-
 from sqlalchemy import Column
 
 from app.kernel.database import holds

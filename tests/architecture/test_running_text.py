@@ -1,7 +1,5 @@
 """There is one way to write running text: every other field of several lines says why it is plain."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """``make lint-js`` rejects each planted fault, and the scripts' own unit tests pass."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 

@@ -1,7 +1,5 @@
 """The shape of the repository holds, and every shape rule can fail."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

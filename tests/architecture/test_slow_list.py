@@ -1,7 +1,5 @@
 """tests/slow.txt is made from measured times, and names tests that exist."""
 
-from __future__ import annotations
-
 import re
 
 from app.config import ROOT

@@ -1,7 +1,5 @@
 """The style sheets hold nothing that no page uses."""
 
-from __future__ import annotations
-
 import re
 
 from app.config import ROOT

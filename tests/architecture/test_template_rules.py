@@ -1,7 +1,5 @@
 """Templates can be read, leave sums to Python, and print no undefined name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Each test is in one tier, CI keeps the tests of the promises, and an unmarked test can use no other program."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Every state has a way out, or is declared final (docs/development/changes.md)."""
 
-from __future__ import annotations
-
 import ast
 from enum import StrEnum
 from importlib import import_module

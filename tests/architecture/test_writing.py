@@ -1,7 +1,5 @@
 """Every form with a version keeps what a save removes, and the kept texts go with their owners."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

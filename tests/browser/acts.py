@@ -1,7 +1,5 @@
 """Browser actions addressed by visible text: log in, fill in, press, check the page."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager

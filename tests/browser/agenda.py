@@ -1,7 +1,5 @@
 """What the office does on the agenda page, with or without scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Fixtures of browser tests: chromium at a width, with or without JavaScript, and axe."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """Counting clicks and page loads, on an installation that is started as a user starts it."""
 
-from __future__ import annotations
-
 import email
 import os
 import re

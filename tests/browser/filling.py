@@ -1,7 +1,5 @@
 """Fills the application form as an applicant does: page by page, by the words of its questions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Enter the hard meeting through the pages, with the same content as through the services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """A meeting that is held, and what its secretary does in chromium."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """A keyboard and nothing else: everything is reached by Tab, and what has focus can be seen."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The checks of a page: axe with every rule that binds, and no scrolling sideways."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator

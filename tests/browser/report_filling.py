@@ -1,7 +1,5 @@
 """An owner who fills in a report."""
 
-from __future__ import annotations
-
 import re
 
 from playwright.sync_api import Page, expect

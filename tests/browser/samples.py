@@ -1,7 +1,5 @@
 """Sample URLs for every page of the demo, built from the application's URL map."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """Collects the URL samplers that are defined in one module per feature."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

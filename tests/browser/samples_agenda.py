@@ -1,7 +1,5 @@
 """Sample URLs for waiting matters and for decisions between meetings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for closed postings and for dispatches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

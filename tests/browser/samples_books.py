@@ -1,7 +1,5 @@
 """Sample URLs for the books: a file, its year, and the accounts behind a line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

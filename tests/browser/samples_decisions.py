@@ -1,7 +1,5 @@
 """Sample URLs for the public decision pages, and for cases by number."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """Sample URLs for published minutes and minutes being prepared for publication."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """Sample URLs for payment requests, payment lists and an initiative's money."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for the association's goals, gender measures, examples and SCB's files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for one §: attested immediately, unlocked or corrected."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for indicator results, their entry pages and the exports."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for public record requests, the public register and retention."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

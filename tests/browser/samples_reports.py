@@ -1,7 +1,5 @@
 """Sample URLs for reports in each state, and for the breakdowns."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for archival PDFs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample URLs for the survey pages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

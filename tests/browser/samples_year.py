@@ -1,7 +1,5 @@
 """Sample URLs for a year's meeting plan, its days and its duties."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

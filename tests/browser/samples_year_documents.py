@@ -1,7 +1,5 @@
 """Sample URLs for the year's documents."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Bad days: two writers, a lapsed login, no net, no mouse, and values that cannot be right."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The keys that a Word user presses in the editor do what they do in Word, and destroy nothing."""
 
-from __future__ import annotations
-
 import os
 import random
 

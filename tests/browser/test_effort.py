@@ -1,7 +1,5 @@
 """What the main job costs a new association in clicks and page loads."""
 
-from __future__ import annotations
-
 import io
 import re
 from contextlib import closing

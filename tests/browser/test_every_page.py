@@ -1,7 +1,5 @@
 """Every page of the demonstration, as everybody: accessible, in Swedish, never too wide."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache, partial
 from typing import NamedTuple

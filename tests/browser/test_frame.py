@@ -1,7 +1,5 @@
 """The browser fixtures themselves: a server that answers, and a check that can fail."""
 
-from __future__ import annotations
-
 import socket
 import struct
 import threading

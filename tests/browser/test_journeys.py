@@ -1,7 +1,5 @@
 """Counts the page loads from an e-mail link or a start page to the user's goal."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The editor for running text: what is typed or pasted is what is stored, and the rest is named."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

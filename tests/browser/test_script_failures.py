@@ -1,7 +1,5 @@
 """The scripts do not hide a failure: of the network, of the device's storage, or of a module."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

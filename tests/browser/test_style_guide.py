@@ -1,7 +1,5 @@
 """The style page in chromium: accessible everywhere, and the page scripts do what they promise."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

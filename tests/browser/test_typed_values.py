@@ -1,7 +1,5 @@
 """Values typed with the keyboard in a browser whose own language is Swedish."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

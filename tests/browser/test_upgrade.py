@@ -1,7 +1,5 @@
 """A text that is typed on a page from before an upgrade stays on the device, and is saved by the next page."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import expect
 

@@ -1,7 +1,5 @@
 """The minutes in Safari's engine, without the features that Safari 16.4 lacks. It is a desktop build: no touch."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Request, Response

@@ -1,7 +1,5 @@
 """Applications in any state, written as rows, so that each step can be tested by itself."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """An application on its way through a real meeting of the board: proposed, decided, attested."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import time

@@ -1,7 +1,5 @@
 """Small files of the books, and the printed tables that the two whole ones must give."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An initiative of four years, with its owner and the office, that can be changed."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Repayment claims as release 1.0.0 stored them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

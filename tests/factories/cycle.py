@@ -1,7 +1,5 @@
 """A meeting of the board taken through its life by the services, as far as a test wants it."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, time
 
 from sqlalchemy.orm import Session

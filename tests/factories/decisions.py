@@ -1,7 +1,5 @@
 """An attested § that reaches its case without a meeting, and two people who state its ruling."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Minutes as releases 1 and 2 locked them: att-satser as text, and no ruling in the §."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import time
 from unittest import mock

@@ -1,7 +1,5 @@
 """An initiative with money from a real §."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

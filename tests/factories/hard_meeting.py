@@ -4,8 +4,6 @@ Six seats, one of them vacant, so that the votes can be equal. What the minutes 
 stands in tests/data/hard_meeting.txt, § by §.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import date, time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A § of the board's meeting attested at once, as far as a test wants it."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User

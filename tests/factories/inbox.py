@@ -1,7 +1,5 @@
 """Messages in Inkommet, without a mailbox."""
 
-from __future__ import annotations
-
 import hashlib
 
 from sqlalchemy.orm import Session

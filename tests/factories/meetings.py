@@ -1,7 +1,5 @@
 """Meetings made through the services: a small one, and the one of 2017-02-24 as it was."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from typing import Any
 

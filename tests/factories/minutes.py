@@ -1,7 +1,5 @@
 """The meeting of 2016-11-18, played through the services up to closed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The office whose files are in tests/data/moving_in, and helpers to import them."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from io import BytesIO

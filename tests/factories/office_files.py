@@ -1,7 +1,5 @@
 """Small PDF, Word, Excel and PowerPoint files with a given text."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

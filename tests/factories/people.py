@@ -1,7 +1,5 @@
 """An association with members, bodies, seats and people with logins; every name is invented."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import date
 

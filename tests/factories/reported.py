@@ -4,8 +4,6 @@ MyKey and Steget fram have the owners, periods and amounts of the 2021 report; t
 2024 report's initiatives are real and their amounts made up. People and sentences are invented.
 """
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.devtools.seed_applications import SeedInitiative

@@ -1,7 +1,5 @@
 """Reports that add up, sent as their owner would."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date
 from typing import Any

@@ -3,8 +3,6 @@
 The files in ``tests/data/signatures`` were made with that release's adapters, and cannot be made again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from io import BytesIO
 from typing import Any

@@ -1,7 +1,5 @@
 """Books and their tables without a database."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

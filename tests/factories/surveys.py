@@ -1,7 +1,5 @@
 """A survey with one link, as far in its life as a test wants it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """An årsredovisning for 2016 taken through its life by the services, as far as a test wants it."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

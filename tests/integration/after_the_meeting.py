@@ -1,7 +1,5 @@
 """The ``world`` of tests about what follows a meeting; import it in place of the usual one."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.factories import cycle

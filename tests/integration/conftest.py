@@ -3,8 +3,6 @@
 A folder or a file that needs another ``world`` or ``office`` has its own of the same name.
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The command: kill, start again, compare; on SQLite, PostgreSQL or both."""
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

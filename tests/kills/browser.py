@@ -1,7 +1,5 @@
 """A minimal HTTP client that reads a page, submits its form and returns the response."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from io import BytesIO
 from typing import Any

@@ -1,7 +1,5 @@
 """Lists the descendants of this process, including orphaned ones."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 from collections.abc import Iterator

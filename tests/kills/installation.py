@@ -1,7 +1,5 @@
 """A whole installation in a folder of its own: its processes can be killed and started again."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """Nodes that share only a database and a bucket, and people who upload files to them."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """The people at the office, each with one kind of work that is done over and over."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable
@@ -132,7 +130,7 @@ class Office:
                 words = f"{work.name} {len(work.sent) + 1}"
                 work.sent.append(words)
                 response = task(browser, places, words)
-            except (UnclearError, HTTPException):
+            except UnclearError, HTTPException:
                 self._closing.wait(0.2)
                 continue
             work.answers[response.status] += 1

@@ -1,7 +1,5 @@
 """What must hold when the killing is over: every finding is a fault of Klubba."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Iterator, Mapping

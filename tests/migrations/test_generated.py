@@ -1,7 +1,5 @@
 """A migration that ``make migration`` writes works on tables with rows, on both databases."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

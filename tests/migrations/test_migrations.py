@@ -1,7 +1,5 @@
 """The migrations lead to the models' schema on both databases, and back again."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -10,8 +10,6 @@ application Nästa steg, with 770 000 kr applied for and 616 000 kr proposed; §
 later code.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

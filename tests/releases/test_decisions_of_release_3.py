@@ -7,8 +7,6 @@ The meeting of 2017-02-24 had four budgets, and applications for 150 000 kr in e
 all of it proposed. ``WRONG`` and ``RIGHT`` say what was done in each.
 """
 
-from __future__ import annotations
-
 import hashlib
 import sqlite3
 import sys

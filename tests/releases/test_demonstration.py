@@ -1,7 +1,5 @@
 """The demonstration that any release loaded is known for what it is, before it is upgraded."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from contextlib import closing

@@ -1,7 +1,5 @@
 """What earlier releases stored is erased without a trace, also where the log still quoted names."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

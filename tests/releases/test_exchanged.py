@@ -1,7 +1,5 @@
 """Export files of every release can be imported, and export again to the same content."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 from collections.abc import Iterator

@@ -11,8 +11,6 @@ from the demonstration and through its pages. Never make it anew with later code
 - The books of 2016 have an ESF project with staff and rent, placed as release 2 suggested.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import sqlite3

@@ -1,7 +1,5 @@
 """A release needs a clean checkout, and gets a version number and a changelog entry."""
 
-from __future__ import annotations
-
 import shutil
 import tarfile
 from datetime import date

@@ -6,8 +6,6 @@ chair has answered, is dropped but not registered. A bounce of a new password wa
 an opinion is an ordinary record's file. One member's link stands in no post. Never make it anew with later code.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

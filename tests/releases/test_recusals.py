@@ -5,8 +5,6 @@ Its five grounds are each recorded for one person, at both § 5 and § 6. § 5 i
 are locked. Never make it anew with later code.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import sqlite3

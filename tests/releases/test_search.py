@@ -1,7 +1,5 @@
 """The index that 0.3.0 stored is searchable after an upgrade, and the worker builds it again."""
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 from contextlib import closing

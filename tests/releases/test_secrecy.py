@@ -17,8 +17,6 @@
 | 27 October | A marked item was removed. The revised summons named it, and the first was released on request |
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What every release stored opens whole: rows, seals, files, pages and Word documents."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

@@ -1,7 +1,5 @@
 """Templates of earlier releases: importing the restyled ones, and what they do not print."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

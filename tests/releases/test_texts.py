@@ -1,7 +1,5 @@
 """Texts that earlier releases stored print as they did, and the editor leaves them as they are."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Iterator

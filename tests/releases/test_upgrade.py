@@ -1,7 +1,5 @@
 """Upgrading release 1's data: what is reported, the copy taken first, and the guide's rollback."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The command ``klubba``: what it says, what it offers, and that it starts and stops everything."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

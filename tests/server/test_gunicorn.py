@@ -1,7 +1,5 @@
 """The real server: large uploads get our page, and a killed worker process is replaced."""
 
-from __future__ import annotations
-
 import http.client
 import os
 import signal

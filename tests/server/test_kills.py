@@ -1,7 +1,5 @@
 """Processes are killed while people work; every confirmed save must survive."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.kills.__main__ import run

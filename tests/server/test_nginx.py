@@ -1,7 +1,5 @@
 """The configuration of nginx in the manual lets people log in, and logs no secrets."""
 
-from __future__ import annotations
-
 import gzip
 import http.client
 import re

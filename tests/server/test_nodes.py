@@ -3,8 +3,6 @@
 NODE_KILLS=40 kills a node that many more times, at random moments.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import shutil

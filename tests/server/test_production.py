@@ -1,7 +1,5 @@
 """The files of the manual's page on production start what the page says."""
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

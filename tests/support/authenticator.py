@@ -1,7 +1,5 @@
 """A passkey in software: real keys and signatures, as a telephone would answer a browser."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """A live server in a thread, and chromium."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sqlite3

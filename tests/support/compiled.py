@@ -4,8 +4,6 @@ A new application would otherwise compile everything that it uses, which takes l
 code holds values, and both are found by their source.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from flask import Flask

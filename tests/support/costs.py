@@ -1,7 +1,5 @@
 """Says after a run where its time went that a snapshot could have saved."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Clean databases, fast: a copied file for SQLite, emptied tables for PostgreSQL."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sqlite3

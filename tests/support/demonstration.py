@@ -1,7 +1,5 @@
 """The crowded demonstration (crowded.py), loaded once for all worker processes of a test run."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

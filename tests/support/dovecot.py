@@ -1,7 +1,5 @@
 """A real IMAP server, Dovecot 2.3 or 2.4, on 127.0.0.1. Mail is put into its folders, and read back, as files."""
 
-from __future__ import annotations
-
 import grp
 import json
 import os

@@ -1,7 +1,5 @@
 """What a browser posts for a field with the editor."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """What a service leaves behind besides its own rows: audit entries, e-mail and records."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

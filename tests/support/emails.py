@@ -1,7 +1,5 @@
 """Saved e-mail for tests: Internet messages, and Outlook's files written from [MS-CFB] and [MS-OXMSG]."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Names each failing test at once, since the summary of a slow tier comes much later."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The web server as it runs for people, in a process of its own."""
 
-from __future__ import annotations
-
 import os
 import socket
 import time

@@ -1,7 +1,5 @@
 """Restricts the health checks in a test to those that it names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

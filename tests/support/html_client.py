@@ -1,7 +1,5 @@
 """A test client that lints every page and detects changes a view did not commit."""
 
-from __future__ import annotations
-
 import contextvars
 import re
 import secrets
@@ -217,7 +215,7 @@ def build_route_resolver(app: Flask) -> Callable[[str, str], bool]:
             adapter.match(parts.path, method=method)
         except RequestRedirect:
             return method == "GET"
-        except (NotFound, MethodNotAllowed, HTTPException):
+        except NotFound, MethodNotAllowed, HTTPException:
             return False
         return True
 

@@ -1,7 +1,5 @@
 """Whole installations for the tests of backup: with files, and empty ones to put a copy back in."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

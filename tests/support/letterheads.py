@@ -1,7 +1,5 @@
 """Letterheads as offices have them, beside those in tests/data/moving_in."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Finds every amount that pages, Word files and workbooks show under the heading of a measure."""
 
-from __future__ import annotations
-
 import io
 import re
 

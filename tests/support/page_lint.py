@@ -1,7 +1,5 @@
 """Reads a page as a browser would and lists what is wrong with it."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The addresses of a § in the minutes editor."""
 
-from __future__ import annotations
-
 
 def page_of(action: str) -> str:
     """Return the editor's address with that § open whose form is posted to ``action``."""

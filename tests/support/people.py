@@ -1,7 +1,5 @@
 """People with seats, and signing them in without the price of a password hash."""
 
-from __future__ import annotations
-
 import secrets
 from datetime import date
 

@@ -1,7 +1,5 @@
 """One PostgreSQL cluster for the whole test run, started by the first test that needs it."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Word files that put a table at a page break, and LibreOffice's own, unchecked PDFs of them."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Mapping
 from functools import cache

@@ -4,8 +4,6 @@ Each has its own environment, application, connections and signals, and can be k
 about the start itself (what is imported, and from where) takes a new Python instead.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import runpy

@@ -5,8 +5,6 @@ machine, and not only on one without the program. A repeat on PostgreSQL sees on
 does what its twin on SQLite does.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

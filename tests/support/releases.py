@@ -1,7 +1,5 @@
 """What released versions stored, by number: tests/releases/1.tar.xz is the first."""
 
-from __future__ import annotations
-
 import tarfile
 from pathlib import Path
 
@@ -18,6 +16,5 @@ EACH = [pytest.param(path, id=path.name, marks=() if path == ALL[-1] else OLDER)
 def unpack(release: Path, folder: Path) -> Path:
     """Unpack a release into a folder and return the folder."""
     with tarfile.open(release) as packed:
-        packed.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12 has none
         packed.extractall(folder)
     return folder

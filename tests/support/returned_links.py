@@ -1,7 +1,5 @@
 """A personal link comes back in a reply, and its owner asks for a new one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 

@@ -1,7 +1,5 @@
 """Places that the program may not read, as when its folder belongs to another user."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

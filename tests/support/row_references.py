@@ -1,7 +1,5 @@
 """Pickles what a factory returns, with each row as its key, so that another session can load it."""
 
-from __future__ import annotations
-
 import io
 import pickle
 from collections import defaultdict

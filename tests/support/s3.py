@@ -1,7 +1,5 @@
 """One SeaweedFS server for the whole test run, with a key of its own for each bucket."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -1,7 +1,5 @@
 """A database's schema as a sorted list of lines, so that two of them can be compared."""
 
-from __future__ import annotations
-
 import re
 
 from sqlalchemy import Connection, text

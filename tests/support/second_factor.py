@@ -1,7 +1,5 @@
 """An authenticator app for tests: people enrolled without pages, and the code of the moment."""
 
-from __future__ import annotations
-
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 

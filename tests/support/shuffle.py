@@ -4,8 +4,6 @@ The order comes from a hash of the seed and each name. It is therefore the same 
 only some of the files. A module's or a class's tests stay together, so that their fixtures are not built again.
 """
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 import pytest

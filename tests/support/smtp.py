@@ -1,7 +1,5 @@
 """A real SMTP server on this machine, with certificates of an authority of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import email
 import socket

@@ -10,8 +10,6 @@ it was built on, apart from who is signed in. Once a test has changed anything i
 has no name. The factory then runs as any function, and the summary of the run says how often and where.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import fcntl
 import os
@@ -28,7 +26,7 @@ from functools import lru_cache, wraps
 from hashlib import sha256
 from pathlib import Path
 from types import FunctionType
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 import pytest
 from flask import Flask, has_app_context
@@ -40,8 +38,6 @@ from app.kernel.database.db import Base
 from tests.support import postgres, row_references, table_copies
 from tests.support.table_copies import Tables
 
-P = ParamSpec("P")
-R = TypeVar("R")
 Files = dict[str, tuple[int, bytes | None]]  # the mode and content of each path; None for a folder
 
 
@@ -94,7 +90,7 @@ def pop_unnamed_steps() -> list[tuple[str, float]]:
     return steps
 
 
-def snapshot(factory: Callable[P, R]) -> Callable[P, R]:
+def snapshot[**P, R](factory: Callable[P, R]) -> Callable[P, R]:
     """Make a step of a factory whose first argument is the session. A step that is copied or stored commits."""
 
     @wraps(factory)

@@ -1,7 +1,5 @@
 """A PostgreSQL primary with a synchronous standby, set up as docs/operations/nodes.md says."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """Counting SQL statements, so that a page's cost is a number in a test."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

@@ -4,8 +4,6 @@ Only the tables that differ are written, and the schema is left alone: parsing i
 longer than most tests do.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sqlite3

@@ -1,7 +1,5 @@
 """Puts each test in one of three tiers, and lets a run choose its tests (docs/development/testing.md)."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

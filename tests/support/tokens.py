@@ -1,7 +1,5 @@
 """A real token server over HTTPS, whose tokens a mail server of ours lets in (RFC 6749 4.4)."""
 
-from __future__ import annotations
-
 import json
 import ssl
 import threading

@@ -1,7 +1,5 @@
 """Search an installation for words that should have been erased."""
 
-from __future__ import annotations
-
 import io
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Makes a page fail its test when it prints a name that nobody gave it."""
 
-from __future__ import annotations
-
 from jinja2 import Undefined, UndefinedError
 
 

@@ -1,7 +1,5 @@
 """A seeded walk through the pages: it follows links, submits forms and collects server errors."""
 
-from __future__ import annotations
-
 import io
 import logging
 import random

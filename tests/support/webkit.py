@@ -1,7 +1,5 @@
 """WebKitGTK, Safari's engine, on a display of its own and driven by plain WebDriver on 127.0.0.1."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os

@@ -26,7 +26,7 @@ class WordFile:
         paragraphs = (Paragraph(element, self.document) for element in self.document.element.body.iter(qn("w:p")))
         return [paragraph for paragraph in paragraphs if words in paragraph.text][-1]
 
-    def replace(self, old: str, new: str, *, tracked: bool = False) -> "WordFile":
+    def replace(self, old: str, new: str, *, tracked: bool = False) -> WordFile:
         run = next(run for run in self.find(old).runs if old in run.text)
         before, _, after = run.text.partition(old)
         run.text = before
@@ -37,13 +37,13 @@ class WordFile:
                 run.element.addnext(_track(change, piece) if change else piece)
         return self
 
-    def add(self, text: str, *, after: str, like: str = "") -> "WordFile":
+    def add(self, text: str, *, after: str, like: str = "") -> WordFile:
         added = Paragraph(deepcopy(self.find(like or after)._p), self.document)
         added.text = text
         self.find(after)._p.addnext(added._p)
         return self
 
-    def add_xml(self, xml: str, *, after: str, numbering: str = "") -> "WordFile":
+    def add_xml(self, xml: str, *, after: str, numbering: str = "") -> WordFile:
         anchor = self.find(after)._p
         for block in reversed(parse_xml(f"<all {NAMESPACES}>{xml}</all>")):
             anchor.addnext(block)
@@ -52,7 +52,7 @@ class WordFile:
         lists[position:position] = list(parse_xml(f"<all {NAMESPACES}>{numbering}</all>"))
         return self
 
-    def delete(self, first: str, *, until: str = "") -> "WordFile":
+    def delete(self, first: str, *, until: str = "") -> WordFile:
         """Delete a paragraph, or all from it up to another."""
         element = self.find(first)._p
         end = self.find(until)._p if until else element.getnext()
@@ -62,11 +62,11 @@ class WordFile:
             element = following
         return self
 
-    def comment(self, text: str, *, at: str, author: str) -> "WordFile":
+    def comment(self, text: str, *, at: str, author: str) -> WordFile:
         self.document.add_comment(self.find(at).runs, text=text, author=author)
         return self
 
-    def add_part(self, name: str, xml: str) -> "WordFile":
+    def add_part(self, name: str, xml: str) -> WordFile:
         part = Part(PackURI(f"/word/{name}.xml"), "application/xml", xml.encode(), self.document.part.package)
         self.document.part.relate_to(part, f"urn:{name}")
         return self

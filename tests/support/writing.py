@@ -1,7 +1,5 @@
 """Finds the application's forms, for the tests of the rules of writing."""
 
-from __future__ import annotations
-
 import sys
 
 import app.factory  # noqa: F401 -- imports every form

@@ -1,7 +1,5 @@
 """Database models for people and their logins."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, exists, func, select, text

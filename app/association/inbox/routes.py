@@ -1,7 +1,5 @@
 """The page Inkommet, and the office's task about it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import date
 from typing import TYPE_CHECKING, Any

@@ -120,7 +120,7 @@ class Departure(Base):
     seat_changes: Mapped[list[dict[str, Any]]] = mapped_column(JSON, default=list, info=holds.NO_TEXT)
 
     person: Mapped[Person] = relationship()
-    handovers: Mapped[list["Handover"]] = relationship(order_by="Handover.id", cascade="all, delete-orphan")
+    handovers: Mapped[list[Handover]] = relationship(order_by="Handover.id", cascade="all, delete-orphan")
 
 
 class Handover(Base):

@@ -1,7 +1,5 @@
 """Text that the office types into an e-mail: the check that it passes, and its record (rules O2, O3, GDPR)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

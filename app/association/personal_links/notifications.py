@@ -1,7 +1,5 @@
 """Queues the e-mail that gives a person a new personal link, in place of one that was revoked."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

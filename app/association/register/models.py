@@ -1,7 +1,5 @@
 """Rows of the register: cases and their records (rules O1–O3, O9)."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """The page after a meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

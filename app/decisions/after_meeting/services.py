@@ -1,7 +1,5 @@
 """Collecting the rows from the packages that own them, and carrying out the ticked ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from math import inf

@@ -1,7 +1,5 @@
 """Giving, correcting, removing and reporting commissions, and queueing them for a meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """The budget proposal for everybody, and the office's page about the announcement (rule F19)."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

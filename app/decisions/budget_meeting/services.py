@@ -1,7 +1,5 @@
 """Announcing the meeting that adopts the budget on the notice boards (rule F19)."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The rows that send the signed minutes, on the page after the meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -65,7 +65,7 @@ class DelegatedDecision(Base):
     case: Mapped[Case] = relationship()
     person: Mapped[Person] = relationship()
     file_version: Mapped[FileVersion] = relationship()
-    replacement: Mapped["DelegatedDecision | None"] = relationship(viewonly=True)
+    replacement: Mapped[DelegatedDecision | None] = relationship(viewonly=True)
 
     @property
     def label(self) -> str:

@@ -1,7 +1,5 @@
 """Pages of decisions outside meetings: the list, one decision, a new one; the office's tasks."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 What all kinds share is here: the document, the record, and the place on the next agenda.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date
 from functools import partial

@@ -4,8 +4,6 @@ Each election is a row in the checklist *Efter mötet* and a task on Översikt. 
 from the checklist; any other needs the confirmation form.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import asdict, replace
 from datetime import date

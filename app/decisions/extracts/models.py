@@ -82,10 +82,10 @@ class DispatchRecipient(Base):
     paragraph: Mapped[Paragraph] = relationship()
     minutes_version: Mapped[MinutesVersion] = relationship()
     dispatch: Mapped[Dispatch | None] = relationship()
-    added_to: Mapped["DispatchRecipient | None"] = relationship(remote_side="DispatchRecipient.id")
+    added_to: Mapped[DispatchRecipient | None] = relationship(remote_side="DispatchRecipient.id")
 
     @property
-    def line(self) -> "DispatchRecipient":
+    def line(self) -> DispatchRecipient:
         """The row of the line under "Expedieras till" that this recipient belongs to."""
         return self.added_to or self
 

@@ -1,7 +1,5 @@
 """Services for dispatching extracts after a meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Tables for governing documents (styrdokument) and their adopted versions."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import ForeignKey, select

@@ -5,8 +5,6 @@ proposes one to the board. ``KEEP_GOVERNING`` is the permission to maintain the 
 published only while screening has no unapproved finding (possibly sensitive content) in its file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date
 from pathlib import PurePath

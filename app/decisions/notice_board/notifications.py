@@ -1,7 +1,5 @@
 """The notice that a member's registrar is asked to post, the e-mail that carries it, and the reminder."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Tables for the office's own duties and their completed occurrences. Open occurrences are computed, not stored."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import ForeignKey, UniqueConstraint

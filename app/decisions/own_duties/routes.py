@@ -4,8 +4,6 @@ A duty with a ``body_id`` goes to the board. Each numbered occurrence is then qu
 is that number. It is *unanswered* if its § is signed, but the office has yet to say whether that completed it.
 """
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from typing import TYPE_CHECKING
 

@@ -8,8 +8,6 @@ Occurrences are numbered from 1, and a waiting matter has that number in ``part`
 matter that was queued, followed by one more for each time that the board postponed it. The last is the current one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta

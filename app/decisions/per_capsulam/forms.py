@@ -1,7 +1,5 @@
 """Forms of questions per capsulam: the question, its papers, sending it, answering it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 

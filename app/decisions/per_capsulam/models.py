@@ -1,7 +1,5 @@
 """Rows about decisions per capsulam: the frozen question, who answers, and what they answered."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

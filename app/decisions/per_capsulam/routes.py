@@ -1,7 +1,5 @@
 """Pages of questions per capsulam: preparing one, answering it; tasks and panels."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Rows about published minutes: what was decided to be masked, each version, its §§ to search."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Pages of published minutes: the public archive, and the office's about one meeting."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Masking, publishing, unpublishing and verifying public minutes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """Normalise images so that Word, LibreOffice and PDF/A agree: upright, RGB and not too large."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from io import BytesIO
 from typing import TYPE_CHECKING, NamedTuple
@@ -103,9 +101,9 @@ def _open_image(content: bytes, subject: str = "logotypen") -> Image:
         if image.width * image.height > _MAX_PIXELS:
             raise too_large
         image.load()
-    except (Image.DecompressionBombError, Image.DecompressionBombWarning):
+    except Image.DecompressionBombError, Image.DecompressionBombWarning:
         raise too_large from None
-    except (OSError, ValueError, SyntaxError, EOFError):
+    except OSError, ValueError, SyntaxError, EOFError:
         format_name = next(
             (label for signature, label in _VECTOR_FORMATS.items() if signature in content[:_SNIFF_SIZE]), ""
         )

@@ -1,7 +1,5 @@
 """Page geometry: margins, widths, and clearance for a letterhead's floating objects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from copy import deepcopy
-from typing import Any, TypeAlias
+from typing import Any
 
 from docx.document import Document as WordDocument
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
@@ -16,7 +16,7 @@ from docx.parts.numbering import NumberingPart
 from app.documents.letterhead.wordxml import is_on, make_element, parse_length
 from app.documents.word.ooxml import Element, find, find_text, parse_part, qname, remove
 
-Typography: TypeAlias = dict[tuple[str, str], str]
+type Typography = dict[tuple[str, str], str]
 """By (style, property), as ``["heading 1", "colour"]``: "font", "size" (half points), "colour"."""
 
 _HEADINGS = ("heading 1", "heading 2", "heading 3")

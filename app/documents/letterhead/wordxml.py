@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Iterator
-from typing import TypeAlias
 
 from docx.document import Document as WordDocument
 from docx.opc.part import XmlPart
@@ -14,7 +13,7 @@ _XMLNS = " ".join(f'xmlns:{prefix}="{uri}"' for prefix, uri in NAMESPACES.items(
 EMU_PER_TWIP = 635  # a twip is a twentieth of a point, the unit of page measurements
 SIDES, PAGE_TYPES = ("header", "footer"), ("default", "first", "even")
 
-Stories: TypeAlias = dict[tuple[str, str], XmlPart | None]
+type Stories = dict[tuple[str, str], XmlPart | None]
 """The header and the footer that each kind of page shows: ``stories["header", "first"]``."""
 
 _TWIPS_PER_UNIT = {"": 1.0, "pt": 20.0, "in": 1440.0, "cm": 567.0, "mm": 56.7, "px": 15.0}

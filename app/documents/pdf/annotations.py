@@ -1,7 +1,5 @@
 """Makes annotations accessible: PDF/UA-1 (ISO 14289-1, 7.18) wants each tagged and described."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -6,8 +6,6 @@ file instead. LibreOffice also marks whole headers as artifacts and drops the al
 images and charts; that text is restored for screen readers.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

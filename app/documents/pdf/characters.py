@@ -64,7 +64,7 @@ class Origin(NamedTuple):
     size: float
     angle: float
 
-    def measure_shift(self, other: "Origin") -> int:
+    def measure_shift(self, other: Origin) -> int:
         """Return 1 if the other character is raised from this one's line, -1 if it is lowered, or else 0."""
         rise = (other.y - self.y) * math.cos(self.angle) - (other.x - self.x) * math.sin(self.angle)
         if self.size * _MIN_RISE < rise < self.size * _SMALLER:

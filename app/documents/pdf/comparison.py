@@ -1,7 +1,5 @@
 """Page-by-page comparison of two PDFs: what the second one has lost or added."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing

@@ -182,7 +182,7 @@ def _is_working(program: str) -> bool:
     """Tell whether LibreOffice can convert a file that is known to be good."""
     try:
         return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT_TIMEOUT))
-    except (_ConversionTimeoutError, ConversionKilledError):
+    except _ConversionTimeoutError, ConversionKilledError:
         return False
 
 

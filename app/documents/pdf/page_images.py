@@ -1,7 +1,5 @@
 """Opens PDFs with PDFium, and renders their pages as images for reading them inline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from io import BytesIO

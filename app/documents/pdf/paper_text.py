@@ -4,8 +4,6 @@ A PDF page with real text is read from its text layer. Any other page is rendere
 read by OCR with Tesseract.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Sequence

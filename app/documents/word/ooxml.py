@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import lru_cache
 from io import BytesIO
-from typing import TypeAlias, cast
+from typing import cast
 from xml.sax.saxutils import escape, quoteattr
 
 from docx.opc.constants import CONTENT_TYPE as CT
@@ -20,7 +20,7 @@ from lxml import etree
 
 from app.kernel.text.cleaning import remove_unprintable
 
-Element: TypeAlias = etree._Element  # noqa: SLF001  lxml has no public name for it
+type Element = etree._Element  # noqa: SLF001  lxml has no public name for it
 
 PARAGRAPH: str = qn("w:p")
 TEXT: str = qn("w:t")

@@ -1,13 +1,11 @@
 """Render the blocks of running text (see ``kernel.text.notation``) as HTML or Word XML."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from itertools import groupby, pairwise
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from markupsafe import Markup, escape
 
@@ -189,7 +187,7 @@ class ListItem:
         return [list(run) for _, run in groupby(self.inside, lambda item: item.list_type)]
 
 
-PageBlock: TypeAlias = Mapping[str, Any]
+type PageBlock = Mapping[str, Any]
 
 
 def layout_blocks(blocks: Sequence[Any] | None) -> list[PageBlock]:

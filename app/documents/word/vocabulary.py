@@ -4,14 +4,12 @@ A template author refers to a field by its full path, ``{{paragrafer.beslut.text
 defines which paths exist and what the engine does when a value is empty.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
 from app.kernel.text.cleaning import remove_unprintable
@@ -29,8 +27,8 @@ class NewList(NamedTuple):
     start: int = 1
 
 
-Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | None"
-Completion: TypeAlias = "Callable[[Mapping[str, Value]], Mapping[str, Value]]"
+type Value = str | int | bool | Mapping[str, Value] | Sequence[Value] | None
+type Completion = Callable[[Mapping[str, Value]], Mapping[str, Value]]
 
 BLOCK_KEYS = ("mellanrubrik", "stycke", "punkt")
 

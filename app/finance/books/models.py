@@ -55,7 +55,7 @@ class Book(Base):
     places_reviewed: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
-    placements: Mapped[list["Placement"]] = relationship(cascade="all, delete-orphan")
+    placements: Mapped[list[Placement]] = relationship(cascade="all, delete-orphan")
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
@@ -90,7 +90,7 @@ class Book(Base):
         """The accounts that have a balance but no line (rule PLACE)."""
         return [key for key in self.new if not dimension_of(key)]
 
-    def has_placed_same_account(self, other: "Book", key: str) -> bool:
+    def has_placed_same_account(self, other: Book, key: str) -> bool:
         """Return whether this book has placed a key that means the same in another book.
 
         Numbers are reused, so names are compared. An account that one of the books has no name for

@@ -284,7 +284,7 @@ class _YearSelection:
     others: list[outcome.BookOutcome]
 
     @classmethod
-    def from_request(cls, year: int) -> "_YearSelection":
+    def from_request(cls, year: int) -> _YearSelection:
         """Select a year's outcome by the ``till`` argument, and one to compare it with."""
         outcomes_by_end = queries.map_outcomes_by_end_date(db.session(), [year - 1, year])
         year_outcomes = {

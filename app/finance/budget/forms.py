@@ -1,7 +1,7 @@
 """Forms of the budget, the contributions and samråd; most get their fields from rows or members."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from werkzeug.datastructures import MultiDict
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
@@ -31,7 +31,7 @@ from app.kernel.http.forms import (
 )
 from app.kernel.text import parsing
 
-FormData: TypeAlias = "MultiDict[str, str] | None"
+type FormData = MultiDict[str, str] | None
 _MESSAGE_LIMIT, _LONG_TEXT_LIMIT = 2000, 10_000  # characters
 _NAME_LIMIT = 120
 _DUPLICATE_ROW_MESSAGE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn."

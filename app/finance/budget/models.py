@@ -1,7 +1,5 @@
 """Models for a year's contributions, its budget versions and its samråd."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

@@ -1,7 +1,5 @@
 """E-mails to the members about their contributions and the samråd on the budget."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from sqlalchemy import (
     ColumnElement,
@@ -45,8 +45,6 @@ from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import queries as agenda_queries
 
-R = TypeVar("R")
-
 
 def require_budget_year(year: int) -> int:
     """Return the year if it can have a budget; otherwise raise NotFound."""
@@ -84,7 +82,7 @@ def _select_rows_for_year(model: Any, *, year: int) -> Statement:
     return select(model).filter_by(year=year).options(*load_options.get(model, ()))
 
 
-def _load_rows_for_year(session: Session, model: type[R], year: int) -> Sequence[R]:
+def _load_rows_for_year[R](session: Session, model: type[R], year: int) -> Sequence[R]:
     def load() -> Sequence[R]:
         return execute(session, _select_rows_for_year(model, year=year)).scalars().unique().all()
 

@@ -1,7 +1,5 @@
 """Forms for an agreement's terms, for approving sensitive content and for signing."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, astuple, replace
 from typing import Any

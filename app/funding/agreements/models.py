@@ -1,7 +1,5 @@
 """Rows of agreements, with their report days and payment plans."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

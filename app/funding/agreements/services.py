@@ -1,7 +1,5 @@
 """Draft, offer and sign an agreement; signing creates the initiative (rule AGR)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """An application and its call, with the completions and rounds that decide who has access."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date, datetime, time
 from typing import Any

@@ -1,7 +1,5 @@
 """E-mails about an application, and who on the applicant's side gets them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

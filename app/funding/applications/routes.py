@@ -1,7 +1,5 @@
 """Shared route helpers for an application's pages: access checks, redirects, URLs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import wraps
 from http import HTTPStatus

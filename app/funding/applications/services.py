@@ -1,7 +1,5 @@
 """Shared application services: state changes, audit log, case records, collaborators."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """Rows of invitations to write, remarks between writers, and their questions to the office."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

@@ -1,7 +1,5 @@
 """Sign-ups: requests for a link to begin an application."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

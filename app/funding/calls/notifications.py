@@ -1,7 +1,5 @@
 """The e-mail with the link that starts an application."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name

@@ -1,7 +1,5 @@
 """Rows of saved views of the list."""
 
-from __future__ import annotations
-
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 from dataclasses import fields
-from typing import Any, TypeVar
+from typing import Any
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -12,10 +12,8 @@ from app.funding.figures.domain.goals import JudgedGoal
 from app.funding.figures.models import Breakdown, Figure, Goal
 from app.kernel.database import db, memo
 
-V = TypeVar("V", BreakdownChoice, FigureCount, JudgedGoal)
 
-
-def _list_columns(model: type, value_class: type[V]) -> list[Any]:
+def _list_columns[V: (BreakdownChoice, FigureCount, JudgedGoal)](model: type, value_class: type[V]) -> list[Any]:
     return [getattr(model, field.name) for field in fields(value_class)]
 
 
@@ -47,7 +45,7 @@ def map_goals_by_batch(session: Session, batch_ids: Collection[int]) -> dict[int
     return _load_by_batch(session, Goal, JudgedGoal, batch_ids)
 
 
-def _load_by_batch(
+def _load_by_batch[V: (BreakdownChoice, FigureCount, JudgedGoal)](
     session: Session, model: type[Figure | Goal], value_class: type[V], batch_ids: Collection[int]
 ) -> dict[int, list[V]]:
     values_by_batch: dict[int, list[V]] = {batch_id: [] for batch_id in batch_ids}

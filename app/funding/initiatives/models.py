@@ -1,7 +1,5 @@
 """Rows about initiatives."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any, NamedTuple
 

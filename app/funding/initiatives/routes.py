@@ -1,7 +1,5 @@
 """The pages of one initiative. Their list is in ``casework``, with the applications."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Any
 

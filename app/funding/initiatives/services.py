@@ -1,7 +1,5 @@
 """What happens to initiatives: begun by a signed agreement, extended by a later one, ended."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import asdict, replace
 from datetime import date

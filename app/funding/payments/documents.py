@@ -1,7 +1,5 @@
 """Template data for a payment request, and Excel tables for the accounting firm."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 

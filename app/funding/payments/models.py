@@ -1,7 +1,5 @@
 """Payment requests, payments and line changes. A wrong entry is voided, never deleted."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

@@ -1,7 +1,5 @@
 """E-mails about an initiative's funds, to its owner and to the approvers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date, timedelta
 from functools import partial

@@ -1,10 +1,8 @@
 """Withhold the notes on money entries, and a decision's conditions, in a confidential case (rule O3)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from sqlalchemy.orm import Session
 
@@ -19,8 +17,6 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 WITHHELD = "Texten har en sekretessmarkering."
-
-Row = TypeVar("Row", Payment, LineChange, RepaymentClaim, Waiver)
 
 
 class _WithoutNotes:
@@ -46,7 +42,9 @@ def withhold_conditions(
     return [replace(decided, texts=(WITHHELD,)) if decided.is_secret else decided for decided in conditions]
 
 
-def withhold_notes(session: Session, actor: Actor, rows: Sequence[Row]) -> list[Row]:
+def withhold_notes[Row: (Payment, LineChange, RepaymentClaim, Waiver)](
+    session: Session, actor: Actor, rows: Sequence[Row]
+) -> list[Row]:
     """Return the rows with notes hidden where the actor may not read them.
 
     Amounts and dates are never secret.

@@ -1,7 +1,5 @@
 """Personal links to a round of preparation, a group meeting's points and sendings, and its report in the queue."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

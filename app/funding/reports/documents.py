@@ -1,7 +1,5 @@
 """The data of a report and of Läget i insatserna: for the page, for Word and for Excel."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any

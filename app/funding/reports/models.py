@@ -1,7 +1,5 @@
 """Reports: the editable row, and each version as it was sent."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

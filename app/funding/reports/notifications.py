@@ -3,8 +3,6 @@
 The e-mails hold nothing that was written in a report.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from functools import cache, partial

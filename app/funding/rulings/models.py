@@ -1,7 +1,5 @@
 """Rows of what the board grants: the frame, decisions with their lines, and letters."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

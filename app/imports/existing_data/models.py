@@ -1,7 +1,5 @@
 """Database models for imports: what each created, and its files until it is saved."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any
 

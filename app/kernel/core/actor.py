@@ -1,7 +1,5 @@
 """Roles, the signed-in user, and the predicates that permissions are built from. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date

@@ -2,15 +2,12 @@
 
 from collections.abc import Callable, Hashable
 from functools import lru_cache, wraps
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from flask import current_app
 
-T = TypeVar("T")
-Function = TypeVar("Function", bound=Callable[..., Any])
 
-
-def get_state(key: Hashable, create: Callable[[], T]) -> T:
+def get_state[T](key: Hashable, create: Callable[[], T]) -> T:
     """Return the current application's value for ``key``, created at its first use."""
     state = current_app.extensions.setdefault("state", {})
     if key not in state:
@@ -18,7 +15,7 @@ def get_state(key: Hashable, create: Callable[[], T]) -> T:
     return cast("T", state[key])
 
 
-def cache_per_app(maxsize: int) -> Callable[[Function], Function]:
+def cache_per_app[Function: Callable[..., Any]](maxsize: int) -> Callable[[Function], Function]:
     """Like ``lru_cache``, for a function that reads the association's database or files."""
 
     def decorate(function: Function) -> Function:

@@ -1,7 +1,5 @@
 """Meeting dates, Swedish working days, and iCalendar helpers. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from datetime import date, datetime, timedelta

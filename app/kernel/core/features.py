@@ -6,9 +6,7 @@ Turning a feature off only hides it. Its data stays and its URLs answer (ADR 55)
 from collections.abc import Callable, Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from enum import StrEnum
-from typing import Any, TypeVar
-
-F = TypeVar("F", bound=Callable[..., Any])
+from typing import Any
 
 
 class Feature(StrEnum):
@@ -59,6 +57,6 @@ def is_shown(function: Callable[..., Any], hidden: AbstractSet[Feature]) -> bool
     return hidden.isdisjoint(find_features(function))
 
 
-def filter_shown(functions: Iterable[F], hidden: AbstractSet[Feature]) -> list[F]:
+def filter_shown[F: Callable[..., Any]](functions: Iterable[F], hidden: AbstractSet[Feature]) -> list[F]:
     """Leave out the functions, such as a hook's subscribers, that belong to a hidden feature."""
     return [function for function in functions if is_shown(function, hidden)]

@@ -1,15 +1,9 @@
 """Hooks that let packages extend each other."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
-from typing import Generic, ParamSpec, TypeVar
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
-class Hook(Generic[P, R]):
+class Hook[**P, R]:
     """A list of subscribers. Subscribing is idempotent, so the app can be created again."""
 
     def __init__(self) -> None:
@@ -29,7 +23,7 @@ class Hook(Generic[P, R]):
         return [function(*args, **kwargs) for function in self._subscribers]
 
 
-class QuestionHook(Generic[P, R]):
+class QuestionHook[**P, R]:
     """A question that exactly one function answers, so that a missing provider is never taken for "no"."""
 
     def __init__(self) -> None:

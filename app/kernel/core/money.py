@@ -3,11 +3,8 @@
 from collections import Counter
 from collections.abc import Iterable
 from decimal import Decimal
-from typing import TypeVar
 
 from app.kernel.core.errors import DomainError
-
-K = TypeVar("K")
 
 NBSP = "\u00a0"
 
@@ -35,7 +32,7 @@ def format_kronor(ore: int, *, unit: bool = True) -> str:
     return f"{sign}{text}{NBSP}kr" if unit else f"{sign}{text}"
 
 
-def sum_by_key(amounts: Iterable[tuple[K, int]]) -> Counter[K]:
+def sum_by_key[K](amounts: Iterable[tuple[K, int]]) -> Counter[K]:
     """Sum öre per key, in first-seen order. Unlike ``Counter.__add__``, keeps totals <= 0."""
     totals: Counter[K] = Counter()
     for key, ore in amounts:

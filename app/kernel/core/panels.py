@@ -1,7 +1,5 @@
 """A link as plain data, so that one package can list its pages on another's page without being imported by it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

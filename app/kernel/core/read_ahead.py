@@ -9,16 +9,13 @@ from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar, cast
-
-P = ParamSpec("P")
-T = TypeVar("T")
+from typing import Any, cast
 
 _results: ContextVar[dict[Hashable, Any] | None] = ContextVar("results", default=None)
 _is_recording = ContextVar("is_recording", default=False)
 
 
-def reusable(reader: Callable[P, T]) -> Callable[P, T]:
+def reusable[**P, T](reader: Callable[P, T]) -> Callable[P, T]:
     """Decorate a function of hashable arguments that uses no database. Callers must not change its result."""
 
     @wraps(reader)

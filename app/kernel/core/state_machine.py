@@ -4,17 +4,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
-from typing import Generic, TypeVar
 
 from app.kernel.core.errors import DomainError
 
-S = TypeVar("S", bound=StrEnum)
-E = TypeVar("E", bound=StrEnum)
-F = TypeVar("F")
-
 
 @dataclass(frozen=True, slots=True)
-class Transition(Generic[S, E, F]):
+class Transition[S: StrEnum, E: StrEnum, F = object]:
     """Go from ``source`` to ``target`` on ``event``, unless a guard returns a reason code."""
 
     source: S
@@ -23,7 +18,7 @@ class Transition(Generic[S, E, F]):
     guards: tuple[Callable[[F], str | None], ...] = ()
 
 
-class StateMachine(Generic[S, E, F]):
+class StateMachine[S: StrEnum, E: StrEnum, F]:
     """A transition table. ``F`` is a frozen dataclass of the facts that the guards inspect.
 
     ``final`` has every state that no event leaves, with what people do instead when they need to go on.

@@ -1,7 +1,5 @@
 """The tasks of the to-do list ("Att göra"), which every package can add to."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from datetime import date

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 from itertools import takewhile
-from typing import Any, Generic, Protocol, TypeVar, cast
+from typing import Any, Protocol, cast
 
 from sqlalchemy import ColumnElement, Connection, Index, func, insert, select
 from sqlalchemy.event import listens_for
@@ -192,12 +192,7 @@ class Recorder:
         record(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
 
 
-S = TypeVar("S", bound=StrEnum)
-E = TypeVar("E", bound=StrEnum)
-F = TypeVar("F")
-
-
-def transition(
+def transition[S: StrEnum, E: StrEnum, F](
     session: Session,
     *,
     actor: Actor | None,
@@ -229,7 +224,7 @@ def transition(
 
 
 @dataclass(frozen=True, slots=True)
-class Transitioner(Generic[S, E, F]):
+class Transitioner[S: StrEnum, E: StrEnum, F]:
     """A shorthand for :func:`transition` on one machine. Pass ``facts`` if it has guards."""
 
     machine: StateMachine[S, E, F]

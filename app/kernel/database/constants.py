@@ -5,16 +5,15 @@ SQLAlchemy otherwise rewrites the SQL for each ``IN`` list, and converts each va
 
 import re
 from enum import StrEnum
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from sqlalchemy import BinaryExpression, BindParameter, ClauseElement, ColumnClause, String, literal_column
 from sqlalchemy.sql import visitors
 
-S = TypeVar("S", bound=ClauseElement)
 _SAFE_VALUE = re.compile(r"[a-z_.]+")  # nothing that SQL or a driver would need escaped
 
 
-def inline_constants(statement: S) -> S:
+def inline_constants[S: ClauseElement](statement: S) -> S:
     """Return a copy with constant ``IN`` lists and enum values as literals. One without such a list is unchanged."""
     constants = {}
     for part in visitors.iterate(statement):

@@ -1,7 +1,5 @@
 """Sessions, transactions, the base of all models, and helpers for reading rows."""
 
-from __future__ import annotations
-
 import sqlite3
 import time
 import zlib
@@ -12,7 +10,7 @@ from dataclasses import MISSING
 from datetime import UTC, date, datetime
 from enum import Enum, StrEnum
 from functools import lru_cache
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import sqlalchemy as sa
 from flask import Flask, current_app, g, has_request_context, request
@@ -27,7 +25,6 @@ from app.kernel.database import time_limits
 from app.kernel.database.engines import BUSY_TIMEOUT_MS, make_engine, missing_sqlite_path, sqlite_path
 from app.kernel.database.prepared import BoundStatement, Statement, execute, prepared
 
-R = TypeVar("R")
 _PAUSE_SECONDS = 0.15
 _WAIT_AT_STOP_MS = 2000  # for a reader such as a backup, which may go on for minutes
 _TRY_LOCK = sa.text("SELECT pg_try_advisory_xact_lock(CAST(:key AS bigint))")
@@ -279,7 +276,7 @@ def fetch_tuples(session: Session, statement: Statement | BoundStatement) -> lis
     return list(map(_make_tuple_type(tuple(rows.keys()))._make, rows.all()))
 
 
-def fetch_all(session: Session, row_type: type[R], statement: Statement | BoundStatement) -> list[R]:
+def fetch_all[R](session: Session, row_type: type[R], statement: Statement | BoundStatement) -> list[R]:
     """Build a ``row_type`` from each row, matching its fields to the column names."""
     records = fetch_rows(session, statement)
     columns = tuple(records.keys())
@@ -288,27 +285,27 @@ def fetch_all(session: Session, row_type: type[R], statement: Statement | BoundS
     return [row_type(**dict(zip(columns, row, strict=True))) for row in records]
 
 
-def fetch_first(session: Session, row_type: type[R], statement: Statement | BoundStatement) -> R | None:
+def fetch_first[R](session: Session, row_type: type[R], statement: Statement | BoundStatement) -> R | None:
     """Like ``fetch_all``, but return only the first row, or None."""
     limited = statement.limit(1) if isinstance(statement, Select) else statement
     return next(iter(fetch_all(session, row_type, limited)), None)
 
 
-def or_404(value: R | None) -> R:
+def or_404[R](value: R | None) -> R:
     """Return the result of a lookup from a request, or raise ``NotFound`` if it is None; see also ``require``."""
     if value is None:
         raise NotFound
     return value
 
 
-def require(value: R | None) -> R:
+def require[R](value: R | None) -> R:
     """Return a value that the row's state guarantees. None is a bug, which is logged and answered with 500."""
     if value is None:
         raise RuntimeError("a value that must be stored is missing")
     return value
 
 
-def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
+def from_row[R](row_type: type[R], row: Any, **overrides: Any) -> R:
     """Build a dataclass from the same-named attributes of ``row``; ``overrides`` take priority."""
     for name in getattr(row_type, "__match_args__", ()):
         if name not in overrides and (value := getattr(row, name, MISSING)) is not MISSING:

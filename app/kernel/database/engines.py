@@ -1,7 +1,5 @@
 """Creates the engine for SQLite or PostgreSQL, and sets up each of its connections."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -1,17 +1,13 @@
 """Caches the result of a query in its session, so that one page does not ask the same question twice."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from typing import TypeVar, cast
+from typing import cast
 
 from sqlalchemy.orm import Session
 
-R = TypeVar("R")
 
-
-def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
+def memoize[R](session: Session, key: str, load: Callable[[], R]) -> R:
     """Call ``load`` once per read-only session and cache its result under ``key``.
 
     A writable session calls it every time, because its own writes may have changed the result.
@@ -54,7 +50,7 @@ def batch(session: Session) -> Iterator[None]:
         del session.info["batch"]
 
 
-def memoize_in_batch(session: Session, key: str, load: Callable[[], R]) -> R:
+def memoize_in_batch[R](session: Session, key: str, load: Callable[[], R]) -> R:
     """As ``memoize``, but also once for a whole ``batch``. The batch's writes must not affect the result."""
     cache = session.info.get("batch")
     if cache is None:

@@ -4,19 +4,15 @@ Building a statement costs SQLAlchemy more than running it, so a page that reuse
 times as fast.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache, wraps
-from typing import Any, NamedTuple, ParamSpec
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy import ColumnElement, Connection, Result, Select
 from sqlalchemy.orm import Session
 
 from app.kernel.database.constants import inline_constants
-
-P = ParamSpec("P")
 
 Statement = Select[*tuple[Any, ...]] | sa.CompoundSelect[*tuple[Any, ...]]
 
@@ -36,7 +32,7 @@ class BoundStatement(NamedTuple):
         return BoundStatement(self.statement.where(*conditions), self.values)
 
 
-def prepared(build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
+def prepared[**P](build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
     """Decorate a statement builder so that it builds its statement only once.
 
     Keyword arguments become bind parameters: the builder can compare them with columns, but cannot

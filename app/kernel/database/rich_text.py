@@ -21,7 +21,7 @@ def is_storable(stored: Any, words: str) -> bool:
     """Return whether an imported blocks value is normalized and matches these words."""
     try:
         blocks = normalize_blocks(stored["blocks"])
-    except (AttributeError, KeyError, TypeError, ValueError):
+    except AttributeError, KeyError, TypeError, ValueError:
         return False
     return stored == {"blocks": blocks} and has_words(blocks, words)
 

@@ -11,8 +11,6 @@ The module has three parts: the declarations, the building of the query, and the
 ``is_secret`` and ``list_grounds`` are the most common.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import cache, partial

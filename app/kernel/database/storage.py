@@ -244,7 +244,7 @@ class Storage(ABC):
         """Check that a file exists and that its SHA-256 matches its name."""
         try:
             self.open(sha256).close()
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             return False
         return True
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from enum import Enum, auto
 from functools import lru_cache
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 from urllib.parse import SplitResult, urlsplit
 
 from flask import Flask, Response, abort, current_app, g, redirect, request, session, url_for
@@ -62,8 +62,6 @@ def _parse_origin(url: str) -> SplitResult | None:
     return urlsplit(normalized) if normalized else None
 
 
-ViewT = TypeVar("ViewT", bound=Callable[..., Any])
-
 PUBLIC = permission("public", allow_anyone)
 SIGNED_IN = permission("signed_in", is_signed_in)
 
@@ -110,7 +108,7 @@ def _signed_csrf_token(_secret: str | bytes | None, _raw: str) -> str:
     return cast("str", generate_csrf())
 
 
-def requires(required: Permission) -> Callable[[ViewT], ViewT]:
+def requires[ViewT: Callable[..., Any]](required: Permission) -> Callable[[ViewT], ViewT]:
     """Declare the permission that a view needs. A view without one answers 403."""
 
     def decorator(view: ViewT) -> ViewT:
@@ -120,7 +118,7 @@ def requires(required: Permission) -> Callable[[ViewT], ViewT]:
     return decorator
 
 
-def anonymous_view(view: ViewT) -> ViewT:
+def anonymous_view[ViewT: Callable[..., Any]](view: ViewT) -> ViewT:
     """Make a view anonymous: the login is neither read nor recorded as used.
 
     Its forms act on nobody's behalf, so they need no CSRF token and therefore no cookie.

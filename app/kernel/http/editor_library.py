@@ -20,5 +20,5 @@ def find_library(root: Path) -> Path | None:
         if not path.exists():
             path = Path(str(metadata.distribution(_DISTRIBUTION).locate_file(_SCRIPT)))
         return path if hashlib.sha256(path.read_bytes()).hexdigest() == SHA256 else None
-    except (metadata.PackageNotFoundError, OSError):
+    except metadata.PackageNotFoundError, OSError:
         return None

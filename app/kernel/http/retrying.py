@@ -5,8 +5,6 @@ changed. That check needs concurrent edits to run one after the other. SQLite ha
 PostgreSQL, such forms all take one lock. A request that still collides with another is rolled back and run again.
 """
 
-from __future__ import annotations
-
 from flask import Flask, request
 from flask.typing import ResponseReturnValue
 from sqlalchemy.exc import DBAPIError, IntegrityError, OperationalError

@@ -106,7 +106,7 @@ class RichTextField(LongTextField):
         try:
             if len(self._posted_tree) <= _MAX_TREE_LENGTH:
                 return RichText.from_blocks(editor_tree.parse_tree(json.loads(self._posted_tree)))
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             pass
         self._problem = _UNREADABLE
         return RichText()

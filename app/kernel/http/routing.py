@@ -13,8 +13,7 @@ class PlainRule(Rule):
     """Builds a URL by joining its parts.
 
     Werkzeug compiles two functions for each rule, which is most of the time that creating the
-    application takes. That cannot wait until first use, since ``ast.parse`` is not thread-safe in
-    Python 3.11.2.
+    application takes.
     """
 
     def _compile_builder(self, append_unknown: bool = True) -> Callable[..., tuple[str, str]]:  # noqa: FBT001, FBT002

@@ -88,7 +88,7 @@ def load_dictionary(cache_dir: Path) -> None:
     try:
         # gzip's checksum tells of any damage. The folder is trusted: it holds the templates' code.
         lemmas.load_dictionary(pickle.loads(gzip.decompress(file.read_bytes())))  # noqa: S301
-    except (OSError, EOFError, zlib.error):
+    except OSError, EOFError, zlib.error:
         content = gzip.compress(pickle.dumps(lemmas.load_dictionary()), compresslevel=0)
         with suppress(OSError):
             file.write_bytes(content)

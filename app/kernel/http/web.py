@@ -26,7 +26,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import db, outages, secrecy
 from app.kernel.database.storage import get_storage
 from app.kernel.http import autosave, logs, ui
-from app.kernel.http.authz import FormOfAnotherRelease, RequestOrigin, ViewT, current_actor, request_origin
+from app.kernel.http.authz import FormOfAnotherRelease, RequestOrigin, current_actor, request_origin
 from app.kernel.http.oversized import drain_body
 from app.kernel.http.rich_text_field import TREE_SUFFIX
 from app.kernel.text.table_writer import XLSX_MIMETYPE
@@ -330,7 +330,7 @@ def _typed_text() -> str:
     """Return the free text of the POST, so that the user can copy it from an error page."""
     try:
         return _join_typed(_posted_values())
-    except (HTTPException, OSError):  # reading the form may be what failed
+    except HTTPException, OSError:  # reading the form may be what failed
         return ""
 
 
@@ -364,7 +364,7 @@ def _handle_expired_login() -> ViewResponse:
     return render_template("errors/401_lapsed.html", **values), 401
 
 
-def too_large_message(message: str) -> Callable[[ViewT], ViewT]:
+def too_large_message[ViewT: Callable[..., Any]](message: str) -> Callable[[ViewT], ViewT]:
     """Set a view's message for an oversized upload (413), rejected before the view runs."""
 
     def decorator(view: ViewT) -> ViewT:

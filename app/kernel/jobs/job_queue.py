@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 from sqlalchemy import ColumnElement, select, true, update
 from sqlalchemy.orm import Session
@@ -24,7 +24,6 @@ from app.kernel.database import db, outages, storage
 
 log = logging.getLogger(__name__)
 
-R = TypeVar("R", bound=db.Base)
 
 LEASE_DURATION = timedelta(minutes=5)
 
@@ -41,7 +40,7 @@ class Lease:
     number: int
 
 
-class JobQueue(Generic[R]):
+class JobQueue[R: db.Base]:
     """The queue of one kind of job, processed one job at a time."""
 
     def __init__(self, model: type[R]) -> None:

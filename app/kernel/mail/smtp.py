@@ -198,7 +198,7 @@ def _explain_oauth_error(error: HTTPError, oauth: OAuthSettings) -> str:
     try:
         payload = json.loads(error.read(_MAX_RESPONSE_BYTES))
         detail = f"{payload['error']}: {payload.get('error_description', '')}".splitlines()[0][:300]
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         detail = str(error)
     prefix = oauth.prefix
     if "AADSTS7000222" in detail:
@@ -446,7 +446,7 @@ class SmtpMailer(Mailer):
         except CONNECTION_ERRORS as error:
             reason = f"{self._settings.smtp_host} bröt förbindelsen innan meddelandet var lämnat."
             raise self._handle_disconnect(TemporaryError(reason)) from error
-        except (RefusedError, TemporaryError):
+        except RefusedError, TemporaryError:
             self._disconnect_count = 0
             raise
         self._disconnect_count = 0

@@ -4,8 +4,6 @@ The exception class says whether one message or the whole installation is affect
 in Swedish, what happened and what to do about it.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import timedelta

@@ -298,7 +298,7 @@ def read_manifest(source: Path) -> Manifest:
     try:
         parsed: dict[str, Any] = json.loads((source / MANIFEST).read_text("utf-8"))
         manifest = Manifest(**{key: value for key, value in parsed.items() if key in known_keys})
-    except (OSError, ValueError, TypeError, AttributeError):
+    except OSError, ValueError, TypeError, AttributeError:
         raise BackupError(f"{source} är ingen säkerhetskopia.") from None
     if manifest.format != FORMAT_VERSION:
         raise BackupError("Säkerhetskopian är gjord av en annan version av programmet.")

@@ -3,8 +3,6 @@
 The revision alone is not enough: two databases may both say 001 and hold different tables.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from collections import defaultdict

@@ -63,5 +63,5 @@ def _find_end(event: Any) -> date | None:
         start = event["DTSTART"].dt
         end: date = event["DTEND"].dt if "DTEND" in event else start + event["DURATION"].dt
         return end if end - start >= timedelta() else None
-    except (KeyError, ValueError, TypeError, AttributeError, OverflowError):
+    except KeyError, ValueError, TypeError, AttributeError, OverflowError:
         return None

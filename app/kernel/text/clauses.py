@@ -8,12 +8,9 @@ begin with the same word.
 
 from collections.abc import Iterable, Mapping
 from itertools import groupby
-from typing import TypeVar
 
 CONDITION_LABEL = "Villkor:\N{NO-BREAK SPACE}"
 REASONS_LABEL = "Skäl:\N{NO-BREAK SPACE}"
-
-_Part = TypeVar("_Part")
 
 
 def format_labelled(label: str, text: str) -> str:
@@ -27,14 +24,14 @@ def is_labelled(clause: str) -> bool:
     return clause.startswith((CONDITION_LABEL, REASONS_LABEL))
 
 
-def put_att_first(parts: Iterable[_Part]) -> list[_Part]:
+def put_att_first[Part](parts: Iterable[Part]) -> list[Part]:
     """Order a decision for print: the att-satser, then Villkor and Skäl. A part is a text, or holds one as "text"."""
     return sorted(parts, key=lambda part: is_labelled(_get_text(part)))
 
 
-def group_conditions(parts: Iterable[_Part]) -> list[_Part | dict[str, str]]:
+def group_conditions[Part](parts: Iterable[Part]) -> list[Part | dict[str, str]]:
     """Join conditions that follow each other into one part for print: the label, then a line for each."""
-    grouped: list[_Part | dict[str, str]] = []
+    grouped: list[Part | dict[str, str]] = []
     for is_condition, run in groupby(parts, lambda part: _get_text(part).startswith(CONDITION_LABEL)):
         neighbours = list(run)
         if is_condition and len(neighbours) > 1:

@@ -175,7 +175,7 @@ def _parse_json(text: str) -> Any:
     except _DuplicateKeyError as error:
         key = format_value(str(error)).strip('"')
         message = f"nyckeln {key} står två gånger i samma objekt. Behåll en av dem."
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         message = "filen är inte JSON: den innehåller tal eller lager som JSON inte har."
     raise _file_error(message)
 

@@ -12,14 +12,14 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, groupby
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from lxml import etree, html
 from markupsafe import Markup
 
 from app.kernel.text.notes import Note, NoteKind
 
-Element: TypeAlias = etree._Element  # noqa: SLF001 -- lxml has no public name for it
+type Element = etree._Element  # noqa: SLF001 -- lxml has no public name for it
 
 _HEADINGS = ("h1", "h2", "h3", "h4")
 # A note must be a direct child of one of these, since only they are wide enough to have a margin.

@@ -1,7 +1,5 @@
 """Running text as one value: its plain words, and the blocks that print (ADR 56). Pure."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict, deque
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ Tracked changes count as accepted. Hidden text, comments and the prompts of empt
 are left out, and a mark replaces text that is blacked out. A text box follows the paragraph that it is anchored in.
 """
 
-from __future__ import annotations
-
 import re
 import zipfile
 from collections.abc import Callable, Iterable, Iterator

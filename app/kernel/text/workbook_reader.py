@@ -51,7 +51,7 @@ class SheetCell:
     covered: bool = False  # it cannot be read against its fill
     unprinted: bool = False  # outside the print area
 
-    def as_printed(self) -> "SheetCell":
+    def as_printed(self) -> SheetCell:
         if self.unprinted:
             return SheetCell()
         return SheetCell(COVERED_MARK, hidden=self.hidden) if self.covered else self
@@ -265,7 +265,7 @@ class _Workbook:
         is_duration = "[h" in style.number_format.lower()
         try:
             return _simplify_moment(self._dates.from_excel(number, self._epoch, is_duration))
-        except (OverflowError, ValueError):
+        except OverflowError, ValueError:
             return "#VALUE!"
 
     def _merge(self, grid: _Grid) -> None:

@@ -1,7 +1,5 @@
 """The summons as a document: its template context and its filename."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Container, Mapping, Sequence
 from datetime import time

@@ -1,7 +1,5 @@
 """Models for meetings, agenda items, proposals, annexes and sent summonses."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, time
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """E-mails about a meeting. Their calendar parts have the same UIDs as the feed's events."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Models for meeting plans and their days, completed yearly duties and calendar feeds."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, time
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

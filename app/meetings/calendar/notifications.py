@@ -1,7 +1,5 @@
 """The calendar feed: the meetings, and for the office their deadlines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Routes for the year's meeting plan, the yearly duties and calendar feeds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """A rättelse as a document: its template context, properties and filename."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime, time
 from typing import TYPE_CHECKING, Any

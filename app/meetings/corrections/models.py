@@ -86,7 +86,7 @@ class CorrectionProposal(Base):
     )
 
     paragraph: Mapped[Paragraph] = relationship()
-    signatures: Mapped[list["CorrectionSignature"]] = relationship(order_by="CorrectionSignature.id")
+    signatures: Mapped[list[CorrectionSignature]] = relationship(order_by="CorrectionSignature.id")
 
     @property
     def target(self) -> int:

@@ -1,9 +1,7 @@
 """Routes to list, write, sign and read rättelser."""
 
-from __future__ import annotations
-
 from datetime import date
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
@@ -63,8 +61,6 @@ READ_CORRECTIONS = permission("correction.read", is_office, (has_meeting_seat, i
 # Sign or call off a proposed rättelse; the service knows whom it waits for.
 COUNTERSIGN_CORRECTIONS = permission("correction.countersign", has_role(Role.DIRECTOR), (has_meeting_seat, in_its_body))
 
-
-F = TypeVar("F", bound=Form)
 
 _CORRECTION_PATH = "/rattelser/<int(max=999999):number>"
 _NEW_CORRECTION_PATH = "/paragraf/<int(max=999999):number>/ratta"
@@ -286,7 +282,7 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     return tasks
 
 
-def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwargs: Any) -> F:
+def _build_form[F: Form](form_class: type[F], meeting: Meeting, number: int, **form_kwargs: Any) -> F:
     """Return a form, with the fields of the first page, or of the §'s ruling if that is in effect."""
     if number == FIRST_PAGE:
         members = [member.name for member in list_members(db.session(), meeting.held_on)]

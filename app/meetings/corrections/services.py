@@ -1,7 +1,5 @@
 """Correcting obvious clerical errors in attested minutes by a signed note (rule UNL, FL 36 §)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple

@@ -1,7 +1,5 @@
 """Imported minutes: their text, confirmed decisions, and what may be stored. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 So the rows can be removed again, and they never give rise to reminders as meetings do.
 """
 
-from __future__ import annotations
-
 from datetime import date, time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Routes for reading and correcting imported minutes, and the links to them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import date, time
 from typing import TYPE_CHECKING

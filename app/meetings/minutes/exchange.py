@@ -366,7 +366,7 @@ def _check_decisions(document: Json) -> Iterator[JsonProblem]:
         try:
             if row.get(name) is not None:
                 read(row[name])
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             yield JsonProblem(f"{path}.{name}", "väntade ett objekt så som Klubba skriver det.")
 
 

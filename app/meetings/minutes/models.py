@@ -1,7 +1,5 @@
 """Models for minutes: attendance, paragraphs, deliberations, frozen versions, signatures."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, time
 from typing import Any
 

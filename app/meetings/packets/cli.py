@@ -68,7 +68,7 @@ def _check(stored: _StoredPdf, out: Path | None) -> bool:
     """Print what is wrong with a PDF and what to do about it; True if nothing is."""
     try:
         word, pdf = get_storage().get(stored.source_sha256), get_storage().get(stored.pdf_sha256)
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         click.echo(f"FEL {stored.label}: PDF-filen eller Word-filen kan inte läsas. Kör klubba audit verify.")
         return False
     missing = find_missing_text(word, pdf)

@@ -1,7 +1,5 @@
 """All papers of a meeting as one PDF: its states, its parts and how they are numbered. Pure."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Sequence

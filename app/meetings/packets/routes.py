@@ -1,7 +1,5 @@
 """Routes to request the packet, follow its progress and download it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING

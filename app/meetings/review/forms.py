@@ -1,7 +1,5 @@
 """Forms of the review: a comment on a §, and a reason to send the minutes back."""
 
-from __future__ import annotations
-
 from flask_wtf.file import FileField, FileRequired
 from wtforms import HiddenField
 

@@ -1,7 +1,5 @@
 """E-mails about minutes that are read and signed, to the signers and to the office."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The template context of frozen minutes with the signatures filled in."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Any

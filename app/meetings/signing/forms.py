@@ -1,7 +1,5 @@
 """Forms that sign frozen minutes, register what was signed on paper, and unlock."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Self
 
 from flask_wtf.file import FileField, FileRequired

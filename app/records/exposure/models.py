@@ -35,7 +35,7 @@ class Exposure(Base):
     handled_at: Mapped[datetime | None]
     handled_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
 
-    emails: Mapped[list["ExposureEmail"]] = relationship(order_by="ExposureEmail.message_id")
+    emails: Mapped[list[ExposureEmail]] = relationship(order_by="ExposureEmail.message_id")
 
     @property
     def is_title(self) -> bool:

@@ -69,7 +69,7 @@ def _list_eid_facts(session: Session, person: Person) -> Iterator[Facts]:
         try:
             _, payload, _ = json.loads(get_storage().get(file.sha256))["id_token"].split(".")
             claims = json.loads(urlsafe_b64decode(f"{payload}=="))
-        except (FileNotFoundError, KeyError, ValueError):  # ``klubba audit verify`` reports it
+        except FileNotFoundError, KeyError, ValueError:  # ``klubba audit verify`` reports it
             yield (*facts, ("Uppgifter i beviset", "går inte att läsa"))
             continue
         words = ", ".join(f"{name}: {value}" for name, value in claims.items())

@@ -1,7 +1,5 @@
 """The office's pages for requests for public records, and their tasks."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Models for year documents: sections, signatures, sendings and the members' answers."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Models for the association's goals, gender measures, good examples and SCB's files."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The indicator report, and what the public page may show of results and initiatives."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
 

@@ -1,7 +1,5 @@
 """Models for surveys. No single answer is stored, only counts (rule ANON)."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The overview: what to do, what comes next, what has happened."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Sequence

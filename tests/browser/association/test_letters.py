@@ -1,7 +1,5 @@
 """A summons that the receiver's server refused is sent again, in chromium."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Setting up an empty installation, getting a login, and a login that lapses while one writes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

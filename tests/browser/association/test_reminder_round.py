@@ -1,7 +1,5 @@
 """The office reminds, an owner reports by phone from the e-mail link, the office accepts."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """A passkey in a real browser: added, used to log in, and asked before it is removed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace

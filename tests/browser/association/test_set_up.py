@@ -1,7 +1,5 @@
 """An association that starts with an empty database: the set-up, and the first colleague."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.browser import acts

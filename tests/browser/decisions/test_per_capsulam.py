@@ -1,7 +1,5 @@
 """The pages where a question per capsulam is answered and read are accessible at every width."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """From attested minutes to the public archive, in chromium."""
 
-from __future__ import annotations
-
 from app.kernel.core.actor import Role
 from tests.factories import cycle
 from tests.factories.people import create_world

@@ -1,7 +1,5 @@
 """How the text of a document flows on a page."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 CSS = Path(__file__).parents[3] / "static" / "css" / "document.css"

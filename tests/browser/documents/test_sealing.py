@@ -1,7 +1,5 @@
 """The page of a PDF in every state, and anybody's check of a sealed one, in chromium."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.documents.files import services as files

@@ -1,7 +1,5 @@
 """Import a dropped SIE file and drill down from an amount to its accounts."""
 
-from __future__ import annotations
-
 from playwright.sync_api import expect
 
 from app.kernel.core.actor import Role

@@ -1,7 +1,5 @@
 """The whole life of an application in chromium, through the six roles involved."""
 
-from __future__ import annotations
-
 import io
 import re
 from datetime import date

@@ -1,7 +1,5 @@
 """Writing an application in chromium: rows, sums, autosave, two people, and without script."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

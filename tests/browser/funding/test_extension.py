@@ -1,7 +1,5 @@
 """An extension without new funds in chromium: application, decision and new dates."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

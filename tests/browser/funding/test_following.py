@@ -1,7 +1,5 @@
 """From the start page to a decision, and new ones by mail, on a telephone."""
 
-from __future__ import annotations
-
 import re
 
 from playwright.sync_api import expect

@@ -1,7 +1,5 @@
 """What it costs to take three applications through the group's meeting to the board's agenda."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

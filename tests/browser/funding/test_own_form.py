@@ -1,7 +1,5 @@
 """A short form in chromium: set up by the office, read by anybody, answered by an applicant."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """An owner from report to payment, and the office from there to the money that comes back."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A member's opinion in chromium: saved by itself, read through, sent; with and without scripts."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What it costs a member of a group to read three applications and give her opinions, from one e-mail."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.sync_api import expect
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """A member gives opinions on three Word applications on a phone, from her summons."""
 
-from __future__ import annotations
-
 from datetime import time
 
 import pytest

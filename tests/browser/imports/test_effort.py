@@ -1,7 +1,5 @@
 """What it costs a new association to bring in its board and its group."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """An office imports its own files, and the number of clicks that takes."""
 
-from __future__ import annotations
-
 import re
 import shutil
 

@@ -1,7 +1,5 @@
 """From frozen minutes to the archive: three signers on three devices, one of whom says no first."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import UTC, date, datetime

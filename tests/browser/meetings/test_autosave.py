@@ -1,7 +1,5 @@
 """The agenda page in chromium: its new row, dropped files, and autosave of the open item."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The whole chain in chromium, by the roles that do it: an empty agenda to a posted notice."""
 
-from __future__ import annotations
-
 import io
 import re
 

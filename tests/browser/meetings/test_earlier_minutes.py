@@ -1,7 +1,5 @@
 """Earlier minutes in a browser: imported, searched and read on a phone."""
 
-from __future__ import annotations
-
 from app.kernel.core.actor import Role
 from tests.factories import moving
 

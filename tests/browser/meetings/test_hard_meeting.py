@@ -1,7 +1,5 @@
 """An eventful meeting in chromium: the pages must store the same as the services do."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

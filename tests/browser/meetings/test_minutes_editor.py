@@ -1,7 +1,5 @@
 """The minutes editor and the roster in chromium: keys, autosave, rows, and without script."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The page of papers in chromium: without network, by keyboard, on a small screen, on paper."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """A member reads three applications on a phone, finds a word in them, and reads them offline the next morning."""
 
-from __future__ import annotations
-
 import re
 from datetime import time
 from typing import Any

@@ -1,7 +1,5 @@
 """Replying to the summons in chromium: by e-mail link, on the page, or by the office."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from typing import Any

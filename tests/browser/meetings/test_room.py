@@ -1,7 +1,5 @@
 """Meeting mode in chromium: moving, keys, two secretaries, no script, and the big screen."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Meeting mode when the network or the login goes: nothing that was written is lost."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

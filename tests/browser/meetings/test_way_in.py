@@ -1,7 +1,5 @@
 """From the public's pages to a draft of one's own, and an application that came on paper."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

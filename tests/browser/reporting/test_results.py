@@ -1,7 +1,5 @@
 """The office reads a result beside last year's, pastes riket's, and carries figures onwards."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playwright.sync_api import Page, expect

@@ -1,7 +1,5 @@
 """A participant answers on a phone, and the office types in a bundle of paper forms."""
 
-from __future__ import annotations
-
 from playwright.sync_api import expect
 
 from app.funding.figures.domain import Gender

@@ -1,7 +1,5 @@
 """A year in chromium, by the roles that do it: from an empty budget to a signed årsredovisning."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

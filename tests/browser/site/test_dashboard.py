@@ -1,7 +1,5 @@
 """The dashboard in chromium with many overdue tasks and a stopped service."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The search field: by keyboard, on a small screen, without scripts."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.actor import Role

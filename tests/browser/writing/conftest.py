@@ -1,7 +1,5 @@
 """A desk with a real server, whose pages a test may tamper with to plant a fault."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 
 import pytest

@@ -3,8 +3,6 @@
 Every piece of text is one unique word, so the record can look for it anywhere without knowing how Klubba stores it.
 """
 
-from __future__ import annotations
-
 import random
 import re
 import sqlite3

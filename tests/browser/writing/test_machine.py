@@ -1,7 +1,5 @@
 """A seeded writer types, goes Back and Forward, loses the network and the session, and shares rows with a colleague."""
 
-from __future__ import annotations
-
 import os
 import random
 import secrets

@@ -1,7 +1,5 @@
 """The three rules of writing in chromium, each with the value that ends up stored."""
 
-from __future__ import annotations
-
 import json
 
 from playwright.sync_api import expect

@@ -1,7 +1,5 @@
 """The code of the demonstration's authenticator app."""
 
-from __future__ import annotations
-
 from flask import Flask
 from sqlalchemy.orm import Session
 

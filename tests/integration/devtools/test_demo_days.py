@@ -1,7 +1,5 @@
 """The demonstration's meetings are held on days when people work, whenever it is loaded."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, timedelta
 from itertools import pairwise
 from unittest.mock import MagicMock

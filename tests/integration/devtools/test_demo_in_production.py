@@ -1,7 +1,5 @@
 """A demonstration that is loaded in production gets a password of its own."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The style page: read as every page is read, and there only for developers."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.models import Association

@@ -1,7 +1,5 @@
 """No link or form of the demonstration answers with a server error."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import socket

@@ -1,7 +1,5 @@
 """People of tests about applications; a test file may have its own of the same name."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.accounts.models import Person

@@ -1,7 +1,5 @@
 """Fixtures for the kernel's integration tests."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.database import audit_chain

@@ -1,7 +1,5 @@
 """The årsredovisning: written, locked, adopted, signed, audited and sent to the members."""
 
-from __future__ import annotations
-
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.core.clock import today
 from tests.server.whole_year.person import File, Person

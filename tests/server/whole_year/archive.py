@@ -1,7 +1,5 @@
 """A year's archive package, read as the archive that receives it would."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import defaultdict
 from pathlib import Path

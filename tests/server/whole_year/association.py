@@ -1,7 +1,5 @@
 """The association and its people: the set-up, and the new term of office."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

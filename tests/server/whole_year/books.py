@@ -1,7 +1,5 @@
 """The accounting firm's books for 2027, as an SIE 4 file."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from tests.server.whole_year.association import KOMMUN, NAME, NUMBER

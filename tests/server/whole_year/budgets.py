@@ -1,7 +1,5 @@
 """The members' contributions, this year's budget with its own project, and next year's after samråd."""
 
-from __future__ import annotations
-
 from tests.server.whole_year.association import FK, KOMMUN, MEMBER_ADDRESSES, REGION
 from tests.server.whole_year.grants import ASSOCIATIONS_GIRO, FINAL_WORDS
 from tests.server.whole_year.person import Person

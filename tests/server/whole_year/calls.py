@@ -1,7 +1,5 @@
 """A call, its applications, and the group's review of them."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """What the year must have left behind, by the test's own arithmetic."""
 
-from __future__ import annotations
-
 import json
 import re
 import sqlite3

@@ -1,7 +1,5 @@
 """An empty installation in January 2027."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.server.whole_year.installation import start_empty

@@ -1,7 +1,5 @@
 """A grant's life: the agreement, the payments, the reports and a claim."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.devtools.seed_minutes_play import one_page_pdf

@@ -1,7 +1,5 @@
 """An empty installation with its worker and its commands, in this process so that the clock can be moved."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Iterable, Iterator

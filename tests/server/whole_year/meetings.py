@@ -1,7 +1,5 @@
 """A board meeting, from its planning to the notice and the letters."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A person at a browser, who can only follow the links and fill in the fields that a page offers."""
 
-from __future__ import annotations
-
 import io
 import re
 from copy import deepcopy

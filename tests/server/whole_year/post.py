@@ -1,7 +1,5 @@
 """E-mail in and out of a case, and the erasure of a name that should never have been written."""
 
-from __future__ import annotations
-
 from email.message import EmailMessage
 from email.utils import format_datetime
 

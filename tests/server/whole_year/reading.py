@@ -1,7 +1,5 @@
 """Reads what Klubba has written, with other code than wrote it."""
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -1,7 +1,5 @@
 """A year in which little goes as planned. Nothing false has to be written, and every audit is clean at its end."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

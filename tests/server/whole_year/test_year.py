@@ -1,7 +1,5 @@
 """The year 2027 in Samordningsförbundet Älvsta, from an empty installation to the archive packages."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

@@ -1,7 +1,5 @@
 """The npm package oidc-provider as e-ID broker and as Entra, and a person who visits it."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The application refuses to start with settings that would be wrong."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

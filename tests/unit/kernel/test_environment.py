@@ -1,7 +1,5 @@
 """What people write in the environment is read as they mean it."""
 
-from __future__ import annotations
-
 import random
 import re
 

@@ -1,7 +1,5 @@
 """The KLUBBA_S3_ variables give a whole bucket or stop the start. No server is contacted."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -48,7 +48,7 @@ def read_known_browser() -> KnownBrowser:
             request.cookies.get(_COOKIE, "")
         )
         return KnownBrowser(str(name), tuple(int(user_id) for user_id in user_ids))
-    except (BadSignature, TypeError, ValueError):
+    except BadSignature, TypeError, ValueError:
         return KnownBrowser(secrets.token_urlsafe(12))
 
 

@@ -136,7 +136,7 @@ def _build_kept_form_context(continuation: Continuation) -> dict[str, object]:
     return {"kept_fields": continuation.fields, "target": continuation.target, "prefix": KEPT_PREFIX}
 
 
-def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
+def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> VerifiedToken:
     """Claim the attempt and exchange the provider's code for a token, once per request."""
     # A request that loses a race is run again, but a code can be redeemed only once.
     if "outside_token" not in g:

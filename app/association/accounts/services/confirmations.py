@@ -43,7 +43,7 @@ def request_confirmation(session: Session, actor: Actor, choice: str, bound_to: 
 
 
 def store_pending_evidence(
-    session: Session, attempt: OutsideAttempt, provider: Provider, identity: outside.Identity, token: "VerifiedToken"
+    session: Session, attempt: OutsideAttempt, provider: Provider, identity: outside.Identity, token: VerifiedToken
 ) -> None:
     """Check that the e-ID is the signer's, and keep its answer encrypted until signing."""
     _refuse_other_person(session, attempt, provider.issuer, identity.subject)
@@ -152,7 +152,7 @@ def _describe_evidence_problem(log_details: dict[str, Any]) -> str:
             begun_at=datetime.fromisoformat(evidence["begun_at"]),
         )
         return "" if identity.subject == evidence["subject"] else "gäller en annan person"
-    except (FileNotFoundError, ValueError, KeyError, TypeError):
+    except FileNotFoundError, ValueError, KeyError, TypeError:
         return "saknas eller går inte att läsa"
     except DomainError as error:
         is_other = error.code == "outside.wrong_nonce"

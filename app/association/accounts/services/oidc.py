@@ -12,7 +12,7 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from http import HTTPStatus
-from typing import Any, TypeVar
+from typing import Any
 
 import requests
 from authlib.common.errors import AuthlibBaseError
@@ -33,7 +33,6 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 
 log = logging.getLogger(__name__)
-T = TypeVar("T")
 
 TIME_LIMIT = 4.0  # seconds for one call; the two of a health check fit in its ten
 _CACHE_LIFE = timedelta(hours=1)  # so long may a key that the provider has withdrawn be believed
@@ -74,7 +73,7 @@ def load_private_key(pem: bytes) -> jwk.RSAKey | jwk.ECKey | None:
     """Return the key with its algorithm and id; None unless it is RSA of 2048 bits up, or P-256."""
     try:
         raw = load_pem_private_key(pem, None)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         return None
     key: jwk.RSAKey | jwk.ECKey
     if isinstance(raw, rsa.RSAPrivateKey) and raw.key_size >= _MIN_RSA_BITS:
@@ -284,7 +283,7 @@ class Client:
 
         return self._call(url, fetch)
 
-    def _call(self, url: str, work: Callable[[], T]) -> T:
+    def _call[T](self, url: str, work: Callable[[], T]) -> T:
         """Run a call for at most ``TIME_LIMIT``; requests' timeout is per read and skips DNS."""
         future: Future[T] = Future()
 
@@ -317,7 +316,7 @@ def _raise_if_refused(response: requests.Response) -> requests.Response:
     if response.status_code in {HTTPStatus.BAD_REQUEST, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
         try:
             response.json()["error"]
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             raise AuthlibBaseError(error=f"HTTP {response.status_code}") from None
     return response
 

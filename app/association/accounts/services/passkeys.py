@@ -7,12 +7,10 @@ an assertion for one document is of no use for another (rule ATT).
 webauthn is imported where it is used, to save memory in workers that never see a passkey.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from sqlalchemy import select, update
@@ -29,7 +27,6 @@ from app.kernel.core.settings import settings
 if TYPE_CHECKING:
     from webauthn.helpers.structs import PublicKeyCredentialDescriptor
 
-V = TypeVar("V")
 
 _NONCE = 32  # bytes
 _NAME = 60  # characters
@@ -117,7 +114,7 @@ def check_assertion(session: Session, user: User, assertion: str, *, purpose: Pu
     passkey.last_used_at = clock.now()
 
 
-def _verify_response(verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **options: Any) -> V:
+def _verify_response[V](verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **options: Any) -> V:
     """Run a webauthn verifier against our challenge, host and origin."""
     from webauthn.helpers.exceptions import WebAuthnException  # noqa: PLC0415 -- see the module
 
@@ -125,7 +122,7 @@ def _verify_response(verify: Callable[..., V], credential: dict[str, Any], chall
     expected = {"expected_challenge": challenge, "expected_rp_id": host, "expected_origin": origin}
     try:
         return verify(credential=credential, **expected, **options)
-    except (WebAuthnException, ValueError):
+    except WebAuthnException, ValueError:
         raise DomainError("accounts.wrong_passkey") from None
 
 
@@ -146,7 +143,7 @@ def _read_challenge(credential: dict[str, Any]) -> str:
     try:
         client_data = json.loads(base64url_to_bytes(credential["response"]["clientDataJSON"]))
         return str(client_data["challenge"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         raise DomainError("accounts.wrong_passkey") from None
 
 

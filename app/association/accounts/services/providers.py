@@ -1,7 +1,5 @@
 """Reads the file that KLUBBA_LOGIN names into one client for each provider, and checks them."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor

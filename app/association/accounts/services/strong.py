@@ -62,7 +62,7 @@ def verify_password(user: User | None, password: str) -> bool:
     stored = user.password_hash if user and user.closed_at is None else None
     try:
         hasher.verify(stored or _DUMMY_HASH, password)
-    except (VerificationError, InvalidHashError):
+    except VerificationError, InvalidHashError:
         return False
     return stored is not None
 

@@ -1,7 +1,5 @@
 """What a person does with a fetched message. Nothing here acts on what a message says."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 

@@ -33,7 +33,7 @@ def screen_next_message() -> bool:
 def _scan(message_id: int, sha256: str) -> Scan:
     try:
         content = get_storage().get(sha256)
-    except (OSError, ValueError):  # missing or changed on disk; the backup reports that
+    except OSError, ValueError:  # missing or changed on disk; the backup reports that
         return UNREAD_SCAN
     return scan_content(content, emails.EML) if _begin_attempt(message_id) else UNREAD_SCAN
 

@@ -7,13 +7,11 @@ import re
 from collections.abc import Sequence
 from datetime import date, timedelta
 from enum import StrEnum
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
-
-S = TypeVar("S", bound=SeatFacts)
 
 ONE_DAY = timedelta(days=1)
 
@@ -49,11 +47,11 @@ def covers(seat: SeatFacts, day: date) -> bool:
     return seat.valid_from <= day <= (seat.valid_to or date.max)
 
 
-def list_holders(seats: Sequence[S], office: Office, day: date) -> list[S]:
+def list_holders[S: SeatFacts](seats: Sequence[S], office: Office, day: date) -> list[S]:
     return [seat for seat in seats if seat.role is office.role and covers(seat, day)]
 
 
-def list_unbroken_seats(seats: Sequence[S], person_id: int, day: date, term_end: date) -> list[S]:
+def list_unbroken_seats[S: SeatFacts](seats: Sequence[S], person_id: int, day: date, term_end: date) -> list[S]:
     """Return a ledamot's seat on a day, and those that follow it without a gap in the same term of office."""
     person_seats = [seat for seat in seats if seat.person_id == person_id and seat.role in REGULAR_SEATS]
     unbroken = [seat for seat in person_seats if covers(seat, day)]

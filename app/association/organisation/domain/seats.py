@@ -1,7 +1,5 @@
 """Validation of seats, and shortcomings in the board's composition. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta

@@ -3,17 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
-from typing import TypeVar
 
 from app.association.organisation.domain import REGULAR_SEATS, compute_term
 from app.association.organisation.domain.board_size import ONE_DAY, BoardRegister
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 
-S = TypeVar("S", bound=SeatFacts)
 
-
-def list_entitled_substitutes(seat: SeatFacts, last_day: date, seats: Sequence[S], register: BoardRegister) -> list[S]:
+def list_entitled_substitutes[S: SeatFacts](
+    seat: SeatFacts, last_day: date, seats: Sequence[S], register: BoardRegister
+) -> list[S]:
     """List the substitutes who may take over a seat that ends on ``last_day``.
 
     ``seats`` are all of the board's seats, in the order in which substitutes are called.

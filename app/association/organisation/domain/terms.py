@@ -3,16 +3,13 @@
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import date, timedelta
-from typing import TypeVar
 
 from app.association.organisation.domain import Charter, compute_term
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 
-S = TypeVar("S", bound=SeatFacts)
 
-
-def select_outgoing(seats: Sequence[S], today: date) -> list[S]:
+def select_outgoing[S: SeatFacts](seats: Sequence[S], today: date) -> list[S]:
     """Return the seats of the board that sits today, or else of the last one that did."""
     begun = [seat for seat in seats if seat.valid_from <= today]
     day = min(today, max((seat.valid_to or today for seat in begun), default=today))
@@ -28,7 +25,7 @@ def suggest_first_day(outgoing: Iterable[SeatFacts], charter: Charter, today: da
     return last_day + timedelta(days=1)
 
 
-def pair_successors(outgoing: Sequence[S], coming: Sequence[S]) -> list[tuple[S | None, S | None]]:
+def pair_successors[S: SeatFacts](outgoing: Sequence[S], coming: Sequence[S]) -> list[tuple[S | None, S | None]]:
     """Pair each seat with the one that is already entered to follow it; either may be missing."""
     unpaired, pairs = list(coming), []
     for seat in outgoing:

@@ -7,7 +7,7 @@
 from collections.abc import Sequence
 from datetime import date
 from functools import cache
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression, and_, case, func, or_, select
@@ -22,8 +22,6 @@ from app.kernel.core.features import Feature
 from app.kernel.database import db, memo
 from app.kernel.database.db import Base
 from app.kernel.database.prepared import Statement, prepared
-
-R = TypeVar("R", bound=Base)
 
 
 class PageHead(NamedTuple):
@@ -98,7 +96,7 @@ def _select_page_head() -> Statement:
     )
 
 
-def get_row(session: Session, model: type[R], row_id: int) -> R:
+def get_row[R: Base](session: Session, model: type[R], row_id: int) -> R:
     """Return a row of a model by its id; raises NotFound."""
     return db.or_404(session.get(model, row_id))
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any, TypeVar
+from typing import Any
 
 import flask
 from flask import Blueprint, abort, g, render_template, request, url_for
@@ -223,7 +223,6 @@ def settings() -> ViewResponse:
 
 _ANSWERS_KEY = "kom-igang"
 _CODE_ENTERED_KEY = "kom-igang-kod"  # set in the signed cookie once the set-up code has been entered
-F = TypeVar("F", bound=Form)
 
 
 @dataclass(frozen=True, slots=True)
@@ -349,7 +348,7 @@ def _build_previous_step_url(step: _Step) -> str:
     return url_for("association.set_up_step", name=_STEPS[index - 1].name)
 
 
-def _load_step_form(form: type[F], name: str) -> F:
+def _load_step_form[F: Form](form: type[F], name: str) -> F:
     """Return a step's form filled with what was kept, for reading."""
     return form(formdata=None, data=_get_saved_answers()[name])
 

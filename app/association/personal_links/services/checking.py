@@ -4,8 +4,6 @@ A reply often quotes the secret link in Klubba's e-mail, and others can read the
 searched briefly as it is stored. If it is too large or time runs out, the worker searches it later.
 """
 
-from __future__ import annotations
-
 import hashlib
 import logging
 from collections.abc import Collection, Iterable

@@ -40,12 +40,12 @@ class MatterRuling:
     clauses: tuple[str, ...] = ()
     version: str = ""
 
-    def has_same_effect(self, other: "MatterRuling | None") -> bool:
+    def has_same_effect(self, other: MatterRuling | None) -> bool:
         """Return whether verdict, terms and version are equal; the wording is ignored."""
         effect = (self.verdict, self.terms, self.version)
         return other is not None and effect == (other.verdict, other.terms, other.version)
 
-    def with_conditions(self, added: "MatterRuling") -> Self:
+    def with_conditions(self, added: MatterRuling) -> Self:
         """Return the ruling with the conditions of another, except those that it has already."""
         own = str(self.terms.get(CONDITIONS) or "").splitlines()
         pairs = zip(str(added.terms[CONDITIONS]).splitlines(), added.clauses, strict=True)

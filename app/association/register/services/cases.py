@@ -1,7 +1,5 @@
 """Opens, edits and closes the register's cases, and imports ("adopts") numbered cases from an earlier register."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import date
 from functools import partial

@@ -5,8 +5,6 @@ with each subscriber's answer, while a ``QuestionHook`` has one provider and ret
 combine the answers. An ``int`` argument is a case's id unless the hook says otherwise.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Sets and removes confidentiality marks (sekretessmarkering) on the register's cases and records."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.association.register import domain, queries

@@ -3,8 +3,6 @@
 A record's ``content`` is the line that describes it, not its text. Its ``serial`` is its number within the case.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from datetime import date

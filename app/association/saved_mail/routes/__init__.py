@@ -1,7 +1,5 @@
 """Pages that take a dropped message, register it and show it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, render_template, request, url_for

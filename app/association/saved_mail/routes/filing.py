@@ -4,8 +4,6 @@ It proposes the record's values and its case. It also offers follow-ups: actions
 something, such as recording a reply to a summons.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import asdict
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Store a message, register it with its attachments, and pass an attachment on."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 from datetime import datetime

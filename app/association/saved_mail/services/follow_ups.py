@@ -4,8 +4,6 @@ Examples are recording it as a reply to a summons, or as a bounce. A follow-up r
 the sender of an e-mail can be forged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Sending signed minutes, and registering that they were sent."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

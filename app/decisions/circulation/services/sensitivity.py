@@ -1,7 +1,5 @@
 """The gate that signed minutes, whole or in part, pass before they are e-mailed (rules O3, GDPR)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 

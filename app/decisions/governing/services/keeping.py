@@ -7,8 +7,6 @@ A ``treatment`` is an open agenda item or an unsigned § in the document's case.
 proposed version, and none if it is about something else, such as a review.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, NamedTuple

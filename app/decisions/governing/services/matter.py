@@ -5,8 +5,6 @@ the board rules on. When the § is signed, ``on_adopted`` turns the proposal int
 alone has no ruling, and is *awaited* (``awaiting_record_id``) until two people have stated what it decided.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING

@@ -4,8 +4,6 @@ The board may amend a proposal at the meeting. If its § suggests that, the offi
 the §, and either uploads a corrected file or marks the duty as done.
 """
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ When a court has annulled a decision, the matter is brought back to the board to
 called the ``remedy``. An appeal's ``course`` is its progress in court: when it was made, any stay, and the outcome.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from datetime import date

@@ -4,8 +4,6 @@ A recorded recusal keeps a person from acting in the case. Here the office can *
 recorded by mistake, and undo such a release.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from flask import Blueprint, request, url_for

@@ -8,8 +8,6 @@ their case. Each hit is a ``FindingCandidate``, which the audit stores as a ``De
 thing that a case's rulings decide, here the application.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

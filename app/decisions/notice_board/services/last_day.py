@@ -5,8 +5,6 @@ period. This module e-mails that day to the members' registrars, and reports not
 A ``version`` is one of signed minutes, and a ``Posting`` is its notice on one board.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import TYPE_CHECKING

@@ -159,7 +159,7 @@ def probe_public_url(base_url: str, posting_ids: Sequence[int]) -> ProbeResult:
     except HTTPError as error:
         error.close()
         return ProbeResult.HIDDEN if error.code >= HTTPStatus.INTERNAL_SERVER_ERROR else ProbeResult.UNKNOWN
-    except (OSError, ValueError, HTTPException):
+    except OSError, ValueError, HTTPException:
         return ProbeResult.UNKNOWN
 
 
@@ -171,7 +171,7 @@ def probe_local_socket(listening: socket.socket, base_url: str, posting_ids: Seq
         connection.request("GET", BOARD_PATH, headers=headers)
         response = connection.getresponse()
         page = response.read(MAX_PAGE_BYTES)
-    except (OSError, ValueError, HTTPException):
+    except OSError, ValueError, HTTPException:
         return ProbeResult.UNKNOWN
     finally:
         connection.close()

@@ -40,7 +40,7 @@ class Piece(NamedTuple):
     def middle(self) -> float:
         return (self.top + self.bottom) / 2
 
-    def overlaps(self, other: "Piece") -> bool:
+    def overlaps(self, other: Piece) -> bool:
         """Return whether the two overlap horizontally."""
         return self.left < other.right and other.left < self.right
 

@@ -23,7 +23,7 @@ _NUMBER = re.compile(r"[−+-]?\d[\d\s.,]*(?:%|[tm]?kr)?")
 
 
 class Cell(NamedTuple):
-    blocks: tuple["Block", ...] = ()
+    blocks: tuple[Block, ...] = ()
     span: int = 1
 
     @property

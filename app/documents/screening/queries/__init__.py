@@ -7,7 +7,7 @@ answers with an empty list only when every file has been scanned and nothing was
 import hashlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
@@ -26,8 +26,6 @@ from app.kernel.core.settings import settings
 from app.kernel.database import db, memo
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.kernel.text.sensitive import SensitiveFinding
-
-Finding = TypeVar("Finding", bound=SensitiveFinding)
 
 outgoing_files: Hook[[], Select[Any]] = Hook()
 """Selects the ids of file versions that may be read without a login, for the worker to scan."""
@@ -49,7 +47,7 @@ def finding_key(finding: SensitiveFinding) -> str:
     return finding.key(settings().secret_key)
 
 
-def list_unapproved_findings(session: Session, findings: Iterable[Finding]) -> list[Finding]:
+def list_unapproved_findings[Finding: SensitiveFinding](session: Session, findings: Iterable[Finding]) -> list[Finding]:
     """Return the findings that have not been approved, in order and without duplicates."""
     by_key = {finding_key(finding): finding for finding in findings}
     if not by_key:
@@ -152,7 +150,7 @@ def _try_scan(file: StoredFile, *, may_convert: bool) -> ScanRows | None:
         return _read_and_scan_once(file.sha256, file.media_type).rows
     except StorageUnavailableError:
         return None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return UNREAD_SCAN.rows
 
 
@@ -161,7 +159,7 @@ def scan_stored_file(sha256: str, media_type: str, *, may_reuse: bool = False) -
     scan = _read_and_scan_once if may_reuse else _read_and_scan
     try:
         return scan(sha256, media_type)
-    except (OSError, ValueError):  # missing or changed on disk; the backup reports that
+    except OSError, ValueError:  # missing or changed on disk; the backup reports that
         return UNREAD_SCAN
 
 

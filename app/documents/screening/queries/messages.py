@@ -33,7 +33,7 @@ def screen_messages(session: Session, sizes: Mapping[str, int]) -> dict[str, Mes
 def _try_scan(sha256: str) -> ScanRows | None:
     try:
         return _scan_unless_slow(sha256)
-    except (StorageUnavailableError, OSError, ValueError):
+    except StorageUnavailableError, OSError, ValueError:
         return None
 
 

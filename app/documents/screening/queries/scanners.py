@@ -240,7 +240,7 @@ def _scan_office(media_type: str, content: bytes) -> Iterator[Found]:
             yield from _scan_cells(content)
         if may_cover_text(content):
             yield from _scan_covered_pages(to_pdf(content, suffix=domain.get_suffix(media_type)))
-    except (ParseError, ConversionError):
+    except ParseError, ConversionError:
         yield Found(SensitiveKind.UNREAD, "", "text kan vara övertäckt")
 
 

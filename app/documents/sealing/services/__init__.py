@@ -1,7 +1,5 @@
 """Requesting, authorizing and verifying archival PDFs, and the seal's health check (rule O4)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import datetime, timedelta

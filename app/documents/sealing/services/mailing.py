@@ -3,8 +3,6 @@
 The outbox asks here whether a PDF exists or is on its way, and orders one if it is missing.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -9,7 +9,6 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 from io import BytesIO
-from typing import TypeVar
 
 import pikepdf
 from asn1crypto import keys as asn1_keys  # type: ignore[import-untyped]
@@ -77,8 +76,6 @@ def add_signature_field(content: bytes) -> bytes:
         tag_annotation(pdf, field, page, pikepdf.Name.Form)
         return save_without_recompressing(pdf)
 
-
-R = TypeVar("R")
 
 # Uploaded files can be broken in any way. The result says how, so tracebacks are only noise.
 logging.getLogger("pyhanko.sign.validation").setLevel(logging.CRITICAL)
@@ -192,7 +189,7 @@ def _verify_signature(signature: EmbeddedPdfSignature, roots: tuple[x509.Certifi
         return verdict("Sigillet anger inte när filen förseglades.")
     try:
         status = _validate_signature(signature, roots, sealed_at)
-    except (SignatureValidationError, ValueError):
+    except SignatureValidationError, ValueError:
         return verdict("Sigillet är skadat.")
     return verdict(_describe_fault(status, covers_file=covers_file, is_own_seal=holder in {"", signer}))
 
@@ -216,7 +213,7 @@ def _validate_signature(
     )
 
 
-def _run_in_thread(function: Callable[[], R]) -> R:
+def _run_in_thread[R](function: Callable[[], R]) -> R:
     """Run in a separate thread: pyHanko starts an event loop, and a thread can have only one."""
     with ThreadPoolExecutor(1) as pool:
         return pool.submit(function).result()

@@ -61,7 +61,7 @@ def read_stored_text(sha256: str, media_type: str) -> str | None:
     """Return None for a file that is missing or damaged, and so cannot be sent either."""
     try:
         return read_text(get_storage().get(sha256), media_type)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

@@ -4,8 +4,6 @@ A view calls ``compare_upload`` outside any transaction, since OCR is slow, and 
 A scan that differs is refused until the uploader confirms the differences.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, replace
@@ -107,7 +105,7 @@ def _read_upload(filename: str, content: bytes, seconds: float | None) -> list[P
         media_type = files.validate_upload(filename, content)
         if media_type in CONVERTED_PICTURES:
             content = picture_to_pdf(content, timeout=seconds or _CONVERSION_SECONDS)
-    except (RetryableError, ServiceUnavailableError):
+    except RetryableError, ServiceUnavailableError:
         return [PaperPage(None, is_interrupted=True)]
     except DomainError:
         return []

@@ -52,7 +52,7 @@ class PaperWord:
     key: str  # without case, accents and punctuation
     text: str  # as it was read, with the punctuation and space around it
     confidence: float
-    page: "Page"
+    page: Page
     starts_line: bool
 
     @property

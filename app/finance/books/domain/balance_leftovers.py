@@ -149,6 +149,6 @@ def _find_derived_columns(accounts: Sequence[Entry], unused_indexes: Collection[
         for column_indexes in combinations(amounts, count):
             for signs in product((1, -1), repeat=count):
                 rows = zip(closing, *(amounts[column_index] for column_index in column_indexes), strict=True)
-                if all(sum(map(mul, signs, terms)) == ore for ore, *terms in rows):
+                if all(sum(map(mul, signs, terms, strict=True)) == ore for ore, *terms in rows):
                     derived.update(column_indexes)
     return derived

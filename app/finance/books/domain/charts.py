@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping
 from fractions import Fraction
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from app.finance.books.domain import AccountChart
 from app.finance.books.domain.lines import (
@@ -25,7 +25,6 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance_account
 from app.kernel.text.cleaning import normalize_name
 
-K = TypeVar("K")
 # Account number prefixes by line. The longest matching prefix wins.
 _COMMON_PREFIXES = {
     "intangible": "10",
@@ -351,7 +350,7 @@ def is_direction_in_name(parsed: ParsedFile, key: str) -> bool:
     return any(re.search("(?i)individ|struktur", parsed.names.get(account, "")) for account in accounts)
 
 
-def suggest_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
+def suggest_initiative[K](name: str, initiatives: Mapping[K, str]) -> K | None:
     """Return the only initiative whose name matches the given name, wholly or in part."""
     name_stems = _word_stems(name)
     stems_by_key = {key: _word_stems(initiative_name) for key, initiative_name in initiatives.items()}

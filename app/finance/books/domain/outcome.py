@@ -122,7 +122,7 @@ class BookOutcome:
     book_id: int
     compared: bool  # read from the comparison figures in next year's file
     posts: tuple[AccountPost, ...]
-    opening: "BookOutcome | None" = None  # the balansräkning at the start of the year, if known
+    opening: BookOutcome | None = None  # the balansräkning at the start of the year, if known
     starts_on: date | None = None  # as the file states it
 
     @property

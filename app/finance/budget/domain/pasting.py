@@ -246,7 +246,7 @@ def _is_net_result(row: PastedRow, blocks: Sequence[Sequence[PastedRow]], sums: 
         for signs in product((1, -1, 0), repeat=len(terms)):
             if (
                 all(
-                    abs(sum(map(mul, signs, totals[year])) - ore) <= abs(ore) // _ROUNDING_DIVISOR
+                    abs(sum(map(mul, signs, totals[year], strict=False)) - ore) <= abs(ore) // _ROUNDING_DIVISOR
                     for year, ore in row.amounts.items()
                 )
                 and sum(map(abs, signs)) > 1

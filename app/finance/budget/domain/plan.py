@@ -1,14 +1,12 @@
 """A version of a year's budget with its two plan years, on the lines of the books. Pure, in öre."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.lines import (
@@ -26,7 +24,6 @@ from app.funding.ledger.domain.activities import Activity
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 
-K = TypeVar("K")
 YEAR_OFFSETS = range(3)  # the year of the budget, and its two plan years
 LUMP_SUM_LINE = "contributions"  # the line for contributions that are not told apart by member
 MAX_ROWS = 200
@@ -265,7 +262,7 @@ class BudgetPlan:
         year_offset = (year or self.year) - self.year
         return ((item, years[year_offset]) for item, years in self.amounts.items() if year_offset in YEAR_OFFSETS)
 
-    def _sum_by(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
+    def _sum_by[K](self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
         """Sum a year's non-zero amounts by key, skipping rows without a key."""
         return sum_by_key(
             (group_key, ore) for item, ore in self._iter_year_amounts(year) if ore and (group_key := key(item))

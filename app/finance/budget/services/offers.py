@@ -1,7 +1,5 @@
 """Offer the budget follow-up (Budgetuppföljning) as a ready-made annex, suggested for agenda items about finances."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

@@ -131,7 +131,7 @@ class Column:
         ore = self.ore.get(key)
         return kronor_cell(ore, self.links.get(key, "") if ore else "")
 
-    def less(self, other: "Column", heading: str) -> "Column":
+    def less(self, other: Column, heading: str) -> Column:
         """Subtract another column, on the rows that both have."""
         shared_keys = self.ore.keys() & other.ore.keys()
         return Column(heading, {key: self.ore[key] - other.ore[key] for key in shared_keys})

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from app.association.organisation.domain import grant_terms
 from app.association.organisation.domain.grant_terms import PaymentRhythm
@@ -203,16 +203,12 @@ class SignedAgreementLike(Protocol):
         """The date of signing."""
 
 
-A = TypeVar("A", bound=SignedAgreementLike)
-R = TypeVar("R", bound=ReportDay)
-
-
-def list_effective_agreements(agreements: Sequence[A]) -> Sequence[A]:
+def list_effective_agreements[A: SignedAgreementLike](agreements: Sequence[A]) -> Sequence[A]:
     """Return the agreements from the last restating one onwards, given signing order."""
     return agreements[max((index for index, agreement in enumerate(agreements) if agreement.restates), default=0) :]
 
 
-def merge_report_days(agreements: Sequence[tuple[SignedAgreementLike, Sequence[R]]]) -> list[R]:
+def merge_report_days[R: ReportDay](agreements: Sequence[tuple[SignedAgreementLike, Sequence[R]]]) -> list[R]:
     """Merge the report due dates of agreements in signing order, one report per date.
 
     A later final report replaces an earlier one that was not yet due.

@@ -1,7 +1,5 @@
 """The decision letter, and the agreement from draft to signed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from datetime import datetime

@@ -6,8 +6,6 @@ sections of the agreement's page. A note's ``passages`` are the printed words to
 button that dismisses it until its ``value`` changes, and with ``subject=ASSOCIATION`` does so for all agreements.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

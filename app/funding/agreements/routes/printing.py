@@ -1,7 +1,5 @@
 """Serves an agreement (överenskommelse) as a PDF once it has been offered, so that the parties can print and sign."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """An application's kinds, states, labels, state machine and access facts. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date

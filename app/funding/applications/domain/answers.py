@@ -165,7 +165,7 @@ def _parse_checked_number(field: Field, value: Any, path: Path, errors: AnswerEr
 def _parse_day(_field: Field, value: Any, path: Path, errors: AnswerErrorList) -> str | None:
     try:
         return date.fromisoformat(_DAY.fullmatch(value)[0]).isoformat()  # type: ignore[index]
-    except (ValueError, TypeError):  # not text, not such a text, or no such day
+    except ValueError, TypeError:  # not text, not such a text, or no such day
         errors.add(path, "application.not_day")
         return None
 

@@ -8,8 +8,6 @@ An entry of ``FORMS`` never changes, since earlier applications keep theirs, and
 before. So edit no page below: add a version, as docs/development/how-to.md shows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum

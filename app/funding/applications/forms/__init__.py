@@ -1,7 +1,7 @@
 """Base forms that the other application forms build on."""
 
 from collections.abc import Callable
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from sqlalchemy.orm import Session
 
@@ -12,11 +12,6 @@ from app.funding.applications.services import Colleague, approve_false_positives
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import EmailField, Form, TextField
-
-P = ParamSpec("P")
-
-
-T = TypeVar("T")
 
 
 class NamedForm(Form):
@@ -77,7 +72,7 @@ class NumbersForm(Form):
         self._refused = self._refused or error.code.endswith(".personal_number")
         super().add_domain_error(error)
 
-    def with_number_explanation(
+    def with_number_explanation[**P, T](
         self, place: str, service: Callable[Concatenate[Session, P], T]
     ) -> Callable[Concatenate[Session, P], T]:
         """Wrap a service so that the number's explanation is saved first, in its transaction."""
@@ -91,7 +86,9 @@ class NumbersForm(Form):
 
         return run_with_explanation
 
-    def save_on_submit(self, service: Callable[..., T], application: Application, /, **extra_kwargs: Any) -> T | None:
+    def save_on_submit[T](
+        self, service: Callable[..., T], application: Application, /, **extra_kwargs: Any
+    ) -> T | None:
         """On a valid submit, run the service for the application and return its result."""
         if not self.validate_on_submit():
             return None

@@ -1,7 +1,5 @@
 """The receipt's text and expected dates, and short place names. Pure."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import date

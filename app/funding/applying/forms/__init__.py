@@ -1,7 +1,5 @@
 """Forms of the applicant's side: beginning, colleagues, attachments, sending, changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import PurePath
 from typing import Any, Self

@@ -1,7 +1,5 @@
 """Pages on which an application is begun, written, sent and completed."""
 
-from __future__ import annotations
-
 from flask import Response
 
 from app.funding.applications.domain import tailoring

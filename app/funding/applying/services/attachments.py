@@ -1,7 +1,5 @@
 """Let an attachment of a registered e-mail become a file of the case's application."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Subscribers to the agenda's hooks that e-mail applicants when their meeting is moved, cancelled or adjourned."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Change, remove and replace an application's collaborators, and store their comments."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING
 

@@ -6,8 +6,6 @@ register, so marking it as confidential, moving it or erasing it affects them to
 A ``FollowUp`` is an action that the office can choose when it registers an incoming e-mail.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Correct an application's name, applicant and day of arrival, and the copies of them outside its agenda items."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import date, datetime, time

@@ -401,7 +401,7 @@ def check_new_file(session: Session, application_id: int, filename: str, title: 
 
 
 def attach_and_log(
-    session: Session, actor: Actor, application: models.Application, title: str, file: "FileVersion"
+    session: Session, actor: Actor, application: models.Application, title: str, file: FileVersion
 ) -> models.ApplicationFile:
     attachment = services.attach_file(session, actor, application, title, file)
     log_text = f"lade till en bilaga (fil {file.id})"

@@ -394,7 +394,7 @@ def _get_registrar(actor: Actor, application: Application) -> Actor | None:
     return actor if application.on_paper else None
 
 
-def _validate_and_store_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> "FileVersion":
+def _validate_and_store_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> FileVersion:
     try:
         media_type = file_services.validate_upload(scan.filename, scan.content)
     except DomainError as error:

@@ -31,7 +31,7 @@ def read_blocks(content: bytes) -> list[Block]:
             document = word_reader.read_document(archive, with_links=True)
     except LimitError as error:
         raise DomainError("paper.too_long", field="file", cause=error) from None
-    except (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError):
+    except zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError:
         return []
     if document is None:
         return []
@@ -53,7 +53,7 @@ def read_file_origin(content: bytes) -> Origin:
     try:
         with open_archive(content) as archive:
             return read_origin(archive)
-    except (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError):
+    except zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError:
         return Origin("", "", "", "")
 
 

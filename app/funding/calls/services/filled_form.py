@@ -5,8 +5,6 @@ a hash of each answer. Only answers that differ from the stamp are imported. One
 "disputed", and is saved only if the user ticks it. An answer's *path* is its page's key and its name: "page.name".
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Render a blank form as Word and PDF."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, time
 from typing import TYPE_CHECKING
 

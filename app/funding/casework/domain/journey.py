@@ -318,7 +318,7 @@ def build_applicant_steps(facts: ApplicantFacts) -> tuple[Step, ...]:
     """Build the applicant's progress steps with past and expected dates."""
     days = _list_applicant_step_days(facts)
     if facts.state in {_S.WITHDRAWN, _S.DISMISSED}:
-        return tuple(map(_build_ended_step, _LABELS, days))
+        return tuple(map(_build_ended_step, _LABELS, days, strict=False))
     return tuple(
         _build_applicant_step(facts, number, label, day)
         for number, (label, day) in enumerate(zip(_LABELS, days, strict=True))

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from enum import StrEnum
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from wtforms import BooleanField, SearchField, SelectField
 
@@ -44,10 +44,7 @@ class PartiesForm(Form):
     )
 
 
-E = TypeVar("E", bound=StrEnum)
-
-
-def _parse_enum(enum_class: type[E], text: str | None) -> E | None:
+def _parse_enum[E: StrEnum](enum_class: type[E], text: str | None) -> E | None:
     return enum_class(text) if text in set(enum_class) else None
 
 

@@ -1,7 +1,5 @@
 """The decision letters and agreements on the page after a meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Show the delivery status of e-mailed decision letters and agreements on the checklist after a meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -4,8 +4,6 @@ Some of the pages belong to packages that this one imports, and those cannot imp
 call ``build_initiative_home`` and ``find_case_home`` as Jinja globals.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 

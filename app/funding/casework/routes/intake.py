@@ -1,9 +1,7 @@
 """What the office does with a submitted application: register, dismiss, resume, reserve, overrule."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import Any, Concatenate, ParamSpec
+from typing import Any, Concatenate
 
 from flask import flash, request
 from sqlalchemy.orm import Session
@@ -18,10 +16,8 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse
 
-P = ParamSpec("P")
 
-
-def run_or_flash_error(service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs) -> bool:
+def run_or_flash_error[**P](service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs) -> bool:
     """Run a service in a transaction; flash any domain error and return False."""
     try:
         with db.transaction() as session:

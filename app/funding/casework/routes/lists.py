@@ -1,7 +1,5 @@
 """The list of applications and initiatives, and the applications' sums as charts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

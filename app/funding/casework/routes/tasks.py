@@ -1,7 +1,5 @@
 """What applications put on the list "Att göra"."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import date, timedelta

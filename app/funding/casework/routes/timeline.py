@@ -1,7 +1,5 @@
 """Builds the timeline on an initiative's summary page: coming events ("Härnäst") and past ones ("Hittills")."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, NamedTuple

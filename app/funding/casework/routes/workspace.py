@@ -1,7 +1,5 @@
 """One application on one page, and its links on an agenda and in the minutes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any

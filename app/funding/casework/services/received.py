@@ -1,7 +1,5 @@
 """Store, read and register the uploads or the e-mail from which the office enters an application sent to it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime

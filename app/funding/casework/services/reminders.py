@@ -1,7 +1,5 @@
 """What applicants and preparatory groups still owe, with their reminder e-mails."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import date

@@ -8,9 +8,7 @@ that, in order of importance. Bounds, as in "at most four", are not analysed.
 from collections.abc import Collection, Hashable, Mapping
 from dataclasses import dataclass
 from fractions import Fraction
-from typing import TypeVar
 
-K = TypeVar("K", bound=Hashable)
 _Vector = dict[int, int | Fraction]
 
 
@@ -23,7 +21,7 @@ class Figure:
     less: frozenset[int] = frozenset()
 
 
-def find_withheld(figures: Mapping[K, Figure], protected: Collection[K]) -> set[K]:
+def find_withheld[K: Hashable](figures: Mapping[K, Figure], protected: Collection[K]) -> set[K]:
     """Return the protected figures and those that must go with them; earlier figures are kept first.
 
     None of the returned figures can be worked out from the others.
@@ -49,7 +47,7 @@ def find_withheld(figures: Mapping[K, Figure], protected: Collection[K]) -> set[
     return withheld
 
 
-def _find_empty_groups(figures: Mapping[K, Figure], withheld: set[K]) -> set[int]:
+def _find_empty_groups[K: Hashable](figures: Mapping[K, Figure], withheld: set[K]) -> set[int]:
     """Return the groups that the zeros show to be empty, and withhold zeros that imply a protected one."""
     secret_zeros = [figures[key].groups for key in withheld if not figures[key].value and figures[key].groups]
     empty_groups: set[int] = set()

@@ -1,11 +1,9 @@
 """Format figures for display: shares with their wholes, and small groups hidden. Pure."""
 
 from collections.abc import Hashable, Iterable, Mapping, Sequence
-from typing import TypeVar
 
 from app.kernel.core.money import NBSP
 
-K = TypeVar("K", bound=Hashable)
 HIDDEN = "dolt"
 
 
@@ -59,7 +57,7 @@ def reveals_persons(part: int, whole: int, min_group_size: int) -> bool:
     return any(is_small(side, min_group_size) for side in sides) or is_unanimous(part, whole, min_group_size)
 
 
-def hide_small_groups(
+def hide_small_groups[K: Hashable](
     cells: Mapping[K, int], sums: Sequence[tuple[K, Sequence[K]]], min_group_size: int, also_hidden: Iterable[K] = ()
 ) -> dict[K, int | None]:
     """Hide small groups, and any cells from which they could be derived (rule SMALL).

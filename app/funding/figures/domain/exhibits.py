@@ -91,7 +91,7 @@ class Table:
         return tuple(_are_numbers([row[index] for row in rows]) for index in range(len(self.columns) - 1))
 
     @property
-    def shown(self) -> list[tuple[Row, list["Shown"]]]:
+    def shown(self) -> list[tuple[Row, list[Shown]]]:
         """Each row with its cells prepared for display on a page."""
         columns = [*zip(self.columns[1:], self.numeric, strict=True)]
         return [

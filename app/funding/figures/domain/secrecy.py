@@ -5,7 +5,7 @@ The names come from ``initiatives.queries.list_secret_names``. Numbers stay, so 
 
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
-from typing import TypeVar, cast
+from typing import cast
 
 from app.funding.figures.domain.exhibits import (
     Caption,
@@ -25,8 +25,6 @@ from app.kernel.text.stored_text import remove_links
 UNNAMED = "Insats med sekretess"
 NAMED_IN_PROSE = "Texten nämner en insats med sekretess."
 
-P = TypeVar("P", bound=Part)
-
 
 def find_names(texts: Iterable[str], names: Collection[str]) -> list[str]:
     """Return the names that the texts mention, in alphabetical order."""
@@ -42,7 +40,7 @@ def find_names_in_paper(paper: WholeDocument, names: Collection[str]) -> list[st
     return find_names((text for part in parts for text in iter_words(part)), names)
 
 
-def mask_names(part: P, names: Collection[str]) -> P:
+def mask_names[P: Part](part: P, names: Collection[str]) -> P:
     """Return the text or exhibit with each secret name replaced by a neutral label, and no link to it."""
     if not names:
         return part

@@ -3,8 +3,6 @@
 A Word report's table of contents gets its page numbers from a trial rendering; see ``paging``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import asdict, replace
 from datetime import UTC, date, datetime, time

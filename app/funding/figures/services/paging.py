@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import ParamSpec, TypeVar
 
 from sqlalchemy.orm import Session
 
@@ -17,8 +16,6 @@ from app.documents.pdf import libreoffice
 from app.documents.pdf.page_numbers import read_page_numbers
 from app.kernel.database import db
 
-P = ParamSpec("P")
-R = TypeVar("R")
 Measure = Callable[[bytes], list[str]]
 
 _MAX_INTERRUPTIONS = 4  # freezing a report measures two layouts, and it may be edited meanwhile
@@ -55,7 +52,7 @@ def measuring_in_place() -> AbstractContextManager[None]:
     return _using(read_page_numbers)
 
 
-def measures_pages(view: Callable[P, R]) -> Callable[P, R]:
+def measures_pages[**P, R](view: Callable[P, R]) -> Callable[P, R]:
     """Decorate a view that stores reports, so that they get page numbers.
 
     The view may be rolled back and run again, so it must have one transaction, and read no upload or one-time code.

@@ -52,7 +52,7 @@ class Measure(StrEnum):
         """Return its Swedish heading, which no other amount may have."""
         return _HEADINGS[self].format(year=year)
 
-    def get_entry_year(self, entry: "Entry") -> int:
+    def get_entry_year(self, entry: Entry) -> int:
         """Return the year an entry is for; for PAID_IN_YEAR, the year it was paid."""
         return entry.day.year if self is Measure.PAID_IN_YEAR and entry.day else entry.year
 
@@ -158,7 +158,7 @@ class Ledger:
     def _by_key(self) -> dict[str, Activity]:
         return {activity.key: activity for stage in self._index.values() for activity in stage}
 
-    def within_frame(self) -> "Ledger":
+    def within_frame(self) -> Ledger:
         """Return the ledger without the standing initiatives, which nobody applies for (rule FRAME)."""
         entries = [entry for entry in self.entries if not (entry.activity and entry.activity.is_standing(entry.year))]
         return Ledger(entries, self.as_of)

@@ -1,7 +1,5 @@
 """Shared helpers for the money pages, and money tasks and panels on other pages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import date

@@ -219,7 +219,7 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
     return form.render("funding/payments/correct.html", initiative=row.initiative, row=row)
 
 
-def _get_last_project_code(session: Session, initiative: "Initiative") -> str:
+def _get_last_project_code(session: Session, initiative: Initiative) -> str:
     codes = (other.project_code for other in queries.list_requests(session, initiative))
     return next(filter(None, codes), "")
 
@@ -600,7 +600,7 @@ def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, accou
         yield f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills."
 
 
-def _iter_earlier_payment_warnings(session: Session, initiative: "Initiative", account: Account) -> Iterator[str]:
+def _iter_earlier_payment_warnings(session: Session, initiative: Initiative, account: Account) -> Iterator[str]:
     if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
         remedy = "Slutreglera först." if account.is_final else "Återkräv eller räkna av beloppet först."
         yield f"{format_kronor(unclaimed)} för mycket är redan utbetalt till insatsen. {remedy}"

@@ -4,8 +4,6 @@ Every action locks the initiative, recomputes the balances, and checks the versi
 showed: of two people acting at once, the second gets an error that something has changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any

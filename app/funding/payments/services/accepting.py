@@ -1,7 +1,5 @@
 """Update an initiative's money when the office, reviewing a report, has stated which costs it disallows."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 

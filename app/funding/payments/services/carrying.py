@@ -4,8 +4,6 @@ The amount is known only when a report for the whole year is accepted, and a cor
 ``CarryOver`` is never edited: each run adds rows for the difference, so running it again is safe.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """A payment request from draft, through two approvals (rule PAY) and a list, to payment."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace

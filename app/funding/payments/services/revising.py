@@ -1,7 +1,5 @@
 """What happens to an initiative's money when one of its decisions is revised."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from datetime import date

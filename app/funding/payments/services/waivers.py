@@ -4,8 +4,6 @@ A waiver forgives an amount that was paid in excess on one budget line. If that 
 is "groundless". It must then be lowered, or it would silently cover a later debt.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import TYPE_CHECKING

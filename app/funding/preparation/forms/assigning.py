@@ -1,7 +1,5 @@
 """Forms that give applications to a group, and choose the group's meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any, Self

@@ -1,7 +1,5 @@
 """Forms of a preparatory group's meeting."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

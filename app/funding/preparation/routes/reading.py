@@ -1,7 +1,5 @@
 """What the application's page shows both after login and behind a personal link."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

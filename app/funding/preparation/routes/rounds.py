@@ -1,7 +1,5 @@
 """The office's side of the preparation."""
 
-from __future__ import annotations
-
 from flask import flash
 
 from app.funding.applications import routes

@@ -1,7 +1,5 @@
 """Put a prepared application on the board's agenda, or take it off."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Documents for the board: the brief, and the office's letter."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """List the coming meetings and open applications of a preparatory group, for the page that closes the group down."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """From a group's meeting to the board in one step: the report, the proposals, the briefs and the agenda items."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Personal links with which a group's members read applications and give their opinions."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -20,8 +20,6 @@ In the usual case it is called in this order:
 These events come first in the class. The rest answers questions about the application, in groups with a heading each.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date

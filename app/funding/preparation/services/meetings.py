@@ -1,7 +1,5 @@
 """A preparatory group's meetings: their days, attendance, applications and reports (PREP)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict
 from datetime import date

@@ -1,7 +1,5 @@
 """Offers each preparatory group's latest report as an annex to the item that is about it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Opinions of member organisations, sent once, then locked (PREP)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Pass an application from a group that has taken its position to the next group."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """List the recipients of a preparatory group's summons and notes, and check their login-free links (rules O3, GDPR)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import timedelta
 from functools import partial

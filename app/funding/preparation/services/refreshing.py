@@ -4,8 +4,6 @@ Each wrapper computes what the application gives them before and after a change.
 new. What a person has edited stays, and the application is marked so that the office is asked to check it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

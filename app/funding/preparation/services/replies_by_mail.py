@@ -3,8 +3,6 @@
 When an e-mail is registered, the page offers actions (``FollowUp``) to carry out with it. This adds two.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Asking a group's members for opinions: one e-mail and one link for all that a meeting will treat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING

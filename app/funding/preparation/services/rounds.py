@@ -1,7 +1,5 @@
 """A preparation round: assign, request opinions, set the position, close (PREP)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

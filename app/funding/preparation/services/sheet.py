@@ -1,7 +1,5 @@
 """A group's meeting as its page shows it: the applications side by side, and the money left (rules PREP, FRAME)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -8,8 +8,6 @@ A *sending* is one registered version. A *consultation* is a meeting with the me
 ``check_typed_text`` refuses a personnummer, and asks the user about any confidential words.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping

@@ -51,7 +51,7 @@ class Schedule:
             raise NotFound
         return self.periods[number - 1]
 
-    def until(self, as_of: date | None) -> "Schedule":
+    def until(self, as_of: date | None) -> Schedule:
         """Return a copy without the rows of reports that end after a date."""
         rows = {number: row for number, row in self.rows.items() if row.ends_on <= (as_of or date.max)}
         return replace(self, rows=rows)

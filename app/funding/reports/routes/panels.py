@@ -1,7 +1,5 @@
 """Report panels for an initiative's pages, and report tasks for "Att göra"."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import date

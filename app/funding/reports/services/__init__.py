@@ -1,7 +1,5 @@
 """Save, send, accept, return, correct and waive reports."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import asdict, replace
 from datetime import date

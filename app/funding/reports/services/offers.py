@@ -1,7 +1,5 @@
 """Offer the overview of the initiatives (Insatsuppföljning) as an annex on agenda items whose heading suggests it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

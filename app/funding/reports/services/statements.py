@@ -4,8 +4,6 @@ A ``Line`` is (name of the cost, year). Release 1.0.0 refused costs with a repay
 ``review.claimed`` has the costs that such claims still disallow, and saving a statement replaces them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Tells the office that its proposal is not the agenda's, and lets it choose one of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ They follow it until the summons is sent. From then on only ``update_item`` chan
 office's own press, and ``Placement.differs`` holds until it has acted.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """The decision letter to the applicant."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Replacing a decision that is in effect, so that everything built on it follows."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

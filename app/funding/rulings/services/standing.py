@@ -4,8 +4,6 @@ They are stored like imported grants, so reports and payments need no special ca
 difference from the amount before, which leaves the ledger of earlier days unchanged.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from datetime import date

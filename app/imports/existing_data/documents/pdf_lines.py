@@ -28,7 +28,7 @@ class Glyph(NamedTuple):
     bold: bool
     struck: bool = False
 
-    def is_level_with(self, other: "Glyph") -> bool:
+    def is_level_with(self, other: Glyph) -> bool:
         return other.bottom <= (self.bottom + self.top) / 2 <= other.top
 
 

@@ -106,7 +106,7 @@ class PersonEntry:
             else:
                 self.own_facts |= merge_facts(self.own_facts, new)
 
-    def add_repetition(self, other: "PersonEntry") -> None:
+    def add_repetition(self, other: PersonEntry) -> None:
         """Add the origin of another entry's name, which is this person's."""
         name = self.own_facts[MentionKind.NAME]
         self.own_facts[MentionKind.NAME] = trace(name, get_origins(name, other.own_facts[MentionKind.NAME]))

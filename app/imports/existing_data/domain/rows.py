@@ -1,7 +1,5 @@
 """Parsed import rows: typed fields, each kept with its source text. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Any file or pasted text in one plain shape: tables of cells, and paragraphs. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace

@@ -7,13 +7,10 @@ import re
 from calendar import monthrange
 from collections.abc import Callable
 from datetime import date, time
-from typing import TypeVar
 
 from app.kernel.text import parsing
 from app.kernel.text.cleaning import fold_for_search
 from app.kernel.text.search_terms import MONTH_PATTERN
-
-T = TypeVar("T")
 
 _YEAR = r"20\d\d"
 _MONTH = rf"(?:{MONTH_PATTERN}|may|oct(?:ober)?)\b"
@@ -53,7 +50,7 @@ def normalize_text(text: str) -> str:
     return re.sub(r"[^\S\t\n]+", " ", fold_for_search(text)).strip()
 
 
-def parse_or_keep_text(parse: Callable[[str], T], text: str) -> T | str:
+def parse_or_keep_text[T](parse: Callable[[str], T], text: str) -> T | str:
     """Parse a text, or return it unchanged so that the page can report the error."""
     try:
         return parse(text)

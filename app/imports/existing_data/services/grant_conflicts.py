@@ -3,8 +3,6 @@
 An imported grant takes effect at once, so it would bypass that decision.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Import an office's register: cases keep their numbers, and new ones continue them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import asdict, replace
 from typing import TYPE_CHECKING

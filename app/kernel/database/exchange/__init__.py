@@ -5,8 +5,7 @@ included unless the part gives a reason to omit it, so new columns are exported 
 The same description drives export, validation and import (``transfer``) and the JSON Schema.
 """
 
-from __future__ import annotations
-
+import annotationlib
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -14,7 +13,7 @@ from datetime import date, datetime, time
 from enum import Enum
 from functools import cache
 from inspect import getdoc
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from sqlalchemy import BigInteger, CheckConstraint, Column, Table, UniqueConstraint, inspect, select
 
@@ -277,8 +276,6 @@ def _is_unique_text(column: Column[Any]) -> bool:
     return python_type(column) is str and (bool(column.unique) or [column.name] in unique_keys)
 
 
-T = TypeVar("T")
-
 POSITION_SCHEMA: Json = {"$ref": "#/$defs/place"}
 
 
@@ -290,7 +287,7 @@ class ValidationContext:
         self.document = document
         self._cache: dict[Any, Any] = {}
 
-    def memoize(self, key: Any, load: Callable[[], T]) -> T:
+    def memoize[T](self, key: Any, load: Callable[[], T]) -> T:
         """Call ``load`` once per key and cache its result."""
         if key not in self._cache:
             self._cache[key] = load()
@@ -481,7 +478,7 @@ def _row_schema(file_format: Format, part: FilePart) -> Json:
 
 def _field_schema(part: FilePart, field: Field) -> Json:
     if field.link is None:
-        if "list[" in str(part.model.__annotations__.get(field.name)):
+        if "list[" in annotationlib.get_annotations(part.model, format=annotationlib.Format.STRING).get(field.name, ""):
             return _array_schema({"type": "string"}, 0)
         return column_schema(field.column, part.instead)
     return _or_null(field.column, field.link.shape)

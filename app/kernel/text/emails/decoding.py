@@ -29,7 +29,7 @@ def decode(content: bytes, charset: str = "") -> str:
     """Decode by the declared character set, unless there is none or the bytes show that it is wrong."""
     try:
         name = codecs.lookup(charset).name
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         name = ""
     if _SEVEN_BIT_OR_WIDE.match(name):
         return content.decode(name, "replace")
@@ -116,7 +116,7 @@ def parse_date(text: str) -> datetime | None:
     """Parse a Date header to UTC; a time without a zone is taken as Swedish."""
     try:
         sent_at = parsedate_to_datetime(text)
-    except (ValueError, OverflowError, TypeError, IndexError):
+    except ValueError, OverflowError, TypeError, IndexError:
         return None
     zone = sent_at.tzinfo or (UTC if "-0000" in text else clock.STOCKHOLM)
     return sent_at.replace(tzinfo=zone).astimezone(UTC) if sent_at.year in _YEARS else None

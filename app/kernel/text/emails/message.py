@@ -1,7 +1,5 @@
 """What is read from an e-mail, the limits on it, and the causes of a refusal."""
 
-from __future__ import annotations
-
 import hashlib
 import unicodedata
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Read a message in Internet format (RFC 5322, MIME and S/MIME)."""
 
-from __future__ import annotations
-
 import email.errors
 import email.message
 import email.parser

@@ -1,7 +1,5 @@
 """Read a message that Outlook has saved ([MS-OXMSG]): properties in the streams of a compound file."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """A meeting's states, its hours, and the error messages of its rules. Pure."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta

@@ -36,7 +36,7 @@ class Occasion:
         """Return the time and place as a summons stores them, under "tid" in its template data."""
         return {"dag": self.day, "klockslag": self.hours, "plats": self.place, "lank": self.link}
 
-    def as_seen_by(self, audience: Audience) -> "Occasion":
+    def as_seen_by(self, audience: Audience) -> Occasion:
         """Return a copy with only the fields that concern an audience, so that two occasions can be compared."""
         if self.is_cancelled:
             return Occasion("", "", "", "", is_remote=False, is_cancelled=True)  # the time and place do not matter
@@ -56,7 +56,7 @@ class Recipient:
     is_emailed: bool
 
     @property
-    def channel(self) -> "Channel":
+    def channel(self) -> Channel:
         return self.audience, self.is_emailed
 
 

@@ -4,8 +4,6 @@ Other packages offer their reports through :func:`list_report_offers`, and the a
 report is built from the current figures when the office clicks it.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping

@@ -215,7 +215,7 @@ class CitingText:
                 return reference
             return _build(mention._replace(number=numbering[annex_id]), Tie.FOLLOWS, annex_id)
 
-        return self._with_references(map(update, find_mentions(self.wording), self.references))
+        return self._with_references(map(update, find_mentions(self.wording), self.references, strict=False))
 
 
 def _are_interchangeable(candidates: Sequence[Reference], count: int) -> bool:

@@ -1,7 +1,5 @@
 """Queries on the replies to a summons."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime, time
 from typing import Any, NamedTuple

@@ -133,7 +133,7 @@ def get_page_sizes(pdf_sha256: str | None) -> page_images.PageSizes:
     """Return the page sizes of a stored PDF; empty if it is not readable."""
     try:
         return _load_page_sizes(pdf_sha256) if pdf_sha256 else ()
-    except (OSError, ValueError):  # the file is gone or broken, which its own link tells
+    except OSError, ValueError:  # the file is gone or broken, which its own link tells
         return ()
 
 

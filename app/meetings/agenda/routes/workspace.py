@@ -1,7 +1,5 @@
 """A meeting's overview pages: its state, next step, missing things, follow-up and history."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any

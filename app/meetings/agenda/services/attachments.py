@@ -1,7 +1,5 @@
 """Let an attachment of a registered e-mail become an annex."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import TYPE_CHECKING
 

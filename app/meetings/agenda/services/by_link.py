@@ -1,7 +1,5 @@
 """Papers for a board without logins: personal links, and the packet sent with the summons."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

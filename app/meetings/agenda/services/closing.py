@@ -1,7 +1,5 @@
 """List a body's coming meetings for the page that dissolves the body, each with a function that cancels it."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Klubba's own documents, offered as annexes by the packages that hold them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Recording a summons that was sent outside Klubba (rule SUM). Nothing here queues e-mail."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -5,8 +5,6 @@ action for each possible answer, and flags the one that a calendar program's rep
 each person who is asked to answer a summons, also before the answer has come.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

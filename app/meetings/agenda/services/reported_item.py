@@ -5,8 +5,6 @@ Each reported record has a waiting matter (``matter``). A title may reveal anyth
 number until the office has approved the title (``record.is_public``).
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy import delete

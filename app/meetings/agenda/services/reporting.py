@@ -4,8 +4,6 @@ A report is a ``WaitingMatter``, which waits in the queue until a meeting takes 
 with ``dropped_at`` set. ``reported_item.py`` edits the agenda item that shows the reports.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Sending the summons: frozen, registered and mailed in one transaction (rule SUM)."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -546,6 +544,6 @@ def record_opening_separately(session: Session, *, summons_id: int, person_id: i
     try:
         with db.new_transaction() as write_session:
             record_opening(write_session, summons_id=summons_id, person_id=person_id)
-    except (IntegrityError, OperationalError):
+    except IntegrityError, OperationalError:
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera att kallelse %s har öppnats.", summons_id)

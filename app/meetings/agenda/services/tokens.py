@@ -7,7 +7,6 @@ A token is a key, which names the person and the meeting, and a seal, which name
 import hmac
 from base64 import urlsafe_b64encode
 from collections.abc import Mapping
-from typing import TypeVar
 
 from sqlalchemy.orm import Session
 
@@ -16,8 +15,6 @@ from app.association.accounts.domain import normalize_email
 from app.association.personal_links.queries import filter_returned
 from app.kernel.core.settings import settings
 from app.meetings.agenda.queries.addresses import list_addressees
-
-OwnerT = TypeVar("OwnerT")
 
 _SEPARATOR = "."
 _SEAL_LENGTH = 16
@@ -29,7 +26,7 @@ def sign(text: str) -> str:
     return urlsafe_b64encode(digest).rstrip(b"=").decode()
 
 
-def _list_successions(session: Session, first_keys: Mapping[OwnerT, str]) -> dict[OwnerT, list[str]]:
+def _list_successions[OwnerT](session: Session, first_keys: Mapping[OwnerT, str]) -> dict[OwnerT, list[str]]:
     """Return each owner's keys, oldest first. All but the last have come back in post."""
     successions = {owner: [key] for owner, key in first_keys.items()}
     while successions and (returned := filter_returned(session, [keys[-1] for keys in successions.values()])):
@@ -39,12 +36,12 @@ def _list_successions(session: Session, first_keys: Mapping[OwnerT, str]) -> dic
     return successions
 
 
-def map_current_keys(session: Session, first_keys: Mapping[OwnerT, str]) -> dict[OwnerT, str]:
+def map_current_keys[OwnerT](session: Session, first_keys: Mapping[OwnerT, str]) -> dict[OwnerT, str]:
     """Return the key to put in a link today, given each owner's first."""
     return {owner: keys[-1] for owner, keys in _list_successions(session, first_keys).items()}
 
 
-def find_owner(session: Session, first_keys: Mapping[OwnerT, str], key: str) -> OwnerT | None:
+def find_owner[OwnerT](session: Session, first_keys: Mapping[OwnerT, str], key: str) -> OwnerT | None:
     """Return whose key it is or has been. Before any view, ``personal_links`` refuses one that has come back."""
     for owner, first_key in first_keys.items():
         if hmac.compare_digest(first_key.encode(), key.encode()):

@@ -74,7 +74,7 @@ def is_valid_json(stored: Mapping[str, Any], attendee_count: int) -> bool:
         change = FirstPageChange.from_json(stored)
         for text in filter(None, (change.opened_at, change.closed_at)):
             time.fromisoformat(text)
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return False
     texts = [change.guest_name, change.guest_title, change.place]
     for person in change.people:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, time
 from enum import StrEnum
 from functools import cached_property, wraps
-from typing import Any, ClassVar, TypeVar, cast
+from typing import Any, ClassVar, cast
 
 from app.association.organisation.domain import Charter
 from app.association.register.domain.rulings import MatterRuling
@@ -493,22 +493,19 @@ class MinutesFacts:
         return terms.format_runs_label(self.pattern, terms.group_into_runs(numbers), self.held_on.year)
 
 
-_T = TypeVar("_T")
-
-
-def cached_by_paragraph(
-    compute: Callable[[MinutesFacts, ParagraphFacts], _T],
-) -> Callable[[MinutesFacts, ParagraphFacts], _T]:
+def cached_by_paragraph[T](
+    compute: Callable[[MinutesFacts, ParagraphFacts], T],
+) -> Callable[[MinutesFacts, ParagraphFacts], T]:
     """Compute something about a § once for these facts. A changed copy of the § is not cached."""
 
     @wraps(compute)
-    def cached(facts: MinutesFacts, paragraph: ParagraphFacts) -> _T:
+    def cached(facts: MinutesFacts, paragraph: ParagraphFacts) -> T:
         at_place = facts.paragraphs[paragraph.place - 1 : paragraph.place]
         if not at_place or at_place[0] is not paragraph:
             return compute(facts, paragraph)
         key = (compute, paragraph.place)
         if key not in facts.computed:
             facts.computed[key] = compute(facts, paragraph)
-        return cast("_T", facts.computed[key])
+        return cast("T", facts.computed[key])
 
     return cached

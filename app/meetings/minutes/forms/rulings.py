@@ -1,7 +1,5 @@
 """The fields of a ruling, as a part of the forms for a §, a motion and a rättelse."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import date

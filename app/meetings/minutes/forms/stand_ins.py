@@ -1,7 +1,5 @@
 """The form for choosing a stand-in, who signs the minutes when the chair, secretary or an attester cannot."""
 
-from __future__ import annotations
-
 from wtforms import RadioField
 from wtforms.validators import InputRequired
 

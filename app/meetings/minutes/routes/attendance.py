@@ -1,7 +1,5 @@
 """Attendance: the roster, the roll call, exceptions, guests, duties, distance."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """The decision of a § on the pages where it is written, and the buttons that belong to it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from flask import flash, get_template_attribute, request

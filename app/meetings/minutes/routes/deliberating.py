@@ -1,7 +1,5 @@
 """Routes for recording a §'s motions, propositions, ballots, dissents and statements."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import date

@@ -1,7 +1,5 @@
 """A § attested at once: its own page and document, freezing it, unlocking it (rules IMM, UNL)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any

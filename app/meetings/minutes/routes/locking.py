@@ -1,7 +1,5 @@
 """The page that locks (freezes) the minutes for signing. It previews them, with notes to answer in the margin."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

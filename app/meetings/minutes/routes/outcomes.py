@@ -1,7 +1,5 @@
 """What happens at a § besides its text: outcome, adjournment, doors, election, recusal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """The panels and tasks that minutes add to a meeting's page, a case's page and Att göra."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Views for the attendance list beside the minutes: tick who is present, and record who comes or leaves."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from flask import flash, request

@@ -1,7 +1,5 @@
 """One-click actions in the minutes editor: finish §§ and choose attesters."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Reading the minutes as a page and as Word, and extracts."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING, Any, cast
 

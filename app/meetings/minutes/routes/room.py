@@ -1,7 +1,5 @@
 """The pages in the room, all at the same §: the secretary's, the chair's, and the big screen."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable
 from datetime import date

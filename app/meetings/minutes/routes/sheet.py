@@ -1,7 +1,5 @@
 """The minutes as one page: a row for each §, with presence and what is missing at the side."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 

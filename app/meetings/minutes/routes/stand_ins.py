@@ -3,8 +3,6 @@
 Locked minutes name their signers. A change therefore locks them again as a new version, which everybody must sign.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The navigation on every page of a meeting: its five steps, linked where the user may go."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from flask import url_for

@@ -5,8 +5,6 @@ quorum, and adjourn to another day or call that off. An "obstacle" is the reason
 its page shows in advance.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 from zlib import crc32

@@ -1,7 +1,5 @@
 """Guards and lookups shared by all minutes services, and hooks for higher packages."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Files that are added to a § while the minutes are written, such as a presentation or a written reservation."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import TYPE_CHECKING
 

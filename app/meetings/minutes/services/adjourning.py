@@ -5,8 +5,6 @@ notified, so that they are not e-mailed twice. ``follow_adjournments`` moves the
 resumption. Every adjournment keeps the original last day in ``planned_ends_on``, so that it can be restored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date, time
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 The other kind is an adjournment to another day. It has ``resumes_on``, and ``services.adjourning`` records it.
 """
 
-from __future__ import annotations
-
 from datetime import date, time
 from typing import TYPE_CHECKING
 

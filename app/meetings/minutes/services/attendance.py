@@ -1,7 +1,5 @@
 """Attendance services: the roster, the roll call, guests and remote attendance (F16)."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 Begin with ``sign_version``, and follow the last signature to ``record_decision``. The rest can be read separately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """Link a § to a case in the register, and warn of a § that seems to decide on a case without effect (rule DEC)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING

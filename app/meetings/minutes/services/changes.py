@@ -1,7 +1,5 @@
 """Exceptions from default presence: comings, goings, service and recusal (K12, K13, SUB)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import time
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Closing the meeting and locking its minutes in one step."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from typing import TYPE_CHECKING
 

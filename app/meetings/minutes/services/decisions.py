@@ -1,7 +1,5 @@
 """Storing the decision of a §, and the att-satser that other packages add to it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date

@@ -4,12 +4,10 @@ Everything is checked against who serves at that § when it is saved. The decisi
 motion, question and ballot that is saved, moved or removed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import astuple, dataclass, replace
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
@@ -50,7 +48,6 @@ from app.meetings.minutes.services.decisions import make_ending, store_decision
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-Row = TypeVar("Row")
 _MODELS: dict[ActKind, type[Any]] = {
     ActKind.MOTION: models.Motion,
     ActKind.PROPOSITION: models.Proposition,
@@ -88,7 +85,7 @@ class LockedParagraph:
         """The §'s motions, ballots and other acts."""
         return self.facts.at(self.place).deliberation
 
-    def save(
+    def save[Row](
         self, session: Session, actor: Actor | None, submitted: ActFacts, version: int, write: Callable[[Row], None]
     ) -> Row:
         """Create or update an act through ``write``, log it, and recompute the decision.

@@ -1,7 +1,5 @@
 """Sets who chairs a meeting, writes its minutes and attests them (rule ATT)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, time
 from typing import TYPE_CHECKING, NamedTuple

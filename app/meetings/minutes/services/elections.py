@@ -1,7 +1,5 @@
 """Write an election of chair or vice chair into a §, and store its facts for updating the board's seats later."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

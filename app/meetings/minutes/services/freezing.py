@@ -3,8 +3,6 @@
 Begin with ``freeze_minutes``. Above it are the lists of problems that it checks, and below it unlocking.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """A meeting that has already been held, taken straight to its minutes. Nothing is sent."""
 
-from __future__ import annotations
-
 from datetime import time
 from typing import TYPE_CHECKING
 

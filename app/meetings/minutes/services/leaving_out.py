@@ -5,8 +5,6 @@ can be resumed, which changes the note again. A *treatment* is an agenda item or
 Its ``ruling`` is the proposed or entered outcome for the application; a § without one does not decide it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import TYPE_CHECKING

@@ -7,8 +7,6 @@ An attendance row says whether a person is present, and whom a substitute replac
 present and serves at each §.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 

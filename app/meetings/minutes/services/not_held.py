@@ -4,8 +4,6 @@ The meeting is stored as cancelled with a cause. Any draft minutes are deleted, 
 meeting. A meeting whose state is in ``AGENDA_OPEN`` has not been opened, and so has no minutes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """A §'s outcome, as the secretary enters it or the chair finds it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date

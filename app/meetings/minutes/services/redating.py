@@ -3,8 +3,6 @@
 ``facts.day_breaks`` are its adjournments to another day, and ``facts.called_off`` is one after which it never resumed.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 Each attendee has a ``Mode``, such as in the room or by video. ``Meeting.is_remote`` overrides "in the room" for all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Let the minutes follow a corrected record that is reported to the board ("Meddelanden"), until they are signed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 The roster is created when the meeting is opened. A person's ``Capacity`` is her role in it, such as chair or guest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING

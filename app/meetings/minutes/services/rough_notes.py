@@ -4,8 +4,6 @@ A note is never printed. For a § with an agenda item, it is the same note that 
 reading the meeting's documents (``meetings.reader``). For a § without one, it is stored against the § itself.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """The annex that shows a budget or a document as it is decided, if the proposal's annex does not."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from typing import TYPE_CHECKING

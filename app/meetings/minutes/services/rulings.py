@@ -1,7 +1,5 @@
 """The ruling in a §: entering it, confirming free text beside it, checking it (rule DEC)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date

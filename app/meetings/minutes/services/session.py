@@ -1,7 +1,5 @@
 """Opens and closes a meeting, and sets its times."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import date, time

@@ -1,7 +1,5 @@
 """Finishing a § with one click, and undoing that."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 from typing import TYPE_CHECKING
 

@@ -7,8 +7,6 @@ A ``MinutesVersion`` is the locked text of the whole minutes or, with a ``paragr
 immediately. Its ``waiting`` are the signers who have not yet signed it.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session

@@ -3,8 +3,6 @@
 Sub-items that share a § are lettered subheadings ("mellanrubrik" blocks) in its background text.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any

@@ -4,8 +4,6 @@ Text that was written in the §§ is saved, and can still be read under "Borttag
 outside the draft depends on it: see ``find_obstacle``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Record that the rest of the agenda was not treated because the quorum was lost, or undo that (rule F13)."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

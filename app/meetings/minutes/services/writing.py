@@ -1,7 +1,5 @@
 """Writing the minutes: one § at a time, by several people, without losing any text."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from datetime import timedelta
 from itertools import chain, repeat

@@ -1,7 +1,5 @@
 """Requesting a packet, and listing its contents: the sent summons, or else the draft."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Building a packet in the background, one paper at a time, saving its progress."""
 
-from __future__ import annotations
-
 import logging
 import time
 from datetime import date
@@ -72,7 +70,7 @@ def convert_paper(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf
         reason = _REASON_DAMAGED
     except _CannotShow as error:
         reason = str(error)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         log.exception("Filen till %s gick inte att läsa.", paper.stamp)
         reason = _REASON_MISSING_FILE
     annex_path = ANNEX_PATH.format(day=date_slug(held_on), number=paper.number)

@@ -4,8 +4,6 @@ A packet that may contain a withdrawn annex is *closed*: only the office can rea
 identifies the documents that it was built from, and it is *shared* if it belongs to a summons that has been sent.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """The page where a meeting's papers are read, with own notes, also without network."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterable, Mapping
 from datetime import date
@@ -159,7 +157,7 @@ def _mark_first_read(meeting: Meeting, item_digests: domain.Digests) -> None:
     try:
         with db.new_transaction() as session:
             services.mark_read(session, actor=require_actor(), meeting=meeting, item_digests=item_digests)
-    except (IntegrityError, OperationalError):
+    except IntegrityError, OperationalError:
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera vad som har lästs.")
 

@@ -6,8 +6,6 @@ images together with its extracted text.
 Nothing here checks rights. The caller gets the annexes from the same functions that guard the downloads of their files.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 from collections.abc import Sequence

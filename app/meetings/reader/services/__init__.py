@@ -1,7 +1,5 @@
 """One person's reading: what has been read, and own notes. Nothing of it is logged."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING

@@ -5,8 +5,6 @@ device later sends the receipt back, and deletes its copy if the reader has lost
 access to nothing, so it may outlive the session.
 """
 
-from __future__ import annotations
-
 import hmac
 from base64 import urlsafe_b64encode
 from collections.abc import Iterable

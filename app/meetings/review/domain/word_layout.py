@@ -55,7 +55,7 @@ class Keys:
     hash_text: Callable[[str], str]
 
     @classmethod
-    def for_labels(cls, labels: Iterable[str], hash_text: Callable[[str], str]) -> "Keys":
+    def for_labels(cls, labels: Iterable[str], hash_text: Callable[[str], str]) -> Keys:
         """Recognise § numbers that are written like these labels, with any digits and spacing."""
         patterns = set()
         for label in labels:

@@ -1,7 +1,5 @@
 """Routes for the review before signing, and its panels and tasks on other pages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date

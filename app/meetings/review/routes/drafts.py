@@ -1,7 +1,5 @@
 """The page where the chair reads and comments on the minutes before they are locked."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING, cast
 

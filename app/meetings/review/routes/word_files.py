@@ -1,7 +1,5 @@
 """The page for uploading minutes that were edited in Word, and the actions on the comments that result."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Services of the review before signing: read, comment, mark ready, send back."""
 
-from __future__ import annotations
-
 import logging
 from typing import TYPE_CHECKING
 
@@ -218,6 +216,6 @@ def record_reading_separately(session: Session, *, version: MinutesVersion, pers
     try:
         with db.new_transaction() as write_session:
             record_reading(write_session, version=version, person_id=person_id)
-    except (IntegrityError, OperationalError):
+    except IntegrityError, OperationalError:
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera att version %s har lästs.", version.id)

@@ -1,7 +1,5 @@
 """The chair's reading of the minutes before they are locked."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy import delete, update

@@ -1,7 +1,5 @@
 """Reminders to those who have not signed the minutes (rule K7)."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING

@@ -6,8 +6,6 @@
 4. :func:`apply_edit` merges a comment's change into the §, when the secretary accepts it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass

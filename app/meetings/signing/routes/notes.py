@@ -7,8 +7,6 @@ A ``place`` is a §'s number, or ``review.FRONT`` for the front page. A comment 
 uploaded Word file.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Routes for a PDF that was signed at an external service: upload it, read the report and accept it."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Offers the previous meeting's minutes as an annex to "Föregående protokoll"."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

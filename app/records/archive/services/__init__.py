@@ -137,7 +137,7 @@ def _check_listed_files(root: Path) -> Iterator[str]:
     for mets in ("METS.xml", _REPRESENTATION_METS_PATH):
         try:
             document = _parse_xml(root / mets)
-        except (OSError, etree.XMLSyntaxError):
+        except OSError, etree.XMLSyntaxError:
             continue  # Already reported by the schema check
         folder = (root / mets).parent
         for entry in document.iter(*_FILE_ENTRY_TAGS):

@@ -3,8 +3,6 @@
 Bytes that are in the package already are referred to where they are.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Collect a year's attested documents and their files for the archive package."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date

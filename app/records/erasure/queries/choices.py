@@ -1,7 +1,5 @@
 """What the office ticks: one typed text with the copies that stored links tie to it."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -105,7 +105,7 @@ class Group:
         others = [hit for hit in self.hits if hit.fate is not Fate.BLANK]
         return fold(sorted(others, key=lambda hit: list(Fate).index(hit.fate)))
 
-    def only(self, keys: Collection[str]) -> "Group":
+    def only(self, keys: Collection[str]) -> Group:
         choices = [choice for choice in self.choices if choice.key in keys]
         cells = {hit.cell for choice in choices for hit in choice.hits}
         hits = [hit for hit in self.hits if hit.cell in cells]
@@ -143,7 +143,7 @@ class Findings:
         """The choices that are offered."""
         return [choice for group in self.groups for choice in group.choices][:MAX_SHOWN] if self.complete else []
 
-    def only(self, keys: Collection[str]) -> "Findings":
+    def only(self, keys: Collection[str]) -> Findings:
         """Narrow to the offered choices that have these keys."""
         offered = {choice.key for choice in self.choices}.intersection(keys)
         return replace(self, groups=[chosen for group in self.groups if (chosen := group.only(offered)).choices])

@@ -159,7 +159,7 @@ def _scan_messages(session: Session, passage: Passage) -> Iterator[Match]:
             continue
         try:
             text = get_storage().get(sha256).decode("utf-8-sig")
-        except (FileNotFoundError, ValueError):  # the nightly check reports a missing or damaged file
+        except FileNotFoundError, ValueError:  # the nightly check reports a missing or damaged file
             continue
         if excerpt := passage.find(text):
             yield Match(Ref(FILE, file_id), CONTENT, excerpt)

@@ -63,7 +63,7 @@ def search_messages(session: Session, passage: Passage) -> Iterator[tuple[Ref, E
     for file_id, sha256 in session.execute(statement.order_by(FileVersion.id.desc())).all():
         try:
             text = emails.read_message(get_storage().get(sha256)).full_text
-        except (FileNotFoundError, ValueError, emails.UnreadableMessage):  # the nightly check reports a damaged file
+        except FileNotFoundError, ValueError, emails.UnreadableMessage:  # the nightly check reports a damaged file
             continue
         if excerpt := passage.find(text):
             yield Ref(FILE, file_id), excerpt

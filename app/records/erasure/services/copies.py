@@ -1,7 +1,5 @@
 """Blank the copies of an erased text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Erase Klubba's copy of an e-mail."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session

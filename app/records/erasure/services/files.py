@@ -1,7 +1,5 @@
 """Erase a file, every mention of its name, and everything derived from its bytes."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Blank one passage in the cells, log entries, e-mails and documents that hold it (ADR 67)."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence

@@ -8,8 +8,6 @@ chance. Minutes are searched for the other two kinds, and e-mail for sentences, 
 what was found in minutes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Receiving a request and finding its records; what the answer and the decision share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import date
 from typing import TYPE_CHECKING

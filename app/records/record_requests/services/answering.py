@@ -1,7 +1,5 @@
 """The office's answer to a request, and what it is reminded of before records go out."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The association's written decision on a request, and an appeal against it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Delete drafts and self-made logins that never became part of a case."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import TYPE_CHECKING
 

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
 from itertools import takewhile
-from typing import TypeVar
 
 from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements, balance_sheet
 from app.funding.figures.domain import prose, secrecy
@@ -16,8 +15,6 @@ from app.kernel.text.swedish import join_words
 from app.reporting.annual_report.domain import commitments, figures, initiatives, notes
 from app.reporting.annual_report.domain.disclosures import Disclosure, list_disclosures
 from app.reporting.annual_report.domain.figures import Figure, iter_figures
-
-T = TypeVar("T")
 
 GOALS = "goals"  # the table of the association's own goals
 BOARD = "board"  # the table of the board and the auditors
@@ -199,7 +196,7 @@ ANNEXES = {  # a first document has the first of them
 }
 
 
-def move_in_order(order: Sequence[T], element: T, steps: int) -> list[T]:
+def move_in_order[T](order: Sequence[T], element: T, steps: int) -> list[T]:
     """Return the list with one element moved by some steps, stopping at either end."""
     others = [other for other in order if other != element]
     others.insert(max(0, order.index(element) + steps), element)

@@ -1,7 +1,5 @@
 """The list and main page of year documents, shared route helpers, tasks and case panels."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Shared by the year document services: locking, auditing, uploads and draft building."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """A document before the board: frozen, and put on an agenda."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import TYPE_CHECKING
 

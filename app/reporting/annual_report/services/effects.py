@@ -1,7 +1,5 @@
 """What a ruling does to one of the year's documents (rule DEC)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Send and publish a final document, and record the members' ansvarsfrihet (F25)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

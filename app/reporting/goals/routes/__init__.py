@@ -1,7 +1,7 @@
 """Pages of a year's goals: the list, areas, goals and their results, and making them final."""
 
 from collections.abc import Iterable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import Blueprint, render_template, request, url_for
 
@@ -19,7 +19,6 @@ from app.reporting.goals.models import GoalYear
 pages = Blueprint("social_accounts", __name__)
 YEAR_SEGMENT = "<int(fixed_digits=4, min=2000, max=2100):year>"
 YEAR_PATH = f"/mal/{YEAR_SEGMENT}"
-R = TypeVar("R", bound=audit_log.HasIdentity)
 _INPUT_HINTS = {
     goals.Scale.SHARE: "Del och helhet, till exempel 28 av 92 svarande. Procenten räknas fram.",
     goals.Scale.NUMBER: "Ett antal, till exempel 5.",
@@ -41,7 +40,7 @@ def get_goal_year_or_404(year: int) -> GoalYear:
     return db.or_404(queries.find_goal_year(db.session(), year))
 
 
-def get_row_or_404(rows: Iterable[R], row_id: int) -> R:
+def get_row_or_404[R: audit_log.HasIdentity](rows: Iterable[R], row_id: int) -> R:
     """Return the row with an id from a list; raises NotFound."""
     return db.or_404(next((row for row in rows if row.id == row_id), None))
 

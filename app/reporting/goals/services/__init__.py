@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, replace
-from typing import TypeVar
 
 from sqlalchemy.orm import Session
 
@@ -16,7 +15,6 @@ from app.reporting.goals.domain import DEFAULT_AREAS, gender, goals, require_val
 from app.reporting.goals.models import GenderMeasure, GoalArea, GoalYear, YearGoal
 
 _record_audit = audit_log.Recorder("social")
-R = TypeVar("R", GoalArea, YearGoal)
 START_FROM_LAST_YEAR = "förra"
 
 
@@ -38,7 +36,7 @@ def require_unique_name(name: str, other_names: Iterable[str], field: str) -> No
         raise DomainError("social.twice", field=field)
 
 
-def _move_to_position(rows: list[R], row: R, place: int | None) -> None:
+def _move_to_position[R: (GoalArea, YearGoal)](rows: list[R], row: R, place: int | None) -> None:
     """Move a row to a 1-based position and renumber the list; None keeps its position."""
     ordered = [other for other in rows if other is not row]
     ordered.insert(rows.index(row) if place is None else max(place - 1, 0), row)

@@ -34,7 +34,7 @@ class Share:
     part: int = 0
     whole: int = 0
 
-    def __add__(self, other: "Share") -> "Share":
+    def __add__(self, other: Share) -> Share:
         return Share(self.part + other.part, self.whole + other.whole)
 
     @property

@@ -135,7 +135,7 @@ class _About:
     indicator: int | None = None
 
     @classmethod
-    def from_label(cls, name: str, *, numbered: bool) -> "_About":
+    def from_label(cls, name: str, *, numbered: bool) -> _About:
         text = name.lower()
         if text in LABELS or text.startswith(_ABOUT_RESPONSES):
             return cls(_find_group_key(text), text)
@@ -148,7 +148,7 @@ class _About:
             return cls("", "" if indicator else name, indicator)
         return cls(_find_group_key(text), "", indicator)
 
-    def updated_with(self, other: "_About") -> "_About":
+    def updated_with(self, other: _About) -> _About:
         """Overlay another row's labels; an empty cell, as under a merged one, keeps these."""
         is_same_indicator = other.indicator in {None, self.indicator}
         return _About(

@@ -130,7 +130,7 @@ class _SourceCounts:
         self.add(cell, link, question, gender)
         self.links.append((cell, link, question, gender))
 
-    def without_few_on_the_web(self, least: int) -> "_SourceCounts":
+    def without_few_on_the_web(self, least: int) -> _SourceCounts:
         """Return only the bundles, where they would otherwise lift a small group into view."""
         if not is_small(self.at_closing.total(), least):
             return self

@@ -108,12 +108,12 @@ class Answered:
     is_left_out: bool = False
 
     @property
-    def paper_only(self) -> "Answered":
+    def paper_only(self) -> Answered:
         """A copy with only the counts from paper bundles."""
         return replace(self, counts=self.paper_counts)
 
     @property
-    def as_closed(self) -> "Answered":
+    def as_closed(self) -> Answered:
         """The link as it was when its survey closed."""
         closing_counts = self.counts_at_closing
         return self if closing_counts is None else replace(self, counts=closing_counts)

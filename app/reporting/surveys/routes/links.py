@@ -1,7 +1,5 @@
 """The pages of one link: its sheet with the QR code, its paper form, and bundles that come back."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

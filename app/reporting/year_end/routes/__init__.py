@@ -1,7 +1,5 @@
 """The Året page: a year's steps, the next one, what is missing, and links to its parts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING

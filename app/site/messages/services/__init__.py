@@ -1,7 +1,5 @@
 """Sending a message from the office: checked, registered and queued in one transaction."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, NamedTuple

@@ -1,7 +1,5 @@
 """The people whom Klubba knows in a case, a meeting, a call or a body."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Choose and store the attachments of an e-mail from the office, and screen the message for sensitive content."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

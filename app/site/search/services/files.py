@@ -33,7 +33,7 @@ class IndexedText:
     passages: list[dict[str, str]] = field(default_factory=list)
     words: set[str] = field(default_factory=set)
 
-    def split(self) -> list["IndexedText"]:
+    def split(self) -> list[IndexedText]:
         """Divide the text into one or more batches that are each quick to store."""
         passages = self.passages
         words = sorted(self.words)

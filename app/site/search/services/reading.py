@@ -97,7 +97,7 @@ def read_next_scan() -> bool:
     try:
         content, _ = _to_indexed_form(content, claim.media_type)
         text = ocr.read_image(page_text.render_scan(page_text.try_flatten_pdf(content), number))
-    except (ocr.OcrError, PdfiumError, ConversionError):
+    except ocr.OcrError, PdfiumError, ConversionError:
         problem = f"Sidan {number} gick inte att läsa."
     indexed = prepare_text([(f"sidan {number}", text)])
     with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
@@ -122,7 +122,7 @@ def _load_content(claim: _Claim) -> bytes | None:
     """Load the claimed file's bytes; None if missing or changed, to be retried later."""
     try:
         return get_storage().get(claim.sha256)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     except StorageUnavailableError:
         with suppress(_SupersededError), _lock_for_writing(claim):

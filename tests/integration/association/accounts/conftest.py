@@ -1,7 +1,5 @@
 """Fixtures: a signed-in office user, a registered person, and a user with a passkey."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

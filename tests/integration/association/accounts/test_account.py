@@ -1,7 +1,5 @@
 """One's own account: password and sessions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """The health check reports when authenticator secrets were encrypted with another key."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User

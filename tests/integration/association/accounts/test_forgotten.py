@@ -1,7 +1,5 @@
 """Self-service password reset, which does not reveal who has a login."""
 
-from __future__ import annotations
-
 import re
 
 from app.association.accounts.models import User

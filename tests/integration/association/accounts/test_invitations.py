@@ -1,7 +1,5 @@
 """One-time invitation links: issuing, using, closing logins, and the CLI command."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Failed logins elsewhere do not lock a user out of a known browser or of signing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from sqlalchemy import select

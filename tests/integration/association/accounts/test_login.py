@@ -1,7 +1,5 @@
 """Login, logout, rate limits, session expiry and logging in again without losing text."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import timedelta
 

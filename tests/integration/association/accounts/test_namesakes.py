@@ -1,7 +1,5 @@
 """A name never selects a person who has a login, and an address stays with its owner."""
 
-from __future__ import annotations
-
 from runpy import run_path
 
 import pytest

@@ -1,7 +1,5 @@
 """The register of people."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

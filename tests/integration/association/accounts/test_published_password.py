@@ -1,7 +1,5 @@
 """The demonstration is known by its data, and its published password opens nothing in production."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Authenticator apps, passkeys and recovery codes: added, asked for, bound, removed, reset."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The pages of second factors: adding, logging in by two steps, removing, the office's reset."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Undelivered e-mails are resent from one page, to the corrected address."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.accounts import services as accounts

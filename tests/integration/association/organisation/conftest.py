@@ -1,7 +1,5 @@
 """A whole association, and the office that keeps it."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy.orm import Session
 

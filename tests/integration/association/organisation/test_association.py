@@ -1,7 +1,5 @@
 """The association's pages: facts, members, bodies."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 

@@ -1,7 +1,5 @@
 """People and seats entered by mistake can be removed unless they have been used."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

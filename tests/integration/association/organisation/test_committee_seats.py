@@ -1,7 +1,5 @@
 """A seat in a committee gives rights in that body only, and ends with the seat in the board."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

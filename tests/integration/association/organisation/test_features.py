@@ -1,7 +1,5 @@
 """Only the features that an association uses are shown."""
 
-from __future__ import annotations
-
 import pkgutil
 from dataclasses import replace
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """After her last day, what she did not keep gives her no access, although her account is open."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

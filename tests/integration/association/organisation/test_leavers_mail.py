@@ -1,7 +1,5 @@
 """Somebody who has left, or whose account is closed, is asked for nothing. The office gets the task."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

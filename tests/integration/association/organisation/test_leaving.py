@@ -1,7 +1,5 @@
 """Någon slutar: the handover, taking it back, and the task about what is left. Today is 2017-02-15."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Every kommun and region has a notice board, by a stored reference (rule F7)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

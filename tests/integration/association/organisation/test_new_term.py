@@ -1,7 +1,5 @@
 """A new term of office: who leaves, who comes, and which other seats end with it."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

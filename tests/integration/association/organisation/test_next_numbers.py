@@ -1,7 +1,5 @@
 """The page where the office says which number comes next (rule NUM)."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 

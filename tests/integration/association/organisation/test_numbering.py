@@ -1,7 +1,5 @@
 """The page of § patterns, body by body and year by year, and what refuses them (rule NUM)."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import insert
 from sqlalchemy.exc import DBAPIError

@@ -1,7 +1,5 @@
 """The pages of logotype, letterhead and the office's own templates."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Who sits where, from when to when."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 

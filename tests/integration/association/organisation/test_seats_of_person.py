@@ -1,7 +1,5 @@
 """The roles that a person's current seats give, which depend on the kind of body."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain import BodyKind

@@ -1,7 +1,5 @@
 """The set-up of an empty installation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date
 from typing import Any

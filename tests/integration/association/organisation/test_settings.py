@@ -1,7 +1,5 @@
 """What the charter decides: notice boards and settings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """E-mail comes from the association, and a reply finds both the association and the case."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from email import message_from_bytes
 from email.header import decode_header, make_header

@@ -1,7 +1,5 @@
 """A sender's own lines go with the e-mail, are registered, and pass the gates for typed text."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Who has received something by e-mail."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.outgoing.domain import WITHHELD_SENTENCE

@@ -1,7 +1,5 @@
 """The register's pages: who sees them, what they say, and that nothing typed is lost."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Finding cases: case-insensitive text search, year and state filters, and paging."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Cases and records: numbers, details, secrecy marks, the log and registered decisions."""
 
-from __future__ import annotations
-
 from datetime import date
 from threading import Thread
 

@@ -1,7 +1,5 @@
 """The page after a meeting: its rows, and the one press."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Commissions given at a §, followed until they are reported, and brought up at a meeting."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

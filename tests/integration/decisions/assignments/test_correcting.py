@@ -1,7 +1,5 @@
 """A commission is corrected: with its att-sats until the lock, and afterwards only to enter a rättelse."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

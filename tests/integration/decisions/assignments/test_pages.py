@@ -1,7 +1,5 @@
 """Pages of commissions: given at a §, listed, reported, as a Word list."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from io import BytesIO
 

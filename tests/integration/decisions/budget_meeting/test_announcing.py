@@ -1,7 +1,5 @@
 """The meeting that adopts the budget is public and announced, with its proposal (rule F19)."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """Decisions made between meetings."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Decisions outside meetings: numbered, registered, queued, notified by an attested §."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """The pages of decisions outside meetings, without script."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

@@ -1,7 +1,5 @@
 """A signed election of chair or vice chair reaches the seats, and a board without one is offered the election."""
 
-from __future__ import annotations
-
 from datetime import date, time, timedelta
 
 import pytest

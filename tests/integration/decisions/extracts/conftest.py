@@ -1,7 +1,5 @@
 """Fixtures for a meeting whose §§ have extract recipients."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

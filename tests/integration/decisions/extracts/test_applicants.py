@@ -1,7 +1,5 @@
 """An applicant who gets a decision letter is not sent an extract too; others are."""
 
-from __future__ import annotations
-
 from datetime import time
 
 import pytest

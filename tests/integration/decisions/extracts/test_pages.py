@@ -1,7 +1,5 @@
 """The pages and tasks for dispatching extracts."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

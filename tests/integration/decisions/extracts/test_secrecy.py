@@ -1,7 +1,5 @@
 """Possibly secret content is e-mailed only after explicit approval (rule O3)."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select, update
 

@@ -1,7 +1,5 @@
 """Extracts are sent once, unchanged and registered, to each §'s recipients (A5, O1)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, timedelta
 

@@ -1,7 +1,5 @@
 """Compares what the product has stored and printed with the model. Each yields (invariant, why)."""
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

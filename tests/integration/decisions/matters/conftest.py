@@ -1,7 +1,5 @@
 """An application whose § is being written."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.integration.decisions.matters.sitting import Sitting, hold_on_application

@@ -1,7 +1,5 @@
 """The machine's own record of what was moved, won and signed. It imports nothing of the product."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import date

@@ -3,8 +3,6 @@
 An action that the product refuses is rolled back, and leaves the model as it was.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from app.association.organisation.domain import BodyKind

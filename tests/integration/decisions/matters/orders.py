@@ -1,7 +1,5 @@
 """Which sides may hold a ruling after some questions, in whatever order. It imports nothing of the product."""
 
-from __future__ import annotations
-
 from tests.integration.decisions.matters.model import PROPOSAL, REJECTION
 
 MAIN = {PROPOSAL, REJECTION}

@@ -1,7 +1,5 @@
 """A § about a matter, written and locked through the pages as the secretary does it."""
 
-from __future__ import annotations
-
 from datetime import time
 
 from app.decisions.matters.services.invariants import list_violations

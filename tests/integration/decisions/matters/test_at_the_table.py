@@ -1,7 +1,5 @@
 """A § on an application or a grant that nobody prepared: it has a ruling, or says that it decides nothing."""
 
-from __future__ import annotations
-
 from datetime import date, time, timedelta
 from unittest import mock
 

@@ -1,7 +1,5 @@
 """What the audit of decisions says about rows that the program would not write, and about old §§."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

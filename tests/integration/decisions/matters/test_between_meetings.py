@@ -1,7 +1,5 @@
 """Delegated decisions, urgent ones and those per capsulam on a pending matter, through the pages."""
 
-from __future__ import annotations
-
 from datetime import time, timedelta
 
 import pytest

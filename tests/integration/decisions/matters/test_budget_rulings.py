@@ -1,7 +1,5 @@
 """The budget that is adopted is the one that the signed § and its annex show (ADR 52)."""
 
-from __future__ import annotations
-
 import io
 import re
 from dataclasses import replace

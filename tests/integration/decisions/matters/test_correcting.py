@@ -1,7 +1,5 @@
 """How far a rättelse may go and who signs it, and decisions that are registered from outside."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A rättelse that waits, an open finding, a stay and an annulment hold back what rests on a decision."""
 
-from __future__ import annotations
-
 import json
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """What takes effect for an application is what its § says, whatever happens there (ADR 52)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Which § counts for an application, and how a signed ruling is stated, corrected or revoked."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """A budget, an årsredovisning and an assignment's report follow the § as an application does."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -4,8 +4,6 @@ Routes, commands and jobs are found in the running application, and followed thr
 their code and the subscribers of hooks.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """What becomes of an application at a meeting that does not go as planned."""
 
-from __future__ import annotations
-
 from datetime import time, timedelta
 
 from app.decisions.matters.services.audit import list_findings

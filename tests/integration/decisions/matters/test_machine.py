@@ -1,7 +1,5 @@
 """Whatever people do, and in whatever order, the invariants of decisions hold (ADR 52)."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import sqlite3

@@ -1,7 +1,5 @@
 """The machine's actions for people who leave and meetings that go wrong, in orders that chance seldom finds."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain.board_size import BoardRegister, BoardSize

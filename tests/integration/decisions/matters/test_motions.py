@@ -1,7 +1,5 @@
 """What a motion says in words, and the order of the questions, never grant another amount (ADR 52)."""
 
-from __future__ import annotations
-
 import io
 
 from docx import Document

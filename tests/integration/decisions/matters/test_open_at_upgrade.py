@@ -1,7 +1,5 @@
 """A § that release 2 left open has its decision as text alone."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.applications.domain import DecisionKind

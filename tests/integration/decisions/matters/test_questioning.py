@@ -1,7 +1,5 @@
 """A planted fault for each of the invariants of motions and of the lock's advice (ADR 52)."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from random import Random

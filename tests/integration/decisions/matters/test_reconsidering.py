@@ -1,7 +1,5 @@
 """A proposal falls: a decided matter keeps its decision, and a pending one needs another."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.decisions.matters.services import find_matter, stating

@@ -1,7 +1,5 @@
 """A recorded jäv follows the person in the case, until it is released."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import date

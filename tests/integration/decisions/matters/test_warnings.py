@@ -1,7 +1,5 @@
 """What would be refused or regretted later is said while it can still be changed."""
 
-from __future__ import annotations
-
 from datetime import time
 
 import pytest

@@ -1,7 +1,5 @@
 """The association of these tests, and its boards."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.decisions.notice_board.services.proving import Window

@@ -1,7 +1,5 @@
 """The office is asked about display gaps, and only a person can mark a notice broken (K20)."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A notice that comes down keeps the record of how long it was up and that it was shown (K20)."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 from sqlalchemy import insert, select, update

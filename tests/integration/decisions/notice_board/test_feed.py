@@ -1,7 +1,5 @@
 """The public board as an Atom feed (RFC 4287), and what its pages are made of (K17, K18, O5)."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from xml.etree import ElementTree as ET
 

@@ -1,7 +1,5 @@
 """A § attested at once has a notice of its own, which leaves the meeting as it is (IMM, K19)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

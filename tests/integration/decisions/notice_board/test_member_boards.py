@@ -1,7 +1,5 @@
 """Minutes are announced by every member kommun and region, and only that starts the appeal."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Notices of attested minutes: put up, not touched, taken down in time (K17-K20, F7, F28)."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

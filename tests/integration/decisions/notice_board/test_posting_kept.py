@@ -1,7 +1,5 @@
 """Database constraints, worker rounds and office tasks for notices (K19)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import delete, insert, update

@@ -1,7 +1,5 @@
 """What everybody may see without a login, and the office's page (K17-K20, F28, O5, DOS)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Monitoring of the notice board: what the public could read is recorded (rule K20)."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """An association that has turned the form on, on 2017-02-15, and questions to its board."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

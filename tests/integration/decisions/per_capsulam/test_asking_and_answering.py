@@ -1,7 +1,5 @@
 """A question per capsulam: frozen, asked of every regular, answered, ended, notified (rule PC)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

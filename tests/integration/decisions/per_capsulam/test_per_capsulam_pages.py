@@ -1,7 +1,5 @@
 """The pages of questions per capsulam, without script."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

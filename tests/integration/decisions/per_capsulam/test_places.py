@@ -1,7 +1,5 @@
 """Who is asked follows who sits in the board while a question waits for answers (rule PC)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

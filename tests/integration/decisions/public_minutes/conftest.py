@@ -1,7 +1,5 @@
 """An association with attested minutes that hold what may not be published."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Minutes of these tests, attested by everybody."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy.orm import Session
 

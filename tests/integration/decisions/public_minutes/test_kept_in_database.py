@@ -1,7 +1,5 @@
 """What the database itself refuses, and what a verification finds (rules GDPR, O5)."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

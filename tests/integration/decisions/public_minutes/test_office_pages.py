@@ -1,7 +1,5 @@
 """The office masks, previews, publishes and unpublishes minutes (rules GDPR, O5)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What anybody reads of published minutes (rules O5, GDPR, DOS)."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Published versions: which stay, which are unpublished and when, and their verification."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

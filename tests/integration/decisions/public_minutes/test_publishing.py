@@ -1,7 +1,5 @@
 """From attested minutes to what the public reads (rules GDPR, O3, O5)."""
 
-from __future__ import annotations
-
 import zipfile
 from datetime import date
 from io import BytesIO

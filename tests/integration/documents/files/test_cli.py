@@ -1,7 +1,5 @@
 """Documents from the command line: what is written where, and refusals in Swedish."""
 
-from __future__ import annotations
-
 import shutil
 from datetime import UTC, date, datetime
 

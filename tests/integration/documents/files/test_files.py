@@ -1,7 +1,5 @@
 """Files are kept as immutable versions, and handed out with their own names."""
 
-from __future__ import annotations
-
 import hashlib
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The summons, the minutes and the extract, read page by page."""
 
-from __future__ import annotations
-
 import random
 import re
 from io import BytesIO

@@ -1,7 +1,5 @@
 """The documents as they read on screen, from the same data as the Word files."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every kind of document becomes PDF/A-2b and PDF/UA-1, the same bytes each time."""
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 import zipfile

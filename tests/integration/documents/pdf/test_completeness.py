@@ -1,7 +1,5 @@
 """Text that LibreOffice loses is found and brought back, and what only looks different is let through."""
 
-from __future__ import annotations
-
 import docx
 import pytest
 from docx.enum.style import WD_STYLE_TYPE

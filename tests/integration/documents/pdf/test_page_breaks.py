@@ -5,8 +5,6 @@ which is a span of 10 twips. So each table is measured and then put just there. 
 also moves it from the foot of the page and three centimetres up, in steps of that many twips.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Office files become PDF in the real LibreOffice, or the reason why not."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

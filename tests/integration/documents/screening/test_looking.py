@@ -1,7 +1,5 @@
 """The worker scans each new annex once."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.register.services import cases as register_cases

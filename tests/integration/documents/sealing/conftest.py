@@ -1,7 +1,5 @@
 """A stored Word document that becomes a PDF, and keys to seal it with."""
 
-from __future__ import annotations
-
 import dataclasses
 from datetime import UTC, datetime, timedelta
 from io import BytesIO

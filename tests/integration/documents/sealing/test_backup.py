@@ -1,7 +1,5 @@
 """The association's own key follows with a backup, so that seals hold in a restored copy."""
 
-from __future__ import annotations
-
 import stat
 
 from app.kernel.ops import backup

@@ -1,7 +1,5 @@
 """What `klubba check` says of the seal: the key, its last day, and the timestamps."""
 
-from __future__ import annotations
-
 import http.server
 import socket
 import threading

@@ -1,7 +1,5 @@
 """The seal key, from a file or self-issued, and the errors when it is unusable."""
 
-from __future__ import annotations
-
 import stat
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """The worker makes archival PDFs: sealed, once, again after it was killed, or says why not."""
 
-from __future__ import annotations
-
 import errno
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Pages of a PDF and of the check of a seal; what the office has to see to; the commands."""
 
-from __future__ import annotations
-
 import dataclasses
 from datetime import timedelta
 from io import BytesIO

@@ -1,7 +1,5 @@
 """The seal: its signer, what it covers, and the errors reported."""
 
-from __future__ import annotations
-
 import threading
 from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer

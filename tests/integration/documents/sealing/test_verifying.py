@@ -1,7 +1,5 @@
 """The audit names every PDF that is not as it was left (rule O4)."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from pathlib import Path

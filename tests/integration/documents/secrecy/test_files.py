@@ -1,7 +1,5 @@
 """Which stored files are secret, and when a door gets an approval (rule O3)."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Tables, lists, links and emphasis in Word, also in templates that know nothing of them."""
 
-from __future__ import annotations
-
 import json
 import zipfile
 from datetime import UTC, datetime

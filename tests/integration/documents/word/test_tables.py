@@ -1,7 +1,5 @@
 """No amount or word in a table is broken across lines in LibreOffice's PDF."""
 
-from __future__ import annotations
-
 import re
 from io import BytesIO
 

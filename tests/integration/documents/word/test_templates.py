@@ -1,7 +1,5 @@
 """The templates of the repository, filled with everything, nothing and the worst."""
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 import json

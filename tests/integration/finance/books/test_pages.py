@@ -1,7 +1,5 @@
 """The bookkeeping pages: imported by the office, read by the board and the auditor."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

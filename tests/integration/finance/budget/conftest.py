@@ -1,7 +1,5 @@
 """The office at the budget for 2018, through the pages."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.finance.budget import queries

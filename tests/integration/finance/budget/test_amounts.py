@@ -1,7 +1,5 @@
 """The amounts, limits and audit entries of budgets and contributions, through the services alone."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

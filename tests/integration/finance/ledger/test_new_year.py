@@ -1,7 +1,5 @@
 """One initiative across New Year: after each step, every place shows what the ledger says."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 from functools import partial

@@ -1,7 +1,5 @@
 """The pages of the agreement, from draft to signed (rule AGR)."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import replace
 from datetime import date

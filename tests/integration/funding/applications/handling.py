@@ -1,7 +1,5 @@
 """Shared constants and helpers for tests of how the office handles an application."""
 
-from __future__ import annotations
-
 from datetime import date
 
 DUE = date(2017, 3, 1)

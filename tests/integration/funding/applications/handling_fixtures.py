@@ -1,7 +1,5 @@
 """Fixtures that create an application, request its completion and answer the request."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.documents.files import services as files

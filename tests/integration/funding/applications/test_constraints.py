@@ -1,7 +1,5 @@
 """Database constraints on applications, which hold even when services are bypassed."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

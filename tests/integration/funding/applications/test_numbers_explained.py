@@ -1,7 +1,5 @@
 """A number that only looks like a personnummer is refused until it is explained."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Applications, calls, reports and the group's notes keep what the editor wrote, and older text its reading."""
 
-from __future__ import annotations
-
 import io
 import json
 from datetime import date

@@ -1,7 +1,5 @@
 """Setup helpers for tests about applicants."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.funding.applications.models import Call, Collaborator, CompletionPoint, CompletionRequest

@@ -1,7 +1,5 @@
 """The attachments' page, and remarks between those who write."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

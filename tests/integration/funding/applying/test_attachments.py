@@ -1,7 +1,5 @@
 """Attachments and remarks of an application."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 

@@ -1,7 +1,5 @@
 """The budget's page: periods, rows, sums on the server, and what it refuses."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

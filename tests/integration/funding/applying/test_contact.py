@@ -1,7 +1,5 @@
 """The office replaces an application's contact when the only one has left."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

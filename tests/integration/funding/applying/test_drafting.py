@@ -1,7 +1,5 @@
 """Writing an application: drafts, form sections, concurrent edits and summary columns."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """An invitation to an application gives nothing until it is accepted, and has limits."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The initiatives of two annual reports are stored in full, and their amounts add up."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Who may edit which section and when: completion, paper, expired login, query counts."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.accounts.models import Person

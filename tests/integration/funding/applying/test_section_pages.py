@@ -1,7 +1,5 @@
 """The section pages of the form: rows, errors, autosave and concurrent edits."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain import PartyType

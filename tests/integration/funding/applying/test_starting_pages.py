@@ -1,7 +1,5 @@
 """Starting an application and managing its collaborators."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

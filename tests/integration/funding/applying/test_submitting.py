@@ -1,7 +1,5 @@
 """Submitting and freezing an application, and registering one that came on paper."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The pages for checking, previewing, submitting and withdrawing an application."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

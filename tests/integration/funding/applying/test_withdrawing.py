@@ -1,7 +1,5 @@
 """Reopening a draft after the deadline, and withdrawing an application."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

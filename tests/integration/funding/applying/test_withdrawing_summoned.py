@@ -1,7 +1,5 @@
 """An application that is withdrawn after the summons is marked for its readers, and noted in the minutes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Managing calls: creating, publishing, inviting applicants and reopening drafts."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """The Word form with a draft's answers is fetched, edited and read back."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from datetime import date
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Three associations set up forms of their own in the pages alone, and applicants answer them."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

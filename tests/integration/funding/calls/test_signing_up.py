@@ -1,7 +1,5 @@
 """Public sign-up for a call: a one-time link, rate limits, no account disclosure."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

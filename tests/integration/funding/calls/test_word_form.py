@@ -1,7 +1,5 @@
 """The public list of questions, and downloading and uploading the Word form."""
 
-from __future__ import annotations
-
 import subprocess
 from datetime import date
 from io import BytesIO

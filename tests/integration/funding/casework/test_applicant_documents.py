@@ -1,7 +1,5 @@
 """What the applicant sees after the board: decision letter, agreement and next steps."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

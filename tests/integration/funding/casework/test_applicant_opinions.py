@@ -1,7 +1,5 @@
 """After the decision the applicant reads what the members said; before that it is not there."""
 
-from __future__ import annotations
-
 from app.association.organisation.domain import BodyKind
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Opinion, Preparation

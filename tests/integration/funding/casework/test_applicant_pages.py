@@ -1,7 +1,5 @@
 """The applicant's own page: where it is, what is planned, the one next step."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

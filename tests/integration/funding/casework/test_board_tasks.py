@@ -1,7 +1,5 @@
 """What the board's decisions ask of the office, and how many statements the pages take."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.agreements import services

@@ -1,7 +1,5 @@
 """An application leaves one association as a file, arrives in another, and leaves it unchanged."""
 
-from __future__ import annotations
-
 import json
 from datetime import date, datetime
 

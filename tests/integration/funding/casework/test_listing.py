@@ -1,7 +1,5 @@
 """The list of applications: who sees what, filters, saved views, exports, statistics, cost."""
 
-from __future__ import annotations
-
 import io
 from datetime import UTC, date, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """What everybody may see of granted applications: a page, JSON and CSV by 360Giving's names."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """No e-mail sends an applicant to a login that she does not have."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """What the log says of an initiative's beginning, amount and end."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Each kind of change to an initiative, from request through decision to agreement."""
 
-from __future__ import annotations
-
 import io
 from datetime import date, timedelta
 

@@ -1,7 +1,5 @@
 """Initiatives: begun by a signed agreement, extended by a later one (rules AGR, TYPE)."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An initiative's money through the services alone. Amounts are kronor."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The ``desk`` fixture: an initiative's payment pages as owner, office and chair."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.payments import queries

@@ -1,7 +1,5 @@
 """The amounts, limits and audit entries of what the office enters."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

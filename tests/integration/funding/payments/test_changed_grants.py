@@ -1,7 +1,5 @@
 """Payments while the board changes what was granted (rules PAY, AGR)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What is owed is claimed or waived, and every page says the same (rule BACK)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

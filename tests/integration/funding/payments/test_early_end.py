@@ -1,7 +1,5 @@
 """An initiative that is ended before its last day gets no money for the time after it."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

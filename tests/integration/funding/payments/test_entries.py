@@ -1,7 +1,5 @@
 """What the office enters: moves, earlier payments, and money back (rules MOVE, BACK)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.accounts.models import User

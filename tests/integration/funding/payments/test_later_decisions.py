@@ -1,7 +1,5 @@
 """What the pages say about a request or a payment once its decision has changed."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

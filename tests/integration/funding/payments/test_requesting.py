@@ -1,7 +1,5 @@
 """The states, limits and audit entries of a payment request, step by step."""
 
-from __future__ import annotations
-
 import io
 from datetime import date
 

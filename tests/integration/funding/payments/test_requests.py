@@ -1,7 +1,5 @@
 """From a request to its payment (rule PAY)."""
 
-from __future__ import annotations
-
 import io
 from datetime import date
 

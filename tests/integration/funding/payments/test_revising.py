@@ -1,7 +1,5 @@
 """What a revised decision does to releases, approved payments and claims."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A waived krona is kept once: it covers no cost twice, and is taken from nothing else."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

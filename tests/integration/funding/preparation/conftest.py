@@ -1,7 +1,5 @@
 """An application that is being prepared."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Shared helpers for tests of the preparation."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from types import SimpleNamespace
 from typing import Any

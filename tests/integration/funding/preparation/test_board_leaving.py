@@ -1,7 +1,5 @@
 """Cases that leave the agenda again: the application is ready for the board."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

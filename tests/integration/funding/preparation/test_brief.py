@@ -1,7 +1,5 @@
 """The brief to the board: its content, and when a new version is generated."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

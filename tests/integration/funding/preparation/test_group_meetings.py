@@ -1,7 +1,5 @@
 """The groups' meetings: who was there, which matters, the report; and the brief's content."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

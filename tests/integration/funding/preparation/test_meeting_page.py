@@ -1,7 +1,5 @@
 """The group's meeting on one page: amounts against the money left, and one press to the board's agenda."""
 
-from __future__ import annotations
-
 import os
 from datetime import date, timedelta
 

@@ -1,7 +1,5 @@
 """From the group's position to the agenda, without a step for closing the preparation."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A member without a login gives her opinion through the link in her e-mail."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The pages where a group's members give their opinions."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain import BodyKind

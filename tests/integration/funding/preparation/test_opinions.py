@@ -1,7 +1,5 @@
 """An opinion: written by any of a member's people, sent once, locked, seen after one's own."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError, IntegrityError

@@ -1,7 +1,5 @@
 """Opinions that the office enters, and groups that only meet."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

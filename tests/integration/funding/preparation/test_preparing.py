@@ -1,7 +1,5 @@
 """The preparation: assigned, answered and locked, the group's position, on to the board."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """The pages of the preparation, read as the office, the group's members and others meet them."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

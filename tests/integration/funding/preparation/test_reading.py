@@ -1,7 +1,5 @@
 """The application as one open document, and one link through all that a meeting will treat."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

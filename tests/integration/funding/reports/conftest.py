@@ -1,7 +1,5 @@
 """An association on the day after the first half-year's reports were due."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.factories import cycle

@@ -1,7 +1,5 @@
 """The report pages as seen by the owner, the office, the board and the public."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from datetime import date

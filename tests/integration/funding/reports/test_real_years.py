@@ -4,8 +4,6 @@ Only printed cells are compared. Where the print says nothing, the answer is "Ok
 :func:`invented_genders`. The initiatives are called by letters.
 """
 
-from __future__ import annotations
-
 from datetime import date
 from itertools import product
 

@@ -1,7 +1,5 @@
 """The amounts and audit entries of frames, decisions and their revisions."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

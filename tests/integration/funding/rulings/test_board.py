@@ -1,7 +1,5 @@
 """An application and the board: agenda, minutes, attested § (rules DEC, PART, A5)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, timedelta
 

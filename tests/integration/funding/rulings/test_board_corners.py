@@ -1,7 +1,5 @@
 """Edge cases of the board's services: refusals and no-ops."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

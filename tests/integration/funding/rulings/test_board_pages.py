@@ -1,7 +1,5 @@
 """The pages around the board: proposal, agenda, decision, letter, agreement, frame."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

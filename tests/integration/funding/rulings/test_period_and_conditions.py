@@ -1,7 +1,5 @@
 """The period and the conditions of a ruling reach the agreement and those who pay."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

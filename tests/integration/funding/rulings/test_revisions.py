@@ -1,7 +1,5 @@
 """A decision in effect is replaced, and grant, letter, agreement and money follow it."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """An association that has just been set up, with nothing but its members and its director."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.factories import moving

@@ -1,7 +1,5 @@
 """Imported meetings go into the plan, and can be undone until the plan is adopted."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import func, select
 

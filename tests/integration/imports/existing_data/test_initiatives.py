@@ -1,7 +1,5 @@
 """An imported initiative works like any other, without invented history."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from types import MappingProxyType

@@ -1,7 +1,5 @@
 """Each sample file parses as its forvantat.json says, through the page and the command."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The import pages: corrections, atomic saving, background saving when long, and undo."""
 
-from __future__ import annotations
-
 import errno
 from datetime import date
 from io import BytesIO

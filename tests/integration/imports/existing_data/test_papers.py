@@ -1,7 +1,5 @@
 """Imported minutes and registers: stored unchanged, visible to the right people, undoable."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

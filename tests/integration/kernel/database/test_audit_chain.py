@@ -1,7 +1,5 @@
 """The audit chain reports changes that bypassed the triggers (rule O4)."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Actions are logged once, in the same transaction, and never changed (rule O4)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """The log's words are not sealed, can be blanked a passage at a time, and cannot be changed unnoticed (rule O4)."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 

@@ -3,6 +3,7 @@
 import inspect
 import re
 import sys
+from annotationlib import Format
 from itertools import product
 
 import pytest
@@ -58,7 +59,7 @@ def test_the_copy_of_each_statement_has_the_same_sql(app):
     functions = {each for module in modules for each in vars(module).values() if type(each) is type(select_groups)}
     compared = 0
     for builder in (each for each in functions if each.__code__ is select_groups.__code__):
-        parameters = inspect.signature(builder).parameters.values()
+        parameters = inspect.signature(builder, annotation_format=Format.STRING).parameters.values()
         values = {each.name: bindparam(each.name) for each in parameters if each.kind is each.KEYWORD_ONLY}
         shape = [each.annotation for each in parameters if each.name not in values]
         if all(kind in {bool, "bool"} for kind in shape):

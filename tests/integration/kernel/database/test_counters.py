@@ -1,7 +1,5 @@
 """Number series hold under pressure (rule NUM)."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest

@@ -1,7 +1,5 @@
 """The database as the kernel opens it: nothing leaks, nothing is hidden, reads never write."""
 
-from __future__ import annotations
-
 import threading
 from datetime import UTC, datetime, timedelta, timezone
 

@@ -1,7 +1,5 @@
 """Secret links stay out of the database, and user text stays out of error messages."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import replace
 

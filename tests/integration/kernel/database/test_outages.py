@@ -1,7 +1,5 @@
 """Outages of real disks and databases get an accurate explanation."""
 
-from __future__ import annotations
-
 import errno
 import os
 import socket

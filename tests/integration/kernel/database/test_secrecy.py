@@ -1,7 +1,5 @@
 """The one query for secrecy, and what its doors do with the answer (rule O3)."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 from functools import partial

@@ -1,7 +1,5 @@
 """The tests' own way past the foreign keys works whatever earlier tests have left in the connection pool."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy.exc import OperationalError
 

@@ -1,7 +1,5 @@
 """``flask check`` reports the installation's health, whatever is broken."""
 
-from __future__ import annotations
-
 import json
 import threading
 from functools import partial

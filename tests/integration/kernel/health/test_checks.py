@@ -1,7 +1,5 @@
 """Health checks of the machine, the network and the mail server, against real ones."""
 
-from __future__ import annotations
-
 import http.server
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """The page that says that the application is up, and what every answer carries."""
 
-from __future__ import annotations
-
 import shutil
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """Deny by default; a lapsed login and a lapsed page lose nothing that was written."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """Error pages render even when almost everything else is broken."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.http.authz import PUBLIC, requires

@@ -1,7 +1,5 @@
 """The menu sections: who sees which, and what each contains."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

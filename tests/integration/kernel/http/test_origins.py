@@ -1,7 +1,5 @@
 """A form is taken from our own pages only, whatever the proxy in front forgets to pass on."""
 
-from __future__ import annotations
-
 import pytest
 from flask import Response
 

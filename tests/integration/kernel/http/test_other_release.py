@@ -1,7 +1,5 @@
 """A form from a page of another release stores nothing, and what was typed is handed back."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

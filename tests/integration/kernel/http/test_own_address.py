@@ -1,7 +1,5 @@
 """Without KLUBBA_URL, the base URL is learned from the office's browsers."""
 
-from __future__ import annotations
-
 import click
 import pytest
 from flask import Response

@@ -1,7 +1,5 @@
 """Behind a proxy the application sees the reader's address and https; without one it does not."""
 
-from __future__ import annotations
-
 import pytest
 
 FORWARDED = {"X-Forwarded-For": "192.0.2.7", "X-Forwarded-Proto": "https"}

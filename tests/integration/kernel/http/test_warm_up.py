@@ -1,7 +1,5 @@
 """Compiled templates are reused between starts, and never in place of a changed template."""
 
-from __future__ import annotations
-
 import pytest
 from flask import Flask
 

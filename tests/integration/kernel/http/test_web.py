@@ -1,7 +1,5 @@
 """What every answer carries, and the pages that say what went wrong and what to do."""
 
-from __future__ import annotations
-
 import ast
 import re
 from datetime import UTC, date, datetime
@@ -290,7 +288,7 @@ def test_the_menu_holds_only_what_one_may_see(client, sign_in, db_session):
 
 
 def test_building_a_url_compiles_nothing(make_app, monkeypatch):
-    """``ast.parse`` is not thread-safe in Python 3.11.2, so request threads must not call it."""
+    """Compiling would only move the time of the start to the first requests."""
     rules = [rule for rule in make_app().url_map.iter_rules() if not rule.arguments]
 
     with monkeypatch.context() as patch:

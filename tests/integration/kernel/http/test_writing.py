@@ -1,7 +1,5 @@
 """The rules of writing in every form that autosaves, and what becomes of the texts that are kept."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from urllib.parse import urljoin, urlsplit

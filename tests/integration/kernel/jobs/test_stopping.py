@@ -1,7 +1,5 @@
 """The worker stops at a signal, whichever of its threads the system gives it to."""
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

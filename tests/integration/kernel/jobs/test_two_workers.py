@@ -1,7 +1,5 @@
 """Work without a row to claim is still done once when two workers come to it together."""
 
-from __future__ import annotations
-
 import threading
 
 from sqlalchemy import func, select

@@ -1,7 +1,5 @@
 """The worker records heartbeats, and missing ones are reported."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import event
 from sqlalchemy.orm import Session

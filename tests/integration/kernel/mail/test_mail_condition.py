@@ -1,7 +1,5 @@
 """The mail health check asks the server without sending an e-mail."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

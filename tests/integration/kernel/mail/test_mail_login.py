@@ -1,7 +1,5 @@
 """Logging in to the mail server: passwords as people choose them, and tokens of OAuth 2."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Mail leaves after the commit, once, later when it has to, and never twice unrecognised."""
 
-from __future__ import annotations
-
 import os
 import threading
 from dataclasses import replace

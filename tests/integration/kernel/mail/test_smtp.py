@@ -1,7 +1,5 @@
 """SMTP replies are classified as sent, permanently failed or to be retried."""
 
-from __future__ import annotations
-
 import threading
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A backup taken during writes is complete, and its restore passes verification."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

@@ -1,7 +1,5 @@
 """An installation moves between SQLite and PostgreSQL, and all is equal on the other side."""
 
-from __future__ import annotations
-
 import pytest
 from alembic import command
 from sqlalchemy import func, select, text

@@ -1,7 +1,5 @@
 """Restore needs an intact backup and an empty target, and can be rerun if interrupted."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """An association with its files in a real, versioned bucket: backup, erasure, checks, outages."""
 
-from __future__ import annotations
-
 import io
 import shutil
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Schema mismatches are reported by name and prevent startup."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Bad settings stop a new installation, but only warn one that already has data."""
 
-from __future__ import annotations
-
 import secrets
 
 import click

@@ -1,7 +1,5 @@
 """The director at her desk: the services, and a browser that sends each form as the page offers it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A hurried office takes some scenarios through two meetings. It presses what is offered, and gives no reason."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date

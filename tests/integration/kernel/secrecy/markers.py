@@ -1,7 +1,5 @@
 """The marker words, and where each has been seen outside Klubba."""
 
-from __future__ import annotations
-
 import email.policy
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Everybody outside Klubba: they read all e-mail, and whatever is answered without a login."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Sequence

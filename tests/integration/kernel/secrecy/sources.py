@@ -1,7 +1,5 @@
 """The columns that can make something secret, how the office sets each, and the scenarios that follow."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace

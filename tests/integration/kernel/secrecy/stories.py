@@ -1,7 +1,5 @@
 """What a mark can be about. Each story plants a marker in every text that its mark covers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import time, timedelta
 from typing import Any

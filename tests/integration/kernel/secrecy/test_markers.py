@@ -1,7 +1,5 @@
 """Nothing that is marked leaves by e-mail, without a login or on request, unless a person gives a reason."""
 
-from __future__ import annotations
-
 import tomllib
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The markers find a fault at each door, a new source, and what a person has let out."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,5 @@
 """The meeting of 2017-02-24, planned or with its whole agenda."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.factories import meetings as make

@@ -1,7 +1,5 @@
 """Sample form data, URLs and helpers for the agenda page tests."""
 
-from __future__ import annotations
-
 from app.meetings.agenda.queries import agenda
 
 DAY = "/sammantraden/2017-02-24"

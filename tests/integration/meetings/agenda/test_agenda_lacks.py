@@ -1,7 +1,5 @@
 """Warnings on the meeting page about an incomplete or unsuitable agenda."""
 
-from __future__ import annotations
-
 from app.meetings.agenda.services import agenda
 from tests.integration.meetings.agenda.samples import DAY
 

@@ -1,7 +1,5 @@
 """The agenda editing pages, without JavaScript."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

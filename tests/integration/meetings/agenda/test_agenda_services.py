@@ -1,7 +1,5 @@
 """Agenda editing services: order, numbering, edit conflicts and the audit log."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

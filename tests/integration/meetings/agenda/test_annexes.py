@@ -1,7 +1,5 @@
 """Annexes: numbering, titles and invalid files."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.errors import DomainError, NotFound

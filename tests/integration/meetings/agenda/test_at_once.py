@@ -1,7 +1,5 @@
 """Concurrent requests: two users or a double click."""
 
-from __future__ import annotations
-
 import threading
 from datetime import date
 

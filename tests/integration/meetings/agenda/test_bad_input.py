@@ -1,7 +1,5 @@
 """Invalid input gives a Swedish error message, keeps the input and saves nothing."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import func, select
 

@@ -1,7 +1,5 @@
 """Personal links to the papers without a login, and the packet attached to the summons."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Whoever is summoned or convenes because of an office is whoever holds it on the meeting's day."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Calendar attachments parsed by another library: updates and cancellations match."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import date, datetime, time

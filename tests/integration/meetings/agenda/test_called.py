@@ -1,7 +1,5 @@
 """The link in a summons also works for a recipient without a current seat."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import select

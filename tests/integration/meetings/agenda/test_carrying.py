@@ -1,7 +1,5 @@
 """A cancelled meeting's own items wait for another meeting."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A change of a summoned meeting reaches those who hold the old version, and old answers do not count."""
 
-from __future__ import annotations
-
 from datetime import date, time, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Copying the previous meeting's agenda to the next meeting."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import select

@@ -1,7 +1,5 @@
 """SQL statement counts of the pages, which must not grow with the number of rows."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

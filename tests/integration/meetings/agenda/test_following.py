@@ -1,7 +1,5 @@
 """The previous-minutes item follows when meetings are moved, added or cancelled."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

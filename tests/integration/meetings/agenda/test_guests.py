@@ -1,7 +1,5 @@
 """Adding or removing a guest notifies only the people concerned (rule SUM)."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

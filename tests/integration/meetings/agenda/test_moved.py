@@ -1,7 +1,5 @@
 """Links in e-mails still lead to the meeting after it has been moved."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

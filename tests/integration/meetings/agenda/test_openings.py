@@ -1,7 +1,5 @@
 """Who has opened the summons, what is new to each reader, and the reminder to the others."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """Planning a meeting: its case and fixed items, validation, and invitees."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """The pages for planning and listing meetings, without JavaScript."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A meeting cancelled by mistake is held after all (fault W7)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

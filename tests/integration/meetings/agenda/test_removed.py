@@ -1,7 +1,5 @@
 """Removed agenda items and paragraphs can be viewed and restored."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.meetings.agenda.queries import agenda

@@ -1,7 +1,5 @@
 """The pages where the summons is answered: by link, signed in, by telephone."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Replies to the summons: storage, calling in substitutes, e-mails and the forecast."""
 
-from __future__ import annotations
-
 import threading
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """Two meetings on one day are kept apart, and e-mailed links stay valid (fault W7)."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

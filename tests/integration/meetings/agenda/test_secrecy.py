@@ -1,7 +1,5 @@
 """Possibly secret content is not e-mailed; it is read after logging in (rule O3)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Readers see the sent summons while the office keeps editing (rule SUM)."""
 
-from __future__ import annotations
-
 import copy
 
 import pytest

@@ -1,7 +1,5 @@
 """The one-page agenda without JavaScript: the new row, collapsed rows and buttons."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """The five steps of a meeting: each link leads to a page that its reader may open."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 import pytest

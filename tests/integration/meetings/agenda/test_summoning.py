@@ -1,7 +1,5 @@
 """The summons: frozen, registered, mailed; revised, cancelled; rule SUM."""
 
-from __future__ import annotations
-
 from datetime import date
 from email import message_from_bytes, policy
 from io import BytesIO

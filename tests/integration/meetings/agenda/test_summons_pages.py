@@ -1,7 +1,5 @@
 """The pages of the summons, and who may read a draft."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """The queue of matters awaiting a meeting: adding, taking up, dropping, requeuing."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """The agenda page's queue, requested items, copying and co-authors, without JavaScript."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """The meeting's own page."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

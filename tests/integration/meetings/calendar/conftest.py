@@ -1,7 +1,5 @@
 """The meetings of the year before 2017."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

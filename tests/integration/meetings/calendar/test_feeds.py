@@ -1,7 +1,5 @@
 """Calendars to subscribe to, read back with a second library."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import vobject

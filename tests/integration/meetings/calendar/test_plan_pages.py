@@ -1,7 +1,5 @@
 """The pages of the annual meeting plan and the year's duties."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

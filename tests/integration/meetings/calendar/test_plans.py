@@ -1,7 +1,5 @@
 """The annual plan (proposing, editing, adopting, printing) and the year's duties."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Corrections (rättelser) of attested minutes: services and database (rule UNL, FL 36 §)."""
 
-from __future__ import annotations
-
 import hashlib
 import threading
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Export and import of later format additions: immediate attestation and corrections."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

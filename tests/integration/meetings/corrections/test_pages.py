@@ -1,7 +1,5 @@
 """The pages of rättelser, and where they are shown (rules UNL, O5)."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

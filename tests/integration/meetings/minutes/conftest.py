@@ -1,7 +1,5 @@
 """The association of these tests, and meetings whose minutes are being written."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.factories import cycle

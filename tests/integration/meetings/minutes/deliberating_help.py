@@ -1,7 +1,5 @@
 """Shared helpers for tests of motions, ballots and dissents."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.association.organisation.domain import Charter

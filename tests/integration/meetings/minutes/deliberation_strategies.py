@@ -1,7 +1,5 @@
 """Hypothesis strategies for a §'s motions, propositions, ballots, dissents and statements."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Helpers for exporting a meeting and importing it into an empty database."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Hypothesis strategies for meeting export files in any state."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from datetime import date, datetime, time, timedelta

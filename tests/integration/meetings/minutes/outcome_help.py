@@ -1,7 +1,5 @@
 """A test driver for acting on the §§ of a meeting with draft minutes."""
 
-from __future__ import annotations
-
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Paragraph

@@ -1,7 +1,5 @@
 """A file that is added to a § is an annex of the minutes, until they are locked."""
 
-from __future__ import annotations
-
 import json
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """A meeting that is adjourned to another day."""
 
-from __future__ import annotations
-
 import json
 from datetime import date, time, timedelta
 

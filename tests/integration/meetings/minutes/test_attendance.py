@@ -1,7 +1,5 @@
 """Attendance services: marking presence, attendance changes, guests and duties."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Attendance pages: opening, presence, attendance changes, guests, duties and closing."""
 
-from __future__ import annotations
-
 from datetime import time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Autosave loads a single § and defers search indexing, with no visible difference."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 

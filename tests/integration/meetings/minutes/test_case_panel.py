@@ -1,7 +1,5 @@
 """What the page of a case says about the meetings that have treated it."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A tabled matter returns to a later meeting with its text, papers and election details."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 from sqlalchemy import select

@@ -1,7 +1,5 @@
 """A committee meets like the board, with seats, words and § numbers of its own (fault W7)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

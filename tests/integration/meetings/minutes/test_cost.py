@@ -1,7 +1,5 @@
 """What the minutes of a large meeting cost: to save, to fetch, and to show in a new process."""
 
-from __future__ import annotations
-
 import gzip
 
 from lxml import html

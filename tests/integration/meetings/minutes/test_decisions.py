@@ -1,7 +1,5 @@
 """The list of the year's decisions (Beslutsförteckning)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.meetings.minutes import services

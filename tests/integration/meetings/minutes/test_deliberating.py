@@ -1,7 +1,5 @@
 """Recording motions, propositions, dissents and statements, and the database constraints."""
 
-from __future__ import annotations
-
 from datetime import time
 from typing import Any
 

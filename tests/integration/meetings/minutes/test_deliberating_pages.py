@@ -1,7 +1,5 @@
 """The pages for recording motions, propositions, ballots, dissents and statements."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Remote participation and the decision that permits it (rule F16)."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

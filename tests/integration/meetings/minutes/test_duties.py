@@ -1,7 +1,5 @@
 """A temporary chair or secretary signs the minutes for the §§ they handled (ATT)."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """The minutes editor: saving, autosave, conflicts, ordering and keeping unsaved text."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy import select

@@ -1,7 +1,5 @@
 """A meeting exported and imported into another association exports identically."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The commands ``klubba meeting export`` and ``klubba meeting import``."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Any meeting that can be in a file comes out of the database as it went in."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """An invalid import file is refused with the location and expectation; nothing is stored."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """The initial attendance list follows the replies to the summons."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.meetings.agenda.domain import ReplyAnswer

@@ -1,7 +1,5 @@
 """Certified extracts of attested minutes, and the pages where they are taken."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Freezing and unlocking the minutes (rules NUM, K6, UNL)."""
 
-from __future__ import annotations
-
 import hashlib
 import threading
 import time as time_module

@@ -1,7 +1,5 @@
 """A process that is killed in the middle of freezing leaves nothing half done (rule NUM)."""
 
-from __future__ import annotations
-
 import os
 import signal
 

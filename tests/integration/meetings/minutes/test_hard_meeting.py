@@ -1,7 +1,5 @@
 """A meeting with every complication: Word output, export, freezing and signing."""
 
-from __future__ import annotations
-
 import json
 from io import BytesIO
 from pathlib import Path

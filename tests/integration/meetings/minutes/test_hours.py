@@ -1,7 +1,5 @@
 """Meetings past midnight and over two days, from the plan to the minutes (fault W7)."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Immediate attestation of a single § (rules IMM, ATT, UNL): services and database."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """Declaring immediate attestation fixes the § number; items taken out of order."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """A § frozen for immediate attestation cannot change until unlocked (rules IMM, UNL)."""
 
-from __future__ import annotations
-
 import threading
 from datetime import time
 

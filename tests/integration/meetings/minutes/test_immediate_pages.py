@@ -1,7 +1,5 @@
 """The pages of immediate attestation and of voided versions (rules IMM, UNL)."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The chair's page: the script to read, and findings shown at once on the big screen."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

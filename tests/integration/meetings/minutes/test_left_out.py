@@ -1,7 +1,5 @@
 """Text that a custom template omits must be confirmed before freezing (rule K6)."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import docx

@@ -1,7 +1,5 @@
 """When the quorum is lost, the rest of the agenda is left untreated and returns."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 

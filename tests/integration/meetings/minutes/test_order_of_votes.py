@@ -1,7 +1,5 @@
 """Propositions and ballots are listed in the order they took place (rule K3)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

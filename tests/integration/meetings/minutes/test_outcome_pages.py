@@ -1,7 +1,5 @@
 """Pages for a §'s outcome, adjournment, closed doors, immediate attestation and election."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from typing import Any
 

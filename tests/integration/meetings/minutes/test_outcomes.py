@@ -1,7 +1,5 @@
 """Outcomes of a §, and requeuing of postponed matters once the minutes are attested."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

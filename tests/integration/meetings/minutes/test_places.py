@@ -1,7 +1,5 @@
 """Each problem in the minutes links to the place where it is fixed (rule K6)."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from pathlib import Path

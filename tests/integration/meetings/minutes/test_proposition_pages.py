@@ -1,7 +1,5 @@
 """The proposition form: which findings are offered and what a vote is about (rule K3)."""
 
-from __future__ import annotations
-
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import MotionKind
 from tests.factories.minutes import SeedMeeting

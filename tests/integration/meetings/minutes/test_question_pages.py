@@ -1,7 +1,5 @@
 """Who takes part in one question of a §, from the forms to the minutes (rules K12, K14, SUB)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 The four numbered ones follow Göteborg's kommunstyrelse of 2024-04-24; their content is invented.
 """
 
-from __future__ import annotations
-
 from datetime import time
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Recusal from the § in the editor: one form with ground, ruling and who serves instead."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Forms opened from meeting mode redirect back to meeting mode."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.factories.minutes import SeedMeeting

@@ -1,7 +1,5 @@
 """The roll call: each seat in turn, the substitutes next in order of call (rule SUB)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy.orm import Session

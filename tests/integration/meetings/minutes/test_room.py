@@ -1,7 +1,5 @@
 """Meeting mode: the current §, saving while navigating, and what the page shows."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A text's formatting is preserved from the agenda to the minutes and to other meetings."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 from datetime import date, time

@@ -1,7 +1,5 @@
 """Two simultaneous saves: one is stored, the other gets a conflict with both texts."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from threading import Barrier
 

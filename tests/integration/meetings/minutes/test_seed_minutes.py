@@ -1,7 +1,5 @@
 """The minutes of 2016-11-18 rebuilt from their facts."""
 
-from __future__ import annotations
-
 import datetime as dt
 
 import pytest

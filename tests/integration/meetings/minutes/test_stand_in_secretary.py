@@ -1,7 +1,5 @@
 """A stand-in secretary may edit the minutes of that meeting only."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

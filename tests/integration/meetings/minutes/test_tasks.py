@@ -1,7 +1,5 @@
 """Tasks that the minutes create: writing, signing and reminding."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.kernel.core.actor import Role

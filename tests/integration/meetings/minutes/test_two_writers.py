@@ -1,7 +1,5 @@
 """Saving from a stale page keeps another user's changes in the untouched fields."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Text that could not be saved is kept and must be confirmed before freezing (rule K6)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.errors import DomainError

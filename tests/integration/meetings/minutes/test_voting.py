@@ -1,7 +1,5 @@
 """Recording ballots, and the database constraints on them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The big screen: what it shows, when polling returns an update, and the cost of a poll."""
 
-from __future__ import annotations
-
 from datetime import time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An opened meeting can be taken back, given its right day, or recorded as not held."""
 
-from __future__ import annotations
-
 import json
 from datetime import date, time, timedelta
 

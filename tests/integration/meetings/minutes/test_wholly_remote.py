@@ -1,7 +1,5 @@
 """A meeting where everybody takes part at a distance (rule F16)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

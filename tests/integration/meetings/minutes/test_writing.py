@@ -1,7 +1,5 @@
 """The services behind the editor: order, numbers, the agenda's decision, the closing."""
 
-from __future__ import annotations
-
 from datetime import time
 
 import pytest

@@ -1,7 +1,5 @@
 """The meeting of 2017-02-24 with papers that become a packet."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """Annexes in Office formats are converted to PDF automatically for on-page reading."""
 
-from __future__ import annotations
-
 import pytest
 from flask import current_app
 from sqlalchemy import select

@@ -1,7 +1,5 @@
 """The worker builds packets: contents, progress, caching and retries."""
 
-from __future__ import annotations
-
 import shutil
 from io import BytesIO
 from zipfile import ZipFile

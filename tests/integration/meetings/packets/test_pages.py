@@ -1,7 +1,5 @@
 """The packet pages: requesting, progress, download and outdated packets."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -1,7 +1,5 @@
 """A PDF that lacks text of its Word file is kept out of packets, and one that is already stored is reported."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

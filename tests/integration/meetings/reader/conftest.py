@@ -1,7 +1,5 @@
 """A board that has been summoned to a meeting with papers."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.factories import meetings as make

@@ -1,7 +1,5 @@
 """Private notes are autosaved, never lost and visible only to their owner."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

@@ -1,7 +1,5 @@
 """Annexes, including Office files, are shown inline as page images."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """The papers page: contents, change marks, access and statement counts."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """A device asks, without a login, whether its copy of the papers may stay. The e-mail leads to the papers."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 from urllib.parse import urlsplit

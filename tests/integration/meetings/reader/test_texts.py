@@ -1,7 +1,5 @@
 """Klubba's own documents are text among the papers, and an uploaded annex has its text beside its pages."""
 
-from __future__ import annotations
-
 import time
 from concurrent.futures import ThreadPoolExecutor
 from io import BytesIO

@@ -1,7 +1,5 @@
 """The chair reads and comments on the draft before the lock."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.errors import DomainError

@@ -1,7 +1,5 @@
 """The review pages for signers, the office and outsiders (rules K7, UNL, O5)."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

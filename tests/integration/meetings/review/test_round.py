@@ -1,7 +1,5 @@
 """The review round before signing: services and database (K7, UNL, ATT)."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

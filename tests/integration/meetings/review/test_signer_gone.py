@@ -1,7 +1,5 @@
 """A signer whose account is closed is not reminded or invited."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.accounts.services import close_user

@@ -1,7 +1,5 @@
 """Minutes that were edited in Word come back as comments, which the secretary applies."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from io import BytesIO
 from zipfile import ZIP_DEFLATED, ZipFile

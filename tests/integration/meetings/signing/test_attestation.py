@@ -1,7 +1,5 @@
 """Attestation of frozen minutes (rules ATT, K7), in the services and in the database itself."""
 
-from __future__ import annotations
-
 import threading
 from datetime import date
 

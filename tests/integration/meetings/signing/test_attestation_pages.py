@@ -1,7 +1,5 @@
 """The pages where minutes are read, frozen, signed and unlocked."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

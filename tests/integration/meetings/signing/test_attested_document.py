@@ -1,7 +1,5 @@
 """The Word file with the signatures, created once after the last signature (rule ATT)."""
 
-from __future__ import annotations
-
 import re
 from io import BytesIO
 

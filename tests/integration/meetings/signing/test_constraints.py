@@ -1,7 +1,5 @@
 """Database constraints for rule ATT, tested by bypassing the services."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

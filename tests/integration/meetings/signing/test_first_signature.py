@@ -1,7 +1,5 @@
 """From the e-mail to a first signature, for somebody who has no login."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

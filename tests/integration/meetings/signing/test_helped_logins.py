@@ -1,7 +1,5 @@
 """Changes that others make to a login are reported to its owner and beside signatures."""
 
-from __future__ import annotations
-
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import build_signing_credentials, enrol

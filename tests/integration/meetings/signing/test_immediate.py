@@ -1,7 +1,5 @@
 """Signing a § by itself (rule IMM): its own page, signers, document."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.meetings.signing.queries import find_attested_document

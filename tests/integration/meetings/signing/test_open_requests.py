@@ -1,7 +1,5 @@
 """Migration 166 cancels the open requests to signing services, and leaves the finished ones."""
 
-from __future__ import annotations
-
 import pytest
 from alembic.migration import MigrationContext
 from alembic.operations import Operations

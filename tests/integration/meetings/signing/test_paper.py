@@ -1,7 +1,5 @@
 """Signing on paper: one scan for several signers, and the PDF to print."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """A PDF signed at a service of the office's choice: compared, read, registered (rule ATT)."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

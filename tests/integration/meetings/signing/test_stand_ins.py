@@ -1,7 +1,5 @@
 """A signer who cannot sign: the minutes keep what happened, and say who signs instead and why."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Who reads drafts and frozen minutes, and who may sign and unlock them (rule O5)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.meetings.minutes import queries as minutes

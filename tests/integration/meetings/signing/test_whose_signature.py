@@ -1,7 +1,5 @@
 """What a signer is asked to sign, and where stale pages and e-mail links redirect."""
 
-from __future__ import annotations
-
 from app.meetings.minutes import services
 from app.meetings.minutes.services import changes, freezing
 from tests.factories import cycle

@@ -1,7 +1,5 @@
 """The association of these tests, a year of attested documents, PDFs without LibreOffice."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """A package with all there can be: a § attested at once, a rättelse, paper, per capsulam."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The archive package of a year: whole, by its schemas, the same every time (E-ARK SIP, ERMS)."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The page of archive and verification, and the task that a finding becomes."""
 
-from __future__ import annotations
-
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.todo import tasks

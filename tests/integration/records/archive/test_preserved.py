@@ -1,7 +1,5 @@
 """The packages of all years hold what the retention table preserves, as plain SQL finds it."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -4,8 +4,6 @@ Each goes around the program and must be refused by the database itself. Rules A
 K20, O4 and O7.
 """
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import inspect, select, text
 from sqlalchemy.exc import DBAPIError

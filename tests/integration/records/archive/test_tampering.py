@@ -3,8 +3,6 @@
 The triggers are bypassed here: the point is what is detected although nothing refused it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A registered letter with a participant's certificate."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

@@ -1,7 +1,5 @@
 """The office ticks the places where a text is blanked, and a common word harms nothing else."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

@@ -1,7 +1,5 @@
 """A certificate that was sent in with something else goes from every place that it reached."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

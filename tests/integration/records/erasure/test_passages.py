@@ -1,7 +1,5 @@
 """The office finds a text in everything that is stored, and blanks it with its copies."""
 
-from __future__ import annotations
-
 import json
 import logging
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """Correcting and erasing a record (rule O7), and what the database and the audit allow."""
 
-from __future__ import annotations
-
 import time
 from datetime import date
 

@@ -4,8 +4,6 @@ Each test types a marker into every free-text field on the way to a record, eras
 searches the whole installation. A neighbouring text must stay.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import date, time

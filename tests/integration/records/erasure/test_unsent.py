@@ -1,7 +1,5 @@
 """Uploads that were never sent go when they are removed, and a login's drafts are limited."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

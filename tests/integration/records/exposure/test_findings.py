@@ -1,7 +1,5 @@
 """What gives the office a task about something secret that has left. tests/releases has the cases of 1.0.0."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The privacy notice, and each person's export of their own data."""
 
-from __future__ import annotations
-
 import json
 from base64 import urlsafe_b64encode
 from io import BytesIO

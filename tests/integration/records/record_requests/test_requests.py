@@ -1,7 +1,5 @@
 """A request for a public record, from the office's form to the court."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

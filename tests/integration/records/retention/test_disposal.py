@@ -1,7 +1,5 @@
 """Retention terms, what is due, and that disposal needs a person and a ground."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """Unconfirmed addresses and unused self-registered logins are deleted automatically."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

@@ -1,7 +1,5 @@
 """What the public register shows, and what it never does."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """An association on 2017-02-15, whose office writes the årsredovisning for 2016."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.errors import DomainError

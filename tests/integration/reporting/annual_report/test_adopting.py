@@ -1,7 +1,5 @@
 """A document before the board: only an attested § adopts it, and only the file that it had."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

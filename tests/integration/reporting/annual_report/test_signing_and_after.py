@@ -1,7 +1,5 @@
 """From the adopted årsredovisning to the last member's answer."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """The unit of a document's tables, and books that were placed before placements had a line."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.finance.books import queries as book_queries

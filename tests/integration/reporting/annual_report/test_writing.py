@@ -1,7 +1,5 @@
 """Writing a document of the year, and what stops it from being frozen."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

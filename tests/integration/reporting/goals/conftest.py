@@ -1,7 +1,5 @@
 """An office of one in February 2017, about to follow up 2016."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain import PartyType

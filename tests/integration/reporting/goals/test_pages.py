@@ -1,7 +1,5 @@
 """A year's goals from the first one to the public page, and what they are measured by."""
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -1,7 +1,5 @@
 """Året, Bokslut and the auditor's page, with real books, budgets and payments."""
 
-from __future__ import annotations
-
 import io
 from datetime import date
 

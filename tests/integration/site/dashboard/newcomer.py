@@ -1,7 +1,5 @@
 """A person who uses the pages by their links, labels and buttons, and notes what warns or asks on the way."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 from urllib.parse import urljoin

@@ -1,7 +1,5 @@
 """Every warning, task and e-mail that a new association meets on the way through its first meeting."""
 
-from __future__ import annotations
-
 import io
 import re
 

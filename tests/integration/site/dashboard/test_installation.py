@@ -1,7 +1,5 @@
 """The office sees failed health checks first, and can run all checks on demand."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy.orm import Session
 

@@ -1,7 +1,5 @@
 """Users may open every link they are given: in tasks, the overview and e-mails."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

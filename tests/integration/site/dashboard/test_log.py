@@ -1,7 +1,5 @@
 """What an auditor can read afterwards of who did what."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from io import BytesIO
 

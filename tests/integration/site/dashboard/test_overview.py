@@ -1,7 +1,5 @@
 """The overview: what to do, what comes next, what has happened since last."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import date, time
 

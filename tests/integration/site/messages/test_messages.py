@@ -1,7 +1,5 @@
 """The office writes to the people of a case, a meeting, a call or a group."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

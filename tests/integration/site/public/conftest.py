@@ -1,7 +1,5 @@
 """A grant that the board has decided, attested and announced, and the office that publishes it."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

@@ -1,7 +1,5 @@
 """Decision subscriptions: confirmed by a button, one e-mail per notice, deleted on leaving."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Whatever shows a decision to the public also tells what the court has said of it."""
 
-from __future__ import annotations
-
 import itertools
 
 import pytest

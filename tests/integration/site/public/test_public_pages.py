@@ -1,7 +1,5 @@
 """From the start page and from a notice to the decision, for everybody (rules O5, K20, GDPR)."""
 
-from __future__ import annotations
-
 from app.association.organisation.models import Setting
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.public_minutes import services as public_minutes

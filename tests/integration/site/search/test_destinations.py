@@ -1,7 +1,5 @@
 """The search finds pages and help by everyday words, a grant once, and the groups' and the office's own things."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The text of stored files: who finds it, where the hit leads, and what is left unread."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

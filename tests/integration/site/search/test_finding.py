@@ -1,7 +1,5 @@
 """What is found by which words, in which order: the same on both databases."""
 
-from __future__ import annotations
-
 from datetime import date
 from itertools import permutations
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The page of the search and the field that leads to it."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.register.services import cases as register_cases

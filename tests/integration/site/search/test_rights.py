@@ -1,7 +1,5 @@
 """Everybody finds what their pages show, and nothing else: tried on the whole demonstration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

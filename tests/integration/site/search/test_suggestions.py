@@ -1,7 +1,5 @@
 """A search without hits offers the nearest word that this user may see, and the list of terms keeps no other."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

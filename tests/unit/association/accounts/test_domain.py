@@ -1,7 +1,5 @@
 """Name sorting and password strength."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Pure functions for one-time codes, keys and the second-factor policy."""
 
-from __future__ import annotations
-
 import hashlib
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """The rules about members, seats, terms and settings."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from itertools import product

@@ -1,7 +1,5 @@
 """The forms of body names in running text."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain import format_genitive, format_mid_sentence

@@ -1,7 +1,5 @@
 """Patterns of § numbers body by body and year by year (rule NUM)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain import (

@@ -1,7 +1,5 @@
 """Reading the next number as people write it (rule NUM)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number, parse_serial

@@ -1,7 +1,5 @@
 """The register's rules: case numbers, statutory facts, lateness, marks, the log as CSV."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

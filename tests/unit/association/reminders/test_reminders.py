@@ -1,7 +1,5 @@
 """When reminders are due, and when the office is notified of new arrivals."""
 
-from __future__ import annotations
-
 from datetime import date, datetime, timedelta
 
 import pytest

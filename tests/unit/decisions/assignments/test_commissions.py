@@ -1,7 +1,5 @@
 """Commissions: their words, their state, who may read them, the data of the list."""
 
-from __future__ import annotations
-
 from datetime import date
 from types import SimpleNamespace
 from typing import Any

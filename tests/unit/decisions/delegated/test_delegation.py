@@ -1,7 +1,5 @@
 """What a decision outside a meeting has to say, and what it is called."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Recipient suggestions, delivery states and the e-mail text of extracts (rule A5)."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

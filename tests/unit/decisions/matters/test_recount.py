@@ -1,7 +1,5 @@
 """The audit's own count says which rulings a §'s questions allow."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

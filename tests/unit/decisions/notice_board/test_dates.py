@@ -1,7 +1,5 @@
 """Rules K19 and K20: the days of a notice, computed against calendars checked by hand."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, timedelta
 from typing import Any
 

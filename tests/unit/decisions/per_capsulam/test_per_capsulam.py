@@ -1,7 +1,5 @@
 """What has to hold before a question is sent, and what the answers come to (rule PC)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The frozen data of small minutes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.decisions.public_minutes.domain import build_public_snapshot

@@ -1,7 +1,5 @@
 """Finding what must or might be masked (rules GDPR, O3)."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Applying and validating masking decisions (rules GDPR, O3)."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Small files of every kind, true and false, for the tests of uploads."""
 
-from __future__ import annotations
-
 import zipfile
 from functools import cache
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Names of files are safe in every file system and header; sizes are written for people."""
 
-from __future__ import annotations
-
 import unicodedata
 
 import pytest

@@ -1,7 +1,5 @@
 """An uploaded file is what its name says, or is refused with what to do instead."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """The kinds of documents: their vocabularies and example data agree."""
 
-from __future__ import annotations
-
 import json
 import re
 import zipfile

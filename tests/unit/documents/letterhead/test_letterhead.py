@@ -1,7 +1,5 @@
 """Logotypes and letterheads as offices have them, laid over the delivered templates."""
 
-from __future__ import annotations
-
 import json
 import re
 import zipfile

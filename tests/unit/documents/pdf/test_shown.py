@@ -1,7 +1,5 @@
 """A PDF by itself shows what its sender's file does: filled-in fields, and no unseen layers."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pikepdf

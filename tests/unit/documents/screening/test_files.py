@@ -1,7 +1,5 @@
 """Files of every type are scanned for sensitive content."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

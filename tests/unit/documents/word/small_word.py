@@ -1,7 +1,5 @@
 """Word files small enough to make in a test, and read back."""
 
-from __future__ import annotations
-
 import zipfile
 from collections.abc import Mapping
 from datetime import UTC, datetime

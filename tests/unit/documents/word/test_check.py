@@ -1,7 +1,5 @@
 """What the check of a template says, in Swedish, with place and suggestion."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

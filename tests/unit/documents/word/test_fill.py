@@ -1,7 +1,5 @@
 """What a template becomes when it is filled."""
 
-from __future__ import annotations
-
 import hashlib
 import zipfile
 from datetime import UTC, datetime

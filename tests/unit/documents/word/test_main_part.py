@@ -1,7 +1,5 @@
 """Word on the web gives the text another place in the file than Word on the computer."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

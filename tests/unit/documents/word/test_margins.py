@@ -1,7 +1,5 @@
 """An office that widens the margins still gets its page numbers, also in the PDF."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from io import BytesIO

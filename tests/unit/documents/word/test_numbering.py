@@ -1,7 +1,5 @@
 """List numbering restarts in each repetition of the enclosing block."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.documents.word.compiler import Numbering

@@ -1,7 +1,5 @@
 """Running text from a text field."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """An association with staff, fixed assets and placements: cash flow, balanskrav, notes and tkr."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 from io import BytesIO

@@ -1,7 +1,5 @@
 """The books of two real årsredovisningar give their tables, and a check stops each misprint."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 from functools import cache

@@ -1,7 +1,5 @@
 """The tables of years unlike the printed ones, the other checks, the annex and the fields."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The statements against the lists in lag (2018:597), and against documents frozen in the earlier form."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

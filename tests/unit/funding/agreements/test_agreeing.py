@@ -1,7 +1,5 @@
 """What an agreement has to add up to (rule AGR)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The agreement's life: every state, event and role."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

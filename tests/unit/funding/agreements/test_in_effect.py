@@ -1,7 +1,5 @@
 """Which reports and budget lines apply when an initiative has several agreements."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Who pays for a cost, as people type it."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.applications.domain.budget import parse_financier

@@ -1,7 +1,5 @@
 """A change: what is refused, and how the days of report and payment follow."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """What applicants and the board are told when a call or an application has changed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

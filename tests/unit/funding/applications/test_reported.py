@@ -1,7 +1,5 @@
 """The initiatives of the 2021 and 2024 reports can be stored whole, and add up."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """The state machines of applications and completion requests, by state, event and role."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.applications.domain import (

@@ -1,7 +1,5 @@
 """What a form asks: by its version, by what a call has changed, and by other answers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

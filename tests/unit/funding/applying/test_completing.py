@@ -1,7 +1,5 @@
 """A request for completion: what it has to say."""
 
-from __future__ import annotations
-
 from datetime import date
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """The answers as a document shows them: facts, texts, tables, cards, and a budget that adds up."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.devtools.seed_applications import VAGEN_VIDARE

@@ -1,7 +1,5 @@
 """The snapshot and its fingerprint, and whether an application came in time."""
 
-from __future__ import annotations
-
 import hashlib
 from datetime import date
 

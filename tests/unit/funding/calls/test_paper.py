@@ -1,7 +1,5 @@
 """Reading a filled-in form, as people fill it in."""
 
-from __future__ import annotations
-
 import zipfile
 from datetime import date
 from io import BytesIO

@@ -1,7 +1,5 @@
 """An application in the applicant's words: where it is, the days, the one next step."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The stepper and the one next step of an application, in every state and from every side."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What the list is narrowed to, what it exports, and how long its bars are."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The initiative's life: every state, event and role (rules AGR, TYPE)."""
 
-from __future__ import annotations
-
 from datetime import date
 from itertools import product
 

@@ -1,7 +1,5 @@
 """The arithmetic of an initiative's money."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Opinions counted and put in words, who sees them, what can be sent."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Who may be recused: names, organisations and addresses that meet (rules K12, K13)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.devtools.seed_applications import VAGEN_VIDARE

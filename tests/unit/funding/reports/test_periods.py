@@ -1,7 +1,5 @@
 """Which reports an initiative owes, also after its days have been moved."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, timedelta
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """What a report is refused for, and what is hidden."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

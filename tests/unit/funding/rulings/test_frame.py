@@ -1,7 +1,5 @@
 """The room in the frame, year by year (rule FRAME)."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.rulings.domain.frame import FrameFacts, FrameImpact, compute_frame_years

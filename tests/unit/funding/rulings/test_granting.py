@@ -1,7 +1,5 @@
 """What can be granted, and the sentences that say it (rules PART, A5)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

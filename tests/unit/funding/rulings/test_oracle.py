@@ -1,7 +1,5 @@
 """Sums, grants in part and the frame come out as a spreadsheet counts them, to the öre."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Board meetings are distinguished from other days, however the calendar is written."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.imports.existing_data.domain.rows import Context

@@ -1,7 +1,5 @@
 """Whatever a file says beyond its plain rows is parsed or flagged, never silently dropped."""
 
-from __future__ import annotations
-
 from datetime import date
 from io import BytesIO
 

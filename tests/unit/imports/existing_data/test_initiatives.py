@@ -1,7 +1,5 @@
 """Granted initiatives are read the same however an office has written them down."""
 
-from __future__ import annotations
-
 import io
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Earlier minutes are kept whole, and what is suggested from them is right or marked."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import date, time

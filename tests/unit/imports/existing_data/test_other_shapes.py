@@ -1,7 +1,5 @@
 """The same facts, laid out as other offices have them, are read the same."""
 
-from __future__ import annotations
-
 import json
 from io import BytesIO
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The same three people, as other offices' lists have them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """An office's register is read whatever its columns are called, and its numbers stay."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.association.register.domain import parse_foreign_number

@@ -1,7 +1,5 @@
 """Files as programs save them become the same plain shape, or are refused with the cause."""
 
-from __future__ import annotations
-
 import zipfile
 from datetime import date, datetime, time, timedelta
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Permissions read like a policy: an OR of ANDs."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core import actor as roles

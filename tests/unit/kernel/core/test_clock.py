@@ -1,7 +1,5 @@
 """Time has one source, and a hand that tests can set."""
 
-from __future__ import annotations
-
 import time
 from datetime import UTC, date, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """A clock jump is distinguished from elapsed time."""
 
-from __future__ import annotations
-
 from app.kernel.core.clock_jumps import ClockJumpDetector, is_steady
 
 HOUR = 3600.0

@@ -1,7 +1,5 @@
 """A day that says which of its meetings is meant."""
 
-from __future__ import annotations
-
 import copy
 from datetime import date, timedelta
 from functools import lru_cache

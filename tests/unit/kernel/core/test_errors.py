@@ -1,7 +1,5 @@
 """Error codes are formatted as Swedish messages."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core import errors, money

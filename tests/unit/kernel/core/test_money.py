@@ -1,7 +1,5 @@
 """Money is whole öre; what people write is read exactly or refused."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 import pytest

@@ -1,7 +1,5 @@
 """A state machine allows only listed transitions and reports every blocking reason."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

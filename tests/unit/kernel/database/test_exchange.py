@@ -1,7 +1,5 @@
 """The table that writes and reads files: what a model has comes along by itself."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

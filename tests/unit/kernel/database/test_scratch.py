@@ -1,7 +1,5 @@
 """Temporary folders leave nothing behind."""
 
-from __future__ import annotations
-
 import tempfile
 import time
 from contextlib import suppress

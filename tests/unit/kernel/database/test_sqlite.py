@@ -1,7 +1,5 @@
 """Every SQLite connection is opened the same way."""
 
-from __future__ import annotations
-
 import os
 
 from app.kernel.database import engines

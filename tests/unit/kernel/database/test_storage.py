@@ -1,7 +1,5 @@
 """Files are stored atomically under their hash, and tampering is detected."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import signal

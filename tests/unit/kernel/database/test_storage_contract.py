@@ -1,7 +1,5 @@
 """What the program relies on holds alike on disk and in a real bucket, versioned or not."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

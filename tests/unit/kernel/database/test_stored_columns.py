@@ -1,7 +1,5 @@
 """The backup and the nightly sweep know every stored file that is in use. The sweep would remove one that is missed."""
 
-from __future__ import annotations
-
 import re
 
 from app import PACKAGES

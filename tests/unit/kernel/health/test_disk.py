@@ -1,7 +1,5 @@
 """Disk errors are diagnosed correctly, and new files are private."""
 
-from __future__ import annotations
-
 import errno
 import os
 import sqlite3

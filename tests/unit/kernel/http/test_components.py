@@ -1,7 +1,5 @@
 """Components are called by their names, and never stand in for a view's values."""
 
-from __future__ import annotations
-
 import pytest
 from jinja2 import DictLoader, Environment, TemplateSyntaxError
 

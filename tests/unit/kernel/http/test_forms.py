@@ -1,7 +1,5 @@
 """Forms keep what was typed and say in Swedish what to write instead."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

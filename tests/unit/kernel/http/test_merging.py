@@ -1,7 +1,5 @@
 """What an older page saves: amounts, rows, ticks and fields that it never had (ADR 50)."""
 
-from __future__ import annotations
-
 import pytest
 from flask import Flask
 from werkzeug.datastructures import MultiDict

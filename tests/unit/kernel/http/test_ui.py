@@ -1,7 +1,5 @@
 """Dates, times and assets as a person sees them."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, time
 
 import pytest

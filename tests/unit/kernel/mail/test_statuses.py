@@ -1,7 +1,5 @@
 """The displayed status of an e-mail claims only what is known."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """PostgreSQL's programs get the whole address, and a script that the server understands."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """A SQLite database is restored intact, whatever files were left at the target."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """Pasted text is cleaned in one place, and att-satser are parted there."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Files of JSON from outside are read within limits, which refuse before anything is costly."""
 
-from __future__ import annotations
-
 import json
 from io import BytesIO, RawIOBase
 

@@ -1,7 +1,5 @@
 """Which words of a query find which texts."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.text.lemmas import find_matches, tokenize

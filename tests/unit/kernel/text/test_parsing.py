@@ -1,7 +1,5 @@
 """Typed values are parsed when unambiguous, and otherwise get a helpful error."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

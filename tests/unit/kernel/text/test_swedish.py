@@ -1,7 +1,5 @@
 """Days, numbers and lists in Swedish sentences."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

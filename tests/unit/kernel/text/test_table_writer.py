@@ -1,7 +1,5 @@
 """What leaves as a table opens right in Excel: no formulas, no lost zeros, real days and money."""
 
-from __future__ import annotations
-
 import io
 from datetime import date, datetime
 

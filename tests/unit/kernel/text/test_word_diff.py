@@ -1,7 +1,5 @@
 """Which words differ between two versions of a text."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Agenda wording: standing items, numbering, clauses (att-satser) and positions."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,5 @@
 """Warnings before a summons is sent, and changes since a reader last read it."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """What a revised summons says has changed."""
 
-from __future__ import annotations
-
 import copy
 
 import pytest

@@ -1,7 +1,5 @@
 """Pasted lines become headings; numbers that belong to the words stay."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.meetings.agenda.domain import ItemKind

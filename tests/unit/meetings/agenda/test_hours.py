@@ -1,7 +1,5 @@
 """When a meeting begins and ends: past midnight, over several days (fault W7)."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

@@ -1,7 +1,5 @@
 """A meeting's next step, and what is missing."""
 
-from __future__ import annotations
-
 from datetime import date, time
 
 import pytest

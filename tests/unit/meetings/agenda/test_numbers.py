@@ -1,7 +1,5 @@
 """Item numbers are fixed once the summons is sent; starting times."""
 
-from __future__ import annotations
-
 from datetime import time
 
 from app.meetings.agenda.domain.agenda import compute_item_labels, format_starting_times

@@ -1,7 +1,5 @@
 """Who may do what with a meeting, role by role and before and after the summons."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.actor import Actor, Role

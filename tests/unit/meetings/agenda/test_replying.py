@@ -1,7 +1,5 @@
 """Who is asked to serve for whom, and whether there will be a quorum."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

@@ -1,7 +1,5 @@
 """A meeting's life: every state and event, the times, the link, and when a summons is late."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Deadlines, the days of a new year, what a plan lacks, the annual cycle and its wheel."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """What a rättelse may change, and how it reads (rule UNL, FL 36 §)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Builders for a § with a proposal and its motions, propositions and ballots."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from app.association.register.domain.rulings import MatterRuling, Verdict

@@ -1,7 +1,5 @@
 """Builders for a board of five with substitutes, and for its minutes."""
 
-from __future__ import annotations
-
 from datetime import date, time
 from itertools import count
 from typing import Any

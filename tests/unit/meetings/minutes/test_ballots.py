@@ -1,7 +1,5 @@
 """Ballots: who votes, who won, how it reads (rules K1, F14, F15)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The course of the meeting: items out of their order, closed doors, adjournments, elections."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """The decision of a §: the draft with the winners of its questions applied (rules K3, DEC)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

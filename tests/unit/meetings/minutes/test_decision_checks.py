@@ -1,7 +1,5 @@
 """What keeps a decision from being locked (rules K3, K6, DEC)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

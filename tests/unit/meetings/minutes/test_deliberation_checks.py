@@ -1,7 +1,5 @@
 """Problems in motions, ballots and dissents that block freezing (K1, K2, K6); act texts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import time
 

@@ -1,7 +1,5 @@
 """Dissents, statements and notes (rule K2)."""
 
-from __future__ import annotations
-
 from app.meetings.minutes.domain.acts import (
     dissent_sentences,
     list_possible_dissenters,

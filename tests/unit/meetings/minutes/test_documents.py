@@ -1,7 +1,5 @@
 """The data of the minutes in the cases that an ordinary meeting does not show."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, date, datetime, time
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The draft of a decision: keys that survive editing, and §§ that are stored as text alone."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Who chairs and minutes each §, what they sign, and the attendance notes (ATT, F16)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 from typing import Any

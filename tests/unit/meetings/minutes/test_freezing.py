@@ -1,7 +1,5 @@
 """What must be there before minutes are frozen, who signs, and by when (K6, K7, F13, ATT)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """Why numbers are missing in the year's list of decisions (rule NUM)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.meetings.agenda.domain import MeetingState

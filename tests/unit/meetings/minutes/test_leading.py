@@ -1,7 +1,5 @@
 """The chair's next script line at a §, and what can be undone (rule K3)."""
 
-from __future__ import annotations
-
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.leading import build_chair_prompt, may_undo

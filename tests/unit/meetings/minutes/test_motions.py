@@ -1,7 +1,5 @@
 """Motions in words (rule K3)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

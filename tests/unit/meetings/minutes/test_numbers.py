@@ -1,7 +1,5 @@
 """Spans of § numbers, written and read back."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.meetings.minutes.domain import terms

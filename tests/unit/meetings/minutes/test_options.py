@@ -1,7 +1,5 @@
 """The questions that motions give rise to, and their standard wording (rule K3)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 ``ORDERS_LENGTH=6`` puts all six questions; it takes some minutes.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from itertools import combinations, permutations, product

@@ -1,7 +1,5 @@
 """Outcomes of a matter: their clauses, which are offered, and warnings before freezing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """Who is there, who serves and whether the board has a quorum, at every §."""
 
-from __future__ import annotations
-
 from app.meetings.minutes.domain.presence import (
     Attendee,
     Presence,

@@ -1,7 +1,5 @@
 """Property tests: the printed lists agree with any sequence of attendance changes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Who takes part in one question of a § and not in the rest of it (rules K10, K12, K14, ATT)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Recusal: its effect on a § and its wording in the minutes (rules K12, K13, K14)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Generated Swedish sentences, the front page's lists, and § number formatting."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 

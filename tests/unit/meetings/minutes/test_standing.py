@@ -1,7 +1,5 @@
 """Which side won each question, and which questions are left to put (rule K3)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import combinations, permutations
 

@@ -1,7 +1,5 @@
 """The five steps of a meeting: their states and facts."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """The big screen shows only what has been said aloud in the meeting."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, Deliberation, MotionFacts

@@ -1,7 +1,5 @@
 """What a packet holds, where its parts begin, and when it is old."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

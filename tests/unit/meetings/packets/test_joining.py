@@ -1,7 +1,5 @@
 """Concatenating PDFs: pages, stamps, bookmarks and unusual files."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from io import BytesIO

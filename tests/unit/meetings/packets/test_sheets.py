@@ -1,7 +1,5 @@
 """Pages that the packet draws itself."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 from io import BytesIO
 

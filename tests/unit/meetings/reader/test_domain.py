@@ -1,7 +1,5 @@
 """Change marks for what has changed since a reader last read the papers."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """What signers read, what has changed since, and when they are reminded (rule K7)."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 from app.association.organisation.domain import Charter

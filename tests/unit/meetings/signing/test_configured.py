@@ -1,7 +1,5 @@
 """The signing settings file: its methods, and errors reported at startup."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.config import SettingsError

@@ -1,7 +1,5 @@
 """Pure signing rules: describing signatures, and the offered methods."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 from app.meetings.minutes.domain.terms import METHOD_WORDS, AttestationMethod

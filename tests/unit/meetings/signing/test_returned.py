@@ -1,7 +1,5 @@
 """The report on a signed PDF returned from a signing service."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

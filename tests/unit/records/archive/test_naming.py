@@ -1,7 +1,5 @@
 """Names in a package: any file system can hold them, and they are the same every time."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """What a § means, who signs, what prose may hold, and what is printed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

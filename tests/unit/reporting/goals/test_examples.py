@@ -1,7 +1,5 @@
 """What is pointed out in a good example, and who is asked to read one."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.kernel.core.actor import Actor, Role

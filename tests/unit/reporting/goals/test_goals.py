@@ -1,7 +1,5 @@
 """Goals, the gender index and participants' tables, with the figures of two real reports."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

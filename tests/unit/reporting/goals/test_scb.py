@@ -1,7 +1,5 @@
 """SCB's table in the layouts that Statistikdatabasen saves. The numbers are invented."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

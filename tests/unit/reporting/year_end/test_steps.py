@@ -1,7 +1,5 @@
 """How far a year has come, and which year has something to do."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

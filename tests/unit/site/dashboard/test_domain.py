@@ -1,7 +1,5 @@
 """How the dashboard sorts and groups tasks and recent activity."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, timedelta
 
 import pytest

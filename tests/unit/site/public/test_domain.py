@@ -1,7 +1,5 @@
 """What the public is shown of a decision (rules K20, GDPR)."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

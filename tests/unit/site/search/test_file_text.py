@@ -1,7 +1,5 @@
 """The text of each kind of file, its limits, and its passages."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """The machine's actions for rulings that rest on something else than a § that was signed with one."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from unittest import mock
 

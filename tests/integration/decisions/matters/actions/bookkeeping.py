@@ -1,7 +1,5 @@
 """The machine's actions that enter money late, correct it or void it (I19)."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 from app.devtools.demo.reporting import invented

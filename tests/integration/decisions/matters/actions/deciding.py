@@ -1,7 +1,5 @@
 """The machine's actions in a §: rulings, motions, questions and votes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

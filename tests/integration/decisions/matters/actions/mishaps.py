@@ -1,7 +1,5 @@
 """The machine's actions for people who leave, and for meetings that do not go as planned (I20)."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from datetime import date, time, timedelta
 

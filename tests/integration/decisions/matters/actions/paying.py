@@ -1,7 +1,5 @@
 """The machine's actions that turn a grant into a letter, an agreement and payments."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

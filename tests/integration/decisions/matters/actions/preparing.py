@@ -1,7 +1,5 @@
 """The machine's actions before a meeting: proposals, the agenda, the summons and the opening."""
 
-from __future__ import annotations
-
 from datetime import time, timedelta
 
 from sqlalchemy import select

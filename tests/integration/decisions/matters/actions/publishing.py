@@ -1,7 +1,5 @@
 """The machine's actions that put minutes on the web and take them off."""
 
-from __future__ import annotations
-
 from app.decisions.public_minutes import services as public_minutes
 from tests.integration.decisions.matters.actions.registry import WRITERS, action, meetings_in
 from tests.integration.decisions.matters.actions.writing import post_as_writer

@@ -1,7 +1,5 @@
 """The machine's actions for questions in any order, for motions' words, and for the lock's advice."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 from itertools import permutations

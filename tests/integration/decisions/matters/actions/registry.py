@@ -1,7 +1,5 @@
 """How an action is registered, and the preconditions and choices that many of them share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """The machine's actions that lock, sign and correct minutes."""
 
-from __future__ import annotations
-
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph

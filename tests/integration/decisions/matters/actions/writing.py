@@ -1,7 +1,5 @@
 """The machine's actions of two writers, who keep their pages open while other things happen."""
 
-from __future__ import annotations
-
 from app.meetings.minutes.domain.facts import ActKind
 from app.meetings.minutes.domain.terms import Choice
 from app.meetings.minutes.models import Paragraph

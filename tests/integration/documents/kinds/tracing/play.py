@@ -1,7 +1,5 @@
 """A new association's meetings, played through the pages by people who type nothing optional."""
 
-from __future__ import annotations
-
 import io
 import re
 

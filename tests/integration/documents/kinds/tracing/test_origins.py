@@ -1,7 +1,5 @@
 """Every printed value was typed, follows from stored facts, is a standing wording, or is marked as assumed."""
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

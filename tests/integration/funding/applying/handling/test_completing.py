@@ -1,7 +1,5 @@
 """Requesting completion, withdrawing the request, and answering it."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import select
 

@@ -1,7 +1,5 @@
 """An e-mail is recorded as the answer to a request for completion."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The pages of a request for completion, and of what the answer changed."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.applications import queries as application_queries

@@ -1,7 +1,5 @@
 """An applicant's text answers, questions and deadline extensions are registered."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 

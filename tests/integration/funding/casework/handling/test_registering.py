@@ -1,7 +1,5 @@
 """What the office does with an application: register, dismiss, reserve, overrule."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

@@ -1,7 +1,5 @@
 """Reminders are sent automatically, once each; the office can send and stop them."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

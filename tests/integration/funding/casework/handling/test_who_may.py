@@ -1,7 +1,5 @@
 """Who may handle an application or answer a request, and the tasks that each gets."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.applications.domain import ApplicationState

@@ -1,7 +1,5 @@
 """The page of one application: to the office, the board, the auditor."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState

@@ -1,7 +1,5 @@
 """One grant's money in whole kronor, by arithmetic that shares no code with the product's."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """What the owner and the office do with a grant. Each action changes the model only if Klubba accepts it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from copy import deepcopy
 from dataclasses import replace

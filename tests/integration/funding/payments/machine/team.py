@@ -1,7 +1,5 @@
 """A standing team with one budget line a year, its books and its forecast. Amounts are kronor."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """Whatever happens to a grant across New Year, every page shows what the model says is owed."""
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

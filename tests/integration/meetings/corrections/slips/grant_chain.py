@@ -1,7 +1,5 @@
 """An application from its arrival to its second payment, with a wrong value in every fact."""
 
-from __future__ import annotations
-
 from tests.factories.office_files import scan, word
 from tests.integration.meetings.corrections.slips.visitor import (
     AUDITOR,

@@ -1,7 +1,5 @@
 """The facts of an application and its grant, and how each is corrected at each stage."""
 
-from __future__ import annotations
-
 from tests.factories.office_files import word
 from tests.integration.meetings.corrections.slips.grant_chain import MEETING
 from tests.integration.meetings.corrections.slips.table import SIGNED_MINUTES, Fact, Refused, day, kronor

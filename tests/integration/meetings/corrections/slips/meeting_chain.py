@@ -1,7 +1,5 @@
 """A meeting from its planning to the next one's summons, with a wrong value in every fact."""
 
-from __future__ import annotations
-
 import re
 
 from sqlalchemy import select

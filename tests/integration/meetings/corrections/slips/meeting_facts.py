@@ -1,7 +1,5 @@
 """The facts of a meeting, of its people and of the register, and how each is corrected at each stage."""
 
-from __future__ import annotations
-
 from tests.factories.office_files import word
 from tests.integration.meetings.corrections.slips.meeting_chain import ADDRESSES
 from tests.integration.meetings.corrections.slips.table import SIGNED_MINUTES, Fact, Refused, day

@@ -4,8 +4,6 @@ A place is ``file:KIND``, ``mail:SUBJECT``, ``recipient:SUBJECT`` or ``page:ENDP
 are downloaded count as pages.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

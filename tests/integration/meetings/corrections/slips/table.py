@@ -1,7 +1,5 @@
 """What the two tables of facts are made of."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import date

@@ -3,8 +3,6 @@
 Each run plays a chain with a wrong value in every fact, corrects some at one stage, and plays the rest.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import json
 import re

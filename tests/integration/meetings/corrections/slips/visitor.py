@@ -1,7 +1,5 @@
 """The people of an association at their browsers. They use only the links and forms that the pages offer."""
 
-from __future__ import annotations
-
 import re
 from io import BytesIO
 from urllib.parse import urljoin, urlsplit

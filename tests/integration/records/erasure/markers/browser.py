@@ -1,7 +1,5 @@
 """The people of the demonstration at their browsers, and what each request builds and stores."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Iterator

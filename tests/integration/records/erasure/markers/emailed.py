@@ -1,7 +1,5 @@
 """Finds the typed text that is e-mailed, and whether it had passed the check for outgoing text by then."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Takes the markers out as the office would: it corrects names on their pages, and blanks the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 from unittest.mock import patch

@@ -1,7 +1,5 @@
 """Finds the free-text fields of the form classes, and names them: ``meetings.agenda.ItemForm.clauses-N``."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What the typist cannot find out alone: pages whose forms post elsewhere, the right object, and some values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds the markers in an installation without the page that finds a word, and tells which of them may stay."""
 
-from __future__ import annotations
-
 import io
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Types the markers that only a new installation takes: the set-up's, and the patterns that nothing has used yet."""
 
-from __future__ import annotations
-
 from app.devtools.seed_people import PASSWORD
 from app.kernel.database import db
 from tests.integration.kernel.http.rights.people import find_user

@@ -1,7 +1,5 @@
 """Puts the demonstration into the rare states in which some forms are shown. Nothing here types a marker."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, time
 from types import SimpleNamespace

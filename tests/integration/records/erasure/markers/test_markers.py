@@ -1,7 +1,5 @@
 """Whatever can be typed can be erased, down to the bytes, unless its column declares why it stays."""
 
-from __future__ import annotations
-
 import fcntl
 import fnmatch
 import json

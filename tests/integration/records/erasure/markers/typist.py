@@ -1,7 +1,5 @@
 """Goes through the demonstration's pages, and sends each form with a marker of its own in every free text."""
 
-from __future__ import annotations
-
 import fnmatch
 import io
 import re
