@@ -19,6 +19,7 @@ from importlib.machinery import ModuleSpec, SourceFileLoader
 from importlib.util import spec_from_file_location
 from pathlib import Path
 from types import CodeType, ModuleType
+from typing import Any
 
 import pytest
 from flask import current_app, has_app_context
@@ -47,7 +48,8 @@ class MutationRun:
         stem = Path(*name.split("."))
         for path in (stem.with_suffix(".py"), stem / "__init__.py"):
             if path in self._code:
-                return spec_from_file_location(name, path.resolve(), loader=_Loader(name, path, self._code[path], self))
+                loader: Any = _Loader(name, path, self._code[path], self)  # the stubs demand a method that 3.15 lacks
+                return spec_from_file_location(name, path.resolve(), loader=loader)
         return None
 
     def is_mutated(self, index: int, differs: Callable[[], bool] = lambda: True) -> bool:

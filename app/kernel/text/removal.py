@@ -1,7 +1,6 @@
 """Decides whether an edit removed so much of a text that the earlier wording is worth keeping. Pure."""
 
 from collections import Counter
-from os.path import commonprefix
 
 MUCH = 30  # characters, which is about half a sentence
 LEAST = 5  # characters; fewer are never much, even if they were the whole text
@@ -29,6 +28,12 @@ def _count_lost(before: str, after: str) -> int:
 
 def _count_changed(old: str, new: str) -> int:
     """Count the characters of ``old`` between the start and the end that it shares with ``new``."""
-    start = len(commonprefix([old, new]))  # noqa: RUF071 -- these are texts, not paths
-    end = len(commonprefix([old[start:][::-1], new[start:][::-1]]))  # noqa: RUF071
+    start = count_shared_start(old, new)
+    end = count_shared_start(old[start:][::-1], new[start:][::-1])
     return len(old) - start - end
+
+
+def count_shared_start(first: str, second: str) -> int:
+    """Count the characters that both texts begin with."""
+    differences = (index for index, (a, b) in enumerate(zip(first, second, strict=False)) if a != b)
+    return next(differences, min(len(first), len(second)))

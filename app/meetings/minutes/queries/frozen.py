@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import User
 from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries import not_ended_before
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.queries.last_days import LAST_DAY
 from app.association.register.models import Case, RecordFile
@@ -136,7 +137,7 @@ def list_waiting_signatures(session: Session) -> list[WaitingRow]:
 @prepared
 def _select_waiting_signatures(*, today: date) -> Statement:
     seats = select(Seat.id).where(Seat.person_id == Signer.person_id)
-    has_left = seats.exists() & ~seats.where(or_(LAST_DAY.is_(None), today <= LAST_DAY)).exists()
+    has_left = seats.exists() & ~seats.where(not_ended_before(LAST_DAY, today)).exists()
     is_closed = select(User.id).where(User.person_id == Signer.person_id, User.closed_at.is_not(None)).exists()
     is_frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
     return (

@@ -4,7 +4,6 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
-from os.path import commonprefix
 
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
@@ -14,6 +13,7 @@ from app.kernel.database import db
 from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState
+from app.kernel.text.removal import count_shared_start
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.site.search.domain import Kind, SearchDocument, join_divided_words, split_passages
 from app.site.search.models import SearchEntry, SearchFile, SearchFileWord, SearchPassage
@@ -76,7 +76,7 @@ def add_text(session: Session, file_id: int, indexed: IndexedText, *, is_scanned
     is_in_text = SearchFileWord.word.in_(select_keys(build_parameter(indexed.words)))
     indexed_words = set(session.scalars(select(SearchFileWord.word).filter_by(entry_id=entry.id).where(is_in_text)))
     words = [
-        {"entry_id": entry.id, "word": word, "shared": _count_shared(before, word)}
+        {"entry_id": entry.id, "word": word, "shared": count_shared_start(before, word)}
         for before, word in pairwise(["", *sorted(indexed.words - indexed_words)])
     ]
     if words:
@@ -84,10 +84,6 @@ def add_text(session: Session, file_id: int, indexed: IndexedText, *, is_scanned
         terms.note_changes(session, entry_ids=[entry.id])
     if passages := [{"file_id": file_id, "is_scanned": is_scanned, **passage} for passage in indexed.passages]:
         session.execute(insert(db.get_table(SearchPassage)), passages)
-
-
-def _count_shared(first: str, second: str) -> int:
-    return len(commonprefix([first, second]))  # noqa: RUF071 -- words, not paths
 
 
 def remove_text(session: Session, file_id: int) -> None:
