@@ -126,7 +126,7 @@ SENTENCES = {
     "minutes.used_in_attendance": (
         "Någon kommer, går, är jävig eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
     ),
-    "minutes.breaks_attendance": "Flytten skulle ändra närvaron för {name} vid en annan paragraf. Ändra den först.",
+    "minutes.breaks_attendance": "Flytten skulle ändra var {name} var med. Rätta först när {name} kom eller gick.",
     "minutes.no_agenda_paragraph": "Protokollet har ingen paragraf om dagordningen.",
     "minutes.no_additions": "Inget ärende har lagts till på sammanträdet.",
     "attendance.all_are_remote": "Någon står som På plats. Avmarkera först Alla deltar på distans.",

@@ -125,25 +125,23 @@ def describe_presence(facts: MinutesFacts, person: Attendee) -> str:
     return f"{person.name} står som närvarande vid {facts.spans(places)}."
 
 
-def with_order(person: Attendee, order: Sequence[int], moved: int) -> Attendee | None:
-    """Return the person's changes at their new places, once the § at the place ``moved`` is moved or inserted.
+def with_order(person: Attendee, order: Sequence[int]) -> Attendee | None:
+    """Return the person's changes at their new places, once a § is moved or inserted.
 
     ``order`` lists the old places in their new order, with 0 for a new § and twice for one that is divided. A span
-    keeps its §§, in several parts if need be. An arrival or a departure at the moved § passes to its neighbour, if
-    following the § would change the presence at another one. None means that neither keeps that presence.
+    keeps its §§, in several parts if need be. An arrival or a departure follows its §, or else stays in its place.
+    None means that neither keeps the presence at every §.
     """
     spans = [part for change in person.changes if change.kind not in MOVEMENTS for part in _split_span(change, order)]
     places = {old: new for new, old in enumerate(order, start=1) if old}
-    first, last = order.index(moved) + 1, places.get(moved, 0)
-    for arrival, departure in ((first, last), (first, first), (places.get(moved + 1, 1), places.get(moved - 1, last))):
-        at_moved = {ChangeKind.ARRIVED: arrival, ChangeKind.LEFT: departure}
-        movements = [
-            replace(move, first=at_moved[move.kind] if move.first == moved else places[move.first])
-            for move in list_movements(person)
-        ]
+    stored = list_movements(person)
+    with_last_part = [replace(move, first=places[move.first]) for move in stored]
+    with_first_part = [replace(move, first=order.index(move.first) + 1) for move in stored]
+    pairs = zip(with_first_part, with_last_part, strict=True)
+    around = [first if first.kind is ChangeKind.ARRIVED else last for first, last in pairs]
+    for movements in (around, with_first_part, stored):
         changed = replace(person, changes=(*movements, *spans))
-        others = places.keys() - {moved}
-        if all(compute_presence(changed, places[old]) == compute_presence(person, old) for old in others):
+        if all(compute_presence(changed, new) == compute_presence(person, old) for old, new in places.items()):
             return changed
     return None
 

@@ -36,6 +36,7 @@ from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.routes.notes import confirm_roll
 from app.meetings.minutes.routes.outcomes import describe_substitute
+from app.meetings.minutes.routes.presence import describe_saved_presence
 from app.meetings.minutes.services import attendance as attendance_services
 from app.meetings.minutes.services import changes, movements, remote, roster
 from app.meetings.minutes.services import duties as duty_services
@@ -258,7 +259,7 @@ def exceptions(day: date, attendance_id: int) -> ViewResponse:
     person = db.or_404(facts.attendee(attendance_id))
     form = _build_exception_form(facts, person)
     if form.run_on_submit(movements.record_change, meeting=meeting, attendance_id=attendance_id):
-        message = f"Närvaron för {person.name} är ändrad."
+        message = f"Närvaron är ändrad. {describe_saved_presence(meeting.id, attendance_id)}"
         if place := request.args.get("oppen", type=int):
             return routes.redirect_to_paragraph(message, day, place)
         if routes.is_from_lock():

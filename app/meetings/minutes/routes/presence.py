@@ -53,9 +53,13 @@ def tick_presence(day: date) -> ViewResponse:
         if paragraph.place == 1:  # a roll call, so the attendance needs no confirming at locking
             confirm_roll(require_actor(), facts)
         if paragraph.place > 1 or from_start_id:
-            saved = queries.load_minutes(db.session(), meeting.id)
-            flash(describe_presence(saved, db.or_404(saved.attendee(attendance_id))), "success")
+            flash(describe_saved_presence(meeting.id, attendance_id), "success")
     return redirect_to_editor(facts, "narvaro")
+
+
+def describe_saved_presence(meeting_id: int, attendance_id: int) -> str:
+    saved = queries.load_minutes(db.session(), meeting_id)
+    return describe_presence(saved, db.or_404(saved.attendee(attendance_id)))
 
 
 def _list_marks(facts: MinutesFacts, changed_ids: set[int], present_ids: set[int]) -> list[attendance.RosterMark]:
@@ -78,5 +82,6 @@ def movement(day: date, place: int) -> ViewResponse:
     if form.validate_on_submit():
         change = form.to_change(facts, paragraph)
         if form.run_service(movements.record_change, actor=require_actor(), meeting=meeting, **change):
-            return routes.redirect_to_paragraph("Närvaron är ändrad.", day, paragraph.place)
+            message = describe_saved_presence(meeting.id, change["attendance_id"])
+            return routes.redirect_to_paragraph(message, day, paragraph.place)
     return render_in_paragraph("meetings/minutes/movement.html", form, meeting, facts, paragraph)

@@ -74,7 +74,7 @@ def record_change(session: Session, /, *, meeting: Meeting, **values: Any) -> No
 
 
 def follow_order(session: Session, meeting: Meeting, before: MinutesFacts, ids: Sequence[int], source_id: int) -> None:
-    """Keep everybody's presence and recusals at the other §§, when the §§ get the order ``ids``.
+    """Keep everybody's presence and recusals at each §, when the §§ get the order ``ids``.
 
     ``source_id`` is the § that is moved, or that the new § is divided from. It is 0 for any other new §.
 
@@ -84,7 +84,7 @@ def follow_order(session: Session, meeting: Meeting, before: MinutesFacts, ids: 
     places = {paragraph.id: paragraph.place for paragraph in before.paragraphs}
     moved = places.get(source_id, 0)
     for person in (person for person in before.attendees if person.changes):
-        changed = movements.with_order(person, [places.get(each, moved) for each in ids], moved)
+        changed = movements.with_order(person, [places.get(each, moved) for each in ids])
         if changed is None:
             raise DomainError("minutes.breaks_attendance", name=person.name)
         row = access.get_meeting_attendance(session, meeting, person.id)

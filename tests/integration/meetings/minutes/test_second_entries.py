@@ -59,21 +59,32 @@ def test_somebody_can_leave_and_come_back_twice(opened):
     assert list_karins(opened) == [(LEFT, 3, None), (ARRIVED, 5, None), (LEFT, 7, None), (ARRIVED, 10, None)]
 
 
-@pytest.mark.parametrize("kind", [ARRIVED, LEFT])
-@pytest.mark.parametrize(("number", "step"), [(62, 1), (62, -1), (61, 1), (63, -1)])
-def test_a_move_changes_nobodys_presence_at_another_paragraph(opened, kind, number, step):
+@pytest.mark.parametrize(
+    ("kind", "number", "step"), [(ARRIVED, 62, 1), (ARRIVED, 63, -1), (LEFT, 62, -1), (LEFT, 61, 1)]
+)
+def test_a_move_changes_nobodys_presence(opened, kind, number, step):
     add_change(opened, "karin", kind, 62)
-    before, moved_id = collect_ids(opened, is_attending), opened.paragraph(number)
-    act(opened, writing.move_paragraph, paragraph_id=moved_id, step=step)
-    assert collect_ids(opened, is_attending) - {moved_id} == before - {moved_id}
+    before = collect_ids(opened, is_attending)
+    act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(number), step=step)
+    assert collect_ids(opened, is_attending) == before
 
 
-@pytest.mark.parametrize(("direction", "is_told"), [("down", False), ("up", True)])
-def test_the_secretary_is_told_when_a_paragraph_passes_an_arrival(office, opened, direction, is_told):
-    add_change(opened, "karin", ARRIVED, 62)
-    opened.session.commit()
-    page = office.post(f"{DAY}/protokoll/skriv/6/flytta", data={"do": direction}, follow_redirects=True)
-    assert ("står som närvarande vid §§ 63–70" in page.words) == is_told
+@pytest.mark.parametrize(
+    ("kind", "number", "step"), [(ARRIVED, 62, -1), (ARRIVED, 61, 1), (LEFT, 62, 1), (LEFT, 63, -1)]
+)
+def test_a_paragraph_is_not_moved_past_an_arrival_or_a_departure(opened, kind, number, step):
+    add_change(opened, "karin", kind, 62)
+    with pytest.raises(DomainError, match=r"minutes\.breaks_attendance"):
+        act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(number), step=step)
+
+
+def test_both_pages_tell_where_a_second_arrival_leaves_the_person(office, opened):
+    karin = opened.attendee("karin")
+    first = {"kind": ARRIVED, "from_paragraph": opened.paragraph(59)}
+    assert "närvarande vid §§ 59–70" in office.post(f"{DAY}/narvaro/{karin}", data=first, follow_redirects=True).words
+
+    second, url = {"person": karin, "movement": "came"}, f"{DAY}/protokoll/skriv/8/kom-eller-gick"
+    assert "närvarande vid §§ 64–70" in office.post(url, data=second, follow_redirects=True).words
 
 
 def test_a_recusal_keeps_its_own_paragraphs(opened):

@@ -106,7 +106,7 @@ def test_a_span_keeps_its_paragraphs_in_any_order(kind, first, last, moved, inde
     order = [place for place in range(1, 7) if place != moved]
     order.insert(index, moved)
 
-    after = with_order(before, order, moved)
+    after = with_order(before, order)
 
     for new, old in enumerate(order, start=1):
         if old:
