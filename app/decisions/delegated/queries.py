@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Sequence
 from datetime import date, timedelta
-from itertools import pairwise
 
 from sqlalchemy import ColumnElement, Select, exists, select
 from sqlalchemy.orm import Session, joinedload
@@ -12,7 +11,6 @@ from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import seats as seat_queries
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.queries.between import map_ruling_decisions
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES
 from app.kernel.database import db
@@ -102,12 +100,6 @@ def _select_unreported() -> Select[DelegatedDecision]:
 def list_kinds_and_years(session: Session) -> list[tuple[DecisionKind, int]]:
     rows = session.execute(select(DelegatedDecision.kind, DelegatedDecision.year).distinct())
     return [(row.kind, row.year) for row in rows]
-
-
-def find_correction(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
-    """Return the decision that has corrected this one."""
-    ruling_decisions = map_ruling_decisions(session, decision.case_id).values()
-    return next((later for earlier, later in pairwise(ruling_decisions) if earlier is decision), decision.replacement)
 
 
 def list_for_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]:

@@ -10,7 +10,7 @@ from app.association.register.domain import CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
-from app.decisions.matters.queries.between import map_ruling_decisions
+from app.decisions.matters.queries.between import map_corrections, map_ruling_decisions
 from app.decisions.matters.routes import between
 from app.decisions.matters.services.between import find_undecided_matter, get_matter
 from app.kernel.core.actor import Actor
@@ -52,13 +52,15 @@ def list_decisions(session: Session, actor: Actor, year: int) -> list[ListedDeci
     """List a year's decisions, and all that are not yet notified (rules F17/K16)."""
     if not actor.may(domain.READ_DELEGATED):
         return []
-    return [_build_list_row(listed) for listed in queries.list_decisions(session, year=year, with_unreported=True)]
+    decisions = queries.list_decisions(session, year=year, with_unreported=True)
+    corrections = map_corrections(session, decisions)
+    return [_build_list_row(listed, corrections.get(listed.id)) for listed in decisions]
 
 
-def _build_list_row(listed: DelegatedDecision) -> ListedDecision:
+def _build_list_row(listed: DelegatedDecision, correction: DelegatedDecision | None) -> ListedDecision:
     status = ("warning", "Inte anmält")
-    if listed.replacement:
-        status = ("skipped", f"Ersatt av {listed.replacement.label}")
+    if correction:
+        status = ("skipped", f"Ersatt av {correction.label}")
     elif listed.notified_in:
         status = ("done", f"Anmält {listed.notified_on}, {listed.notified_in}")
     return ListedDecision(
@@ -154,7 +156,7 @@ def decision(decision_id: int) -> ViewResponse:
         "decisions/delegated/decision.html",
         decision=stored_decision,
         delegation_rules=list_delegation_rules(session, require_actor(), stored_decision.decided_on),
-        correction=queries.find_correction(session, stored_decision),
+        correction=map_corrections(session, [stored_decision]).get(stored_decision.id),
         may_correct=may_correct or (is_office and services.is_replaceable(session, stored_decision)),
         matter_path=get_matter(session, stored_decision.case_id).path if may_correct else "",
         context=stored_decision.file_version.data,
@@ -208,14 +210,16 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the decisions outside meetings in a case, for the case's page."""
     if not actor.may(domain.READ_DELEGATED):
         return CasePanel()
+    decisions = queries.list_for_case(session, case.id)
+    corrections = map_corrections(session, decisions)
     links = tuple(
         PanelLink(
             text=row.label,
             href=url_for("delegation.decision", decision_id=row.id),
-            note=f"Ersatt av {row.replacement.label}"
-            if row.replacement
+            note=f"Ersatt av {corrections[row.id].label}"
+            if row.id in corrections
             else f"{row.heading}, {ui.iso_date(row.decided_on)}",
         )
-        for row in queries.list_for_case(session, case.id)
+        for row in decisions
     )
     return CasePanel("Beslut utanför sammanträde", links)

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session, contains_eager, selectinload
 from app.association.register import queries as register
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.delegated import queries as delegated
+from app.decisions.matters.queries.between import map_corrections
 from app.kernel.core import clock
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry
@@ -142,6 +143,8 @@ def search_records(session: Session, request: RecordRequest, text: str) -> Seque
 
 def list_decisions(session: Session, case_id: int) -> list[Decision]:
     """Return the delegated decisions in force and the signed §§ of a case, the newest first."""
+    in_case = delegated.list_for_case(session, case_id)
+    corrections = map_corrections(session, in_case)
     decisions = [
         Decision(
             f"delegated:{decision.id}",
@@ -151,8 +154,8 @@ def list_decisions(session: Session, case_id: int) -> list[Decision]:
             decision.ground,
             tuple(decision.clauses),
         )
-        for decision in delegated.list_for_case(session, case_id)
-        if not delegated.find_correction(session, decision)
+        for decision in in_case
+        if decision.id not in corrections
     ]
     signed = select(Paragraph, Record).join(Record, Record.id == Paragraph.record_id)
     decisions += [

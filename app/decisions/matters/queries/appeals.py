@@ -19,6 +19,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.domain import AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.decisions.matters.queries import findings, list_applied
+from app.decisions.matters.queries.between import map_corrections
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, prepared
@@ -69,8 +70,10 @@ def list_signed_paragraphs(session: Session, meeting: Meeting) -> list[Appealabl
 
 def list_decisions_between_meetings(session: Session, case_id: int) -> list[Appealable]:
     """List a case's delegated and urgent decisions, and those made per capsulam."""
+    delegated = session.scalars(select(DelegatedDecision).filter_by(case_id=case_id)).all()
+    corrections = map_corrections(session, delegated)
     rows: list[DelegatedDecision | PerCapsulamDecision] = [
-        *session.scalars(select(DelegatedDecision).filter_by(case_id=case_id)),
+        *delegated,
         *session.scalars(select(PerCapsulamDecision).filter_by(case_id=case_id)),
     ]
     decisions = []
@@ -78,9 +81,9 @@ def list_decisions_between_meetings(session: Session, case_id: int) -> list[Appe
         # The decision's own record is the first that has its file.
         first_record = select(func.min(RecordFile.record_id)).filter_by(file_version_id=row.file_version_id)
         if row.decided_on and (record_id := session.scalar(first_record)):
-            decisions.append(
-                Appealable(record_id, row.label, row.heading, row.decided_on, row.body_id, case_id, record_id)
-            )
+            correction = corrections.get(row.id) if row in delegated else None
+            heading = f"{row.heading} (ersatt av {correction.label})" if correction else row.heading
+            decisions.append(Appealable(record_id, row.label, heading, row.decided_on, row.body_id, case_id, record_id))
     return sorted(decisions, key=lambda decision: decision.key)
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 from datetime import date
+from itertools import pairwise
 from typing import NamedTuple
 
 from sqlalchemy import exists, select
@@ -55,14 +56,23 @@ def list_notes(session: Session, case_id: int) -> list[Note]:
     ]
 
 
-def map_ruling_decisions(session: Session, case_id: int) -> dict[int, DelegatedDecision]:
-    """Map the record of each delegate's ruling in a case to its decision, the earliest first."""
+def map_corrections(session: Session, decisions: Collection[DelegatedDecision]) -> dict[int, DelegatedDecision]:
+    """Map the id of each corrected decision to the one that has replaced it, or that has the next ruling."""
+    with_ruling = map_ruling_decisions(session, *{decision.case_id for decision in decisions}).values()
+    replaced = {decision.id: decision.replacement for decision in decisions if decision.replacement}
+    return replaced | {
+        earlier.id: later for earlier, later in pairwise(with_ruling) if earlier.case_id == later.case_id
+    }
+
+
+def map_ruling_decisions(session: Session, *case_ids: int) -> dict[int, DelegatedDecision]:
+    """Map the record of each delegate's ruling to its decision, case by case and the earliest first."""
     statement = (
         select(SignedRuling.record_id, DelegatedDecision)
         .join(RecordFile, RecordFile.record_id == SignedRuling.record_id)
         .join(DelegatedDecision, DelegatedDecision.file_version_id == RecordFile.file_version_id)
-        .where(SignedRuling.case_id == case_id)
-        .order_by(SignedRuling.id)
+        .where(SignedRuling.case_id.in_(case_ids))
+        .order_by(SignedRuling.case_id, SignedRuling.id)
     )
     return {row.record_id: row.DelegatedDecision for row in session.execute(statement)}
 

@@ -14,10 +14,10 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Case, Record
 from app.decisions.delegated.domain import format_label as delegated_label
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.delegated.queries import find_correction
 from app.decisions.governing.domain import KIND_LABELS
 from app.decisions.governing.models import GoverningDocument
 from app.decisions.matters.queries.appeals import has_meeting_appeals, map_public_doubts
+from app.decisions.matters.queries.between import map_corrections
 from app.decisions.own_duties.models import OwnDuty
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
@@ -193,7 +193,7 @@ def _load_delegated_decisions(session: Session, ids: Ids) -> Iterator[SearchDocu
         name = delegated_label(decision.kind, decision.number, decision.year)
         text = _join_texts(*decision.clauses, decision.background, case_number)
         document = SearchDocument(decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text)
-        correction = find_correction(session, decision)
+        correction = map_corrections(session, [decision]).get(decision.id)
         warnings = ("Sekretess." if is_secret else "", f"Ersatt av {correction.label}." if correction else "")
         yield document._replace(warning=" ".join(filter(None, warnings)))
 

@@ -88,6 +88,8 @@ def test_a_replaced_decision_is_marked_in_the_search_and_not_offered(office, db_
 
     assert hit.warning == f"Ersatt av {old.replacement.label}."
     assert [decision.label for decision in list_decisions(db_session, old.case_id)] == [old.replacement.label]
+    choices = office.get(f"/sammantraden/beslut/arende/{old.case_id}/overklagande").tree.xpath("//option/text()")
+    assert [f"(ersatt av {old.replacement.label})" in choice for choice in choices[1:]] == [True, False]
 
 
 def test_a_correction_to_the_year_before_is_refused(office, decide):
