@@ -1,7 +1,7 @@
 # Klubba as a container image (docs/operations/container.md).
-FROM debian:13-slim AS programs
+FROM python:3.15-slim-trixie AS programs
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    python3-venv postgresql-client bubblewrap ca-certificates tzdata fontconfig \
+    postgresql-client bubblewrap ca-certificates tzdata fontconfig \
     libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui \
     fonts-liberation fonts-crosextra-carlito fonts-crosextra-caladea \
     fonts-dejavu-core fonts-noto-core fonts-symbola \
@@ -10,7 +10,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends \
 
 FROM programs AS build
 COPY . /source
-RUN python3 -m venv /opt/klubba \
+RUN python3.15 -m venv /opt/klubba \
     && /opt/klubba/bin/pip install --no-cache-dir --no-deps --require-hashes \
         -r /source/requirements/base.txt -r /source/requirements/s3.txt \
     && /opt/klubba/bin/pip install --no-cache-dir --no-deps --require-hashes --target /tools \

@@ -7,7 +7,8 @@
 #   debian_root.sh reboot | stop
 #
 # The server has no network but its own loopback. Packages are downloaded beforehand with this machine's settings for
-# apt and pip. docs/development/test-harnesses.md lists its host names and its mail account.
+# apt and pip, and its python3.15 is that of .venv. docs/development/test-harnesses.md lists its host names and its
+# mail account.
 set -eu
 cd "$(dirname "$0")/.."
 suite="${SUITE:-trixie}"
@@ -35,20 +36,26 @@ download_debian() {
     in_clean apt-get clean
     in_clean apt-get update -qq
     in_clean apt-get install -qq --download-only --no-install-recommends $documented \
-        python3-click fontconfig pebble opensmtpd curl git
+        python3-click python3-venv fontconfig pebble opensmtpd curl git
     in_clean sh -c 'cd /var/cache/apt/archives && apt-ftparchive packages . >Packages'
     mv "$clean/var/cache/apt/archives" "$packages/debian"
     rm -r "$clean/var/lib/apt/lists"
 }
 
+list_build_tools() { sed -n 's/^requires = //p' | tr -d '[]",'; }
+
 download_wheels() {
-    python="$(ls "$packages/debian" | sed -n 's/^python\(3\.[0-9]*\)-venv_.*/\1/p')"
-    download=".venv/bin/python -m pip download --quiet --only-binary :all: --python-version $python"
-    git show "$old_release:requirements/base.txt" >"$cache/old-requirements.txt"
-    for lock in requirements/base.txt requirements/build.txt requirements/editor.txt "$cache/old-requirements.txt"; do
-        $download --dest "$packages/wheels" --no-deps -r "$lock"
+    download=".venv/bin/python -m pip download --quiet --only-binary :all: --dest $packages/wheels"
+    for lock in base build editor; do
+        $download --no-deps -r "requirements/$lock.txt"
     done
-    $download --dest "$packages/wheels" $(sed -n 's/^requires = //p' pyproject.toml | tr -d '[]",')
+    $download $(list_build_tools <pyproject.toml)
+
+    # The old release runs on Debian's own Python.
+    debian_python="$(ls "$packages/debian" | sed -n 's/^python\(3\.[0-9]*\)-venv_.*/\1/p')"
+    git show "$old_release:requirements/base.txt" >"$cache/old-requirements.txt"
+    $download --python-version "$debian_python" --no-deps -r "$cache/old-requirements.txt"
+    $download --python-version "$debian_python" $(git show "$old_release:pyproject.toml" | list_build_tools)
     cat requirements/*.txt >"$cache/requirements.txt"
 }
 
@@ -69,10 +76,11 @@ start() {
     # The host need not run systemd, so nspawn is given a control group instead of asking for one.
     group="$(findmnt --types cgroup2 --first-only --noheadings --output TARGET)$(sed -n 's/^0:://p' /proc/self/cgroup)/$name"
     mkdir -p "$group"
+    python="$(.venv/bin/python -c 'import sys; print(sys.base_prefix)')"
     setsid sh -c 'echo $$ >"$0/cgroup.procs" && exec "$@"' "$group" \
         nice -n "${NICENESS:-10}" systemd-nspawn --boot --directory "$server" --machine "$name" \
         --private-network --register no --keep-unit --link-journal no --resolv-conf off --console read-only \
-        --bind-ro "$packages:/srv/packages" --bind "$backup_disk:/mnt/copies" \
+        --bind-ro "$packages:/srv/packages" --bind-ro "$python:/srv/python" --bind "$backup_disk:/mnt/copies" \
         </dev/null >"$server.log" 2>&1 &
     echo $! >"$server.pid"
     until enter systemctl is-system-running --wait 2>/dev/null | grep -qE 'running|degraded'; do

@@ -22,6 +22,12 @@ openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=forbundet.test \
 cp /srv/tls/certificate.pem /usr/local/share/ca-certificates/forbundet.crt
 update-ca-certificates >/dev/null
 
+# A Python that was built on the server would trust Debian's authorities. This one may look for them elsewhere.
+ln -s /srv/python/bin/python3.15 /usr/local/bin/
+authorities="$(python3.15 -c 'import ssl; print(ssl.get_default_verify_paths().openssl_cafile)')"
+mkdir -p "$(dirname "$authorities")"
+ln -sf /etc/ssl/certs/ca-certificates.crt "$authorities"
+
 useradd --create-home --home-dir /srv/mail recipient
 echo "klubba $(openssl passwd -6 hemligt)" >/etc/smtpd-logins
 cat >/etc/smtpd.conf <<'END'

@@ -161,9 +161,9 @@ def install_by_the_guide():
 
 def move_a_trial():
     """From a wheel, with a supplied certificate, a trial's data, and at first the wrong password and disk."""
-    shell("apt-get install -qq python3-click python3-venv git", quiet=True)
+    shell("apt-get install -qq python3-click git", quiet=True)
     shell("cd klubba; git init -q; git add .; git -c user.name=IT -c user.email=it@kommun.test commit -qm Copy")
-    shell("python3 -m venv laptop; laptop/bin/pip install -q --no-compile git+file:///root/klubba")
+    shell("python3.15 -m venv laptop; laptop/bin/pip install -q --no-compile git+file:///root/klubba")
     shell("laptop/bin/pip wheel -q --no-deps ./klubba; rm -r klubba")
     shell("systemd-run --unit trial -E KLUBBA_HOME=/root/mitt-forbund /root/laptop/bin/klubba run --empty")
     wait_until("curl --silent --fail http://127.0.0.1:8000/halsa")
@@ -206,18 +206,59 @@ def install_1_1_0():
     shell(backups)
 
 
+def read_python_version(python="/opt/klubba/bin/python"):
+    return shell(f"{python} --version", quiet=True)
+
+
+def assert_1_1_0_runs():
+    wait_until(f"curl --silent --fail {ADDRESS}/halsa")
+    assert "1.1.0" in shell("/opt/klubba/bin/klubba --version")
+    assert read_python_version() == read_python_version("/usr/bin/python3")
+    assert association.NAME in create_person().open("/forbundet").page.text
+
+
+def refuse_unusable_pythons(upgrade):
+    link = "/usr/local/bin/python3.15"
+    assert "saknas i /usr/local/bin" in shell(f"mv {link} python-link; {upgrade}", status=1)
+    assert "inte kan läsa" in shell(f"cp -L python-link /home/python; ln -s /home/python {link}; {upgrade}", status=1)
+    assert "köras av alla" in shell(f"rm {link}; install -m 700 /home/python {link}; {upgrade}", status=1)
+    shell(f"mv python-link {link}; test ! -e /var/lib/klubba-install")
+
+
+def roll_back():
+    """The guide's steps for PostgreSQL, with the last backup that 1.1.0 took."""
+    blocks = list_blocks("klubba/docs/operations/upgrade.md")
+    (program,) = [block for block in blocks if "klubba-OLD" in block]
+    (database,) = [block for block in blocks if "klubba_rolled_back" in block]
+    shell("systemctl stop klubba-web klubba-worker")
+    shell(f"cd klubba-dist\n{program.replace('OLD', '1.1.0')}", quiet=True)
+    shell(database.replace("/mnt/copies/BACKUP", "$(ls -d /mnt/copies/klubba-2* | tail -n 1)"))
+    shell("klubba audit verify; systemctl start klubba-web klubba-worker")
+    assert_1_1_0_runs()
+
+
 def upgrade_1_1_0():
+    """From Debian's Python, which also runs the upgrade: refusals, two failures, the upgrade and the way back."""
     install_1_1_0()
     before = shell(CHECKSUMS)
     upgrade = "/opt/klubba/bin/python klubba/app/server upgrade --yes"
+    refuse_unusable_pythons(upgrade)
     assert "(Säkerhetskopia) misslyckades" in shell(f"chown root /mnt/copies; {upgrade}", status=1)
     shell("systemctl is-active klubba-web")
-    assert "sites-enabled/klubba har redigerats" in shell(f"chown klubba /mnt/copies; {upgrade}")
+    shell("chown klubba /mnt/copies")
+
+    shell("cp -a klubba broken; echo 'raise SystemExit(\"Broken migration\")' >broken/migrations/env.py")
+    assert "Broken migration" in shell(upgrade.replace("klubba/app", "broken/app"), status=1)
+    assert_1_1_0_runs()
+
+    assert "sites-enabled/klubba har redigerats" in shell(upgrade)
+    assert read_python_version() == read_python_version("python3.15")
     assert shell(CHECKSUMS) == before
     shell("cp /var/lib/klubba-install/proposed/etc/nginx/sites-enabled/klubba /etc/nginx/sites-enabled/")
     reboot()
     association.import_people(create_person().open("/oversikt"))
     send_summons()
+    roll_back()
 
 
 CASES = {"install": install_by_the_guide, "trial": move_a_trial, "upgrade": upgrade_1_1_0}

@@ -59,6 +59,7 @@ def install(machine: Machine, /, *, dry_run: bool, yes: bool, restore: Path | No
         raise click.ClickException("Klubba är redan installerat för hand på servern. Använd upgrade i stället.")
     if restore and not (restore / TRIAL_DATABASE).exists() and not (restore / "manifest.json").exists():
         raise click.ClickException(f"Ange i --restore en mapp med {TRIAL_DATABASE} eller med en säkerhetskopia.")
+    machine.find_python()  # refuse before the questions
     values = _ask_questions(machine, options, yes=yes)
     answers.check_backup_folder(machine.path(values["backup_folder"]))
     if values["certificate"] != answers.CERTBOT:
@@ -87,6 +88,7 @@ def upgrade(machine: Machine, *, dry_run: bool, yes: bool) -> None:
         raise click.ClickException(
             "Servern är inte installerad enligt docs/operations/install.md. Följ upgrade.md eller fleet.md för hand."
         )
+    machine.find_python()  # refuse before the plan
     steps = Upgrade(machine).list_steps()
     confirm_plan(steps, dry_run=dry_run, yes=yes)
     run_steps(machine, steps)

@@ -21,7 +21,6 @@ from app.server.machine import (
     AS_KLUBBA,
     AS_POSTGRES,
     COMMAND,
-    PIP,
     PROGRAM,
     SERVICES,
     SETTINGS,
@@ -30,10 +29,10 @@ from app.server.machine import (
     Machine,
     StepError,
 )
-from app.server.steps import Step, collect_wheels, run_checks, start_services, take_backup
+from app.server.steps import Step, collect_wheels, install_wheels, run_checks, start_services, take_backup
 
 PACKAGES = (
-    "python3-venv", "nginx", "postgresql", "ca-certificates", "tzdata", "fontconfig",
+    "nginx", "postgresql", "ca-certificates", "tzdata", "fontconfig",
     "libreoffice-writer-nogui", "libreoffice-calc-nogui", "libreoffice-impress-nogui",
     "fonts-liberation", "fonts-crosextra-carlito", "fonts-crosextra-caladea",
     "fonts-dejavu-core", "fonts-noto-core", "fonts-symbola", "tesseract-ocr", "tesseract-ocr-swe",
@@ -98,10 +97,8 @@ class Installation:
         if self.machine.read_state().get("program") and self.machine.path(PROGRAM).exists():
             click.echo("Programmet är redan installerat. Byt version med klubba upgrade.")
         else:
-            self.machine.run("python3", "-m", "venv", VENV)
             collect_wheels(self.machine, "base.txt")
-            wheels = self.machine.path(WHEELS).glob("*.whl")
-            self.machine.run(PIP, "install", "--force-reinstall", "--no-index", "--no-deps", *wheels)
+            install_wheels(self.machine)
             self.machine.delete(WHEELS)
             self.machine.save_state("program", str(self.machine.source))
         files.place_command(self.machine)

@@ -17,6 +17,7 @@ import click
 
 from app.fleet.env_files import read_env_file
 
+PYTHON = "python3.15"  # Klubba's own, which the operator installs beside Debian's
 VENV = "/opt/klubba"
 PROGRAM = f"{VENV}/bin/klubba"  # the program itself, which runs as its caller and with the caller's variables
 PIP = f"{VENV}/bin/pip"
@@ -30,6 +31,7 @@ AS_POSTGRES = ("runuser", "-u", "postgres", "--")
 
 _STATE = f"{STATE_FOLDER}/state.json"
 _VARIABLES = {"PATH": "/usr/sbin:/usr/bin", "LC_ALL": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"}
+_HIDDEN_FOLDERS = ("/root", "/home", "/tmp", "/var/tmp")  # noqa: S108 -- by the units' ProtectHome and PrivateTmp
 _SHOWN_LINES = 40  # of a failed program's output
 _START_SECONDS = 300
 
@@ -65,6 +67,20 @@ class Machine:
         except StepError:
             return False
         return True
+
+    def find_python(self) -> Path:
+        """Return the Python for ``VENV``. Raises StepError if there is none that the services can run."""
+        candidates = [self.path(f"{folder}/{PYTHON}") for folder in ("/usr/local/bin", "/usr/bin")]
+        python = next(filter(Path.exists, candidates), None)
+        remedy = "Installera den enligt avsnittet Python i docs/operations/install.md och kör kommandot igen."
+        if python is None:
+            raise StepError(f"Klubba kräver {PYTHON}, som saknas i /usr/local/bin och /usr/bin. {remedy}")
+        if any(python.resolve().is_relative_to(self.path(folder)) for folder in _HIDDEN_FOLDERS):
+            raise StepError(f"{python} leder till {python.resolve()}, som Klubbas tjänster inte kan läsa. {remedy}")
+        # The user klubba may not exist yet. A Python that is built from source silently leaves out modules.
+        if not self.succeeds("runuser", "-u", "nobody", "--", python, "-Ic", "import ensurepip, sqlite3, ssl, zlib"):
+            raise StepError(f"{python} ska kunna köras av alla och ha ensurepip, sqlite3, ssl och zlib. {remedy}")
+        return python
 
     def write(self, name: str, content: bytes, mode: int, group: str = "") -> None:
         """Write a file atomically. Nobody else can read it before it has its group and mode."""

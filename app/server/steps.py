@@ -1,6 +1,5 @@
 """Show, confirm and run the installer's list of steps. The steps that installing and upgrading share are here too."""
 
-import os
 import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -9,7 +8,7 @@ from typing import NamedTuple
 import click
 
 from app.server import files
-from app.server.machine import COMMAND, PIP, SERVICES, WHEELS, Machine, StepError
+from app.server.machine import COMMAND, PIP, SERVICES, VENV, WHEELS, Machine, StepError
 
 _CHECKED = ("--require-hashes", "--no-deps", "--only-binary=:all:")  # building a library would fetch unchecked tools
 
@@ -58,15 +57,26 @@ def collect_wheels(machine: Machine, *locks: str) -> None:
     """Fill ``WHEELS`` with Klubba and the libraries of these lock files. pip refuses a download with another hash."""
     machine.delete(WHEELS)
     with tempfile.TemporaryDirectory(prefix="klubba-") as scratch:
+        # The wheels must suit the new Python, while VENV may still be running an older one.
+        machine.run(machine.find_python(), "-m", "venv", scratch)
+        pip = (Path(scratch, "bin/python"), "-m", "pip")
         for name in locks:
             lock = Path(scratch, name)  # pip cannot read it inside a wheel
             lock.write_text(files.read_supplied(machine.source, name, "requirements"), "utf-8")
-            machine.run(PIP, "download", *_CHECKED, "--dest", machine.path(WHEELS), "-r", lock)
+            machine.run(*pip, "download", *_CHECKED, "--dest", machine.path(WHEELS), "-r", lock)
         if machine.source.is_dir():  # an isolated build would fetch its tools unchecked
             tool_locks = [f"--requirement={machine.source}/requirements/{name}" for name in ("build.txt", "editor.txt")]
-            machine.run(PIP, "install", *_CHECKED, "--target", scratch, *tool_locks)
+            machine.run(*pip, "install", *_CHECKED, *tool_locks)
         options = ("--no-index", "--no-deps", "--no-build-isolation", "--wheel-dir", machine.path(WHEELS))
-        machine.run(PIP, "wheel", *options, machine.source, env={**os.environ, "PYTHONPATH": scratch})
+        machine.run(*pip, "wheel", *options, machine.source)
+
+
+def install_wheels(machine: Machine) -> None:
+    """Make ``VENV`` anew from ``WHEELS``. Files that the operator keeps beside the program stay."""
+    for folder in ("bin", "lib"):  # or venv would keep the links to an older Python
+        machine.delete(f"{VENV}/{folder}")
+    machine.run(machine.find_python(), "-m", "venv", VENV)
+    machine.run(PIP, "install", "--no-index", "--no-deps", *sorted(machine.path(WHEELS).glob("*.whl")))
 
 
 def start_services(machine: Machine) -> None:

@@ -3,6 +3,9 @@
 Everything is downloaded while the old version still runs. The old version then takes the backup, so that it can restore
 it. A copy of the old program is kept until the database is migrated, which is one transaction. A failure before
 that point therefore ends with the old program running on unchanged data.
+
+This code is usually run by the Python and the click of the environment that it replaces. Once that has begun, it must
+import nothing more from there, and never start ``sys.executable``.
 """
 
 import shutil
@@ -13,7 +16,7 @@ import click
 
 from app.server import files
 from app.server.machine import COMMAND, PIP, SERVICES, VENV, WHEELS, Machine
-from app.server.steps import Step, collect_wheels, run_checks, start_services, take_backup
+from app.server.steps import Step, collect_wheels, install_wheels, run_checks, start_services, take_backup
 
 _PREVIOUS = f"{VENV}.before-upgrade"  # exists only as a complete copy
 _INCOMPLETE = f"{VENV}.incomplete"  # its name while it is made or deleted
@@ -49,14 +52,11 @@ class Upgrade:
 
     def replace_program(self) -> None:
         path = self.machine.path
-        install = (PIP, "install", "--no-index", "--no-deps")
         try:
             self.machine.delete(_INCOMPLETE)
             shutil.copytree(path(VENV), path(_INCOMPLETE), symlinks=True)
             path(_INCOMPLETE).rename(path(_PREVIOUS))
-            self.machine.run(*install, *sorted(path(WHEELS).glob("*.whl")))
-            # pip skips a build that has the installed version's number.
-            self.machine.run(*install, "--force-reinstall", *path(WHEELS).glob("klubba-*.whl"))
+            install_wheels(self.machine)
             files.place_command(self.machine)
             migration_report = self.machine.run(COMMAND, "db", "upgrade")
         except BaseException:

@@ -32,7 +32,7 @@ from tests.support.fleets import Fleet
 PAGE = ROOT / "docs" / "operations" / "fleet.md"
 FILES = PAGE.with_suffix("")
 NAMES = ("alvbygden", "kustlandet")
-INSTALLING = ("apt ", "useradd ", "python3 -m venv ", "/opt/klubba/bin/pip ", "install -m 755 ")
+INSTALLING = ("apt ", "useradd ", "python3.15 -m venv ", "/opt/klubba/bin/pip ", "install -m 755 ")
 OWNER = 65534 if os.geteuid() == 0 else os.geteuid()  # stands in for the user klubba
 
 pytestmark = [

@@ -5,6 +5,7 @@
 import hashlib
 import os
 import re
+import subprocess
 import sys
 import tomllib
 import zipfile
@@ -12,8 +13,16 @@ import zipfile
 import pytest
 
 from app.config import ROOT
-from app.server.machine import PIP, WHEELS, Machine
-from tests.server.test_installer import OPTIONS, FolderMachine, installed, machine  # noqa: F401 -- fixtures
+from app.server.machine import PIP, VENV, WHEELS, Machine
+from tests.server.test_installer import (  # noqa: F401 -- fixtures
+    LOCAL_PYTHON,
+    OPTIONS,
+    SYSTEM_PYTHON,
+    FolderMachine,
+    installed,
+    machine,
+    needs_system_python,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -54,8 +63,10 @@ def index(machine, tmp_path, monkeypatch):
     offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(index), "PIP_NO_CACHE_DIR": "1"}
 
     def run(*command, env=os.environ):
-        if command[0] == PIP and ("--require-hashes" in command or command[1] == "wheel"):
-            return Machine.run(machine, sys.executable, "-m", "pip", *command[1:], env={**env, **offline})
+        if command[1:3] == ("-m", "venv") and command[3] != VENV:  # the scratch environment
+            return Machine.run(machine, sys.executable, *command[1:])
+        if command[1:3] == ("-m", "pip"):
+            return Machine.run(machine, *command, env={**env, **offline})
         return FolderMachine.run(machine, *command)
 
     monkeypatch.setattr(machine, "run", run)
@@ -102,6 +113,35 @@ def test_a_wheel_brings_its_own_locks(installed, index, failing, extras):
     result = installed.invoke("upgrade", "--yes", failing=failing)
 
     assert (result.exit_code, list_installed_wheels(installed)) == (0, {"klubba", "library", *extras}), result.output
+
+
+@needs_system_python
+def test_an_environment_of_an_older_python_is_replaced_or_put_back(installed, index, monkeypatch):
+    venv, run_scratch = installed.path(VENV), installed.run
+    subprocess.run([SYSTEM_PYTHON, "-m", "venv", "--without-pip", venv], check=True)
+    real_programs = {installed.path(LOCAL_PYTHON): sys.executable, PIP: installed.path(PIP)}
+
+    def run(*command):
+        if VENV in command or command[:2] == (PIP, "install"):
+            arguments = [venv if word == VENV else word for word in command[1:]]
+            return Machine.run(installed, real_programs[command[0]], *arguments)
+        return run_scratch(*command)
+
+    def read_version(python, *modules):
+        code = f"import {', '.join(['sys', *modules])}; print(sys.version)"
+        return subprocess.check_output([python, "-Ic", code], text=True).strip()
+
+    monkeypatch.setattr(installed, "run", run)
+    before = installed.read_files().items()
+
+    assert installed.invoke("upgrade", "--yes", failing="db upgrade").exit_code == 1
+    assert {path.parent for path, _ in installed.read_files().items() ^ before} == {installed.path(WHEELS)}
+    assert read_version(venv / "bin/python") == read_version(SYSTEM_PYTHON)
+
+    assert installed.invoke("upgrade", "--yes").exit_code == 0
+    assert read_version(venv / "bin/python", "klubba", "library", "bucket") == sys.version
+    assert len(list(venv.glob("lib/python*"))) == 1
+    assert list(venv.parent.iterdir()) == [venv]
 
 
 def test_the_real_wheel_packs_the_locks_and_its_build_tools_are_locked():

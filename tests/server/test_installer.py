@@ -2,8 +2,9 @@
 
 import os
 import re
+import secrets
 import subprocess
-import sys
+import tomllib
 import zipfile
 from pathlib import Path
 
@@ -17,7 +18,7 @@ from app.config import ROOT, Settings
 from app.kernel.ops import startup
 from app.server import files, install
 from app.server.cli import commands
-from app.server.machine import COMMAND, PROGRAM, SETTINGS, STATE_FOLDER, Machine, StepError
+from app.server.machine import COMMAND, PIP, PROGRAM, PYTHON, SETTINGS, STATE_FOLDER, VENV, Machine, StepError
 from tests.server.test_container import IN_FULL_DEBIAN, list_packages
 
 SUPPLIED = ROOT / "docs/operations/install"
@@ -26,6 +27,9 @@ OPTIONS = (
     "--contact=it@kommun.example", "--backup-folder=/srv/kopior",
 )  # fmt: skip
 HOST = "klubba.älvsta.example".encode("idna").decode()
+LOCAL_PYTHON = "/usr/local/bin/python3.15"
+SYSTEM_PYTHON = Path("/usr/bin/python3")  # 3.11 on Debian 12, as in CI
+needs_system_python = pytest.mark.skipif(not SYSTEM_PYTHON.exists(), reason="the system has no Python of its own")
 PASSWORD = "a 'b' \"c\" $d `e` \\ å"
 
 
@@ -39,11 +43,12 @@ class FolderMachine(Machine):
 
     def run(self, *command, env=None):
         line = " ".join(map(str, command))
-        self.commands.append(line)
+        if not line.startswith("runuser -u nobody "):  # the check of Python, which can change nothing
+            self.commands.append(line)
         if self.failing and self.failing in line:
             raise StepError(line)
-        if "pip install" in line and "--target" not in line:
-            self.write(PROGRAM, line.encode(), 0o755)
+        if line.startswith(f"{PIP} install"):
+            self.write(PROGRAM, secrets.token_bytes(), 0o755)  # no build equals another
         if line == "systemctl start klubba-backup.service":
             self.path("/srv/kopior/klubba-2027-01-01-020000").mkdir(exist_ok=True)
         return ""
@@ -65,7 +70,9 @@ def machine(tmp_path):
     for folder in ("etc", "run/systemd/system", "var/tmp"):
         (tmp_path / folder).mkdir(parents=True)
     (tmp_path / "etc/debian_version").write_text("13.1")
-    return FolderMachine(tmp_path)
+    machine = FolderMachine(tmp_path)
+    machine.write(LOCAL_PYTHON, b"", 0o755)
+    return machine
 
 
 @pytest.fixture
@@ -206,7 +213,48 @@ def test_a_fleet_is_left_alone(machine, name):
     assert (machine.invoke(name, "--yes").exit_code, machine.commands) == (1, [])
 
 
-@pytest.mark.parametrize("failing", ["klubba-backup.service", "--force-reinstall", "db upgrade"])
+@pytest.mark.parametrize("name", ["install", "upgrade"])
+@pytest.mark.parametrize(
+    ("target", "failing", "reason"),
+    [
+        (None, None, "saknas i /usr/local/bin och /usr/bin"),
+        ("/root/.pyenv/python3.15", None, "inte kan läsa"),
+        ("/home/it/python3.15", None, "inte kan läsa"),
+        ("/opt/python/python3.15", "runuser -u nobody", "köras av alla"),
+    ],
+)
+def test_nothing_changes_without_a_python_that_the_services_can_run(installed, name, target, failing, reason):
+    installed.path(LOCAL_PYTHON).unlink()
+    if target:
+        installed.write(target, b"", 0o755)
+        installed.path(LOCAL_PYTHON).symlink_to(installed.path(target))
+    before = installed.read_files()
+
+    result = installed.invoke(name, "--yes", failing=failing)
+
+    assert (result.exit_code, installed.commands, installed.read_files()) == (1, [], before)
+    assert reason in result.output
+    assert "avsnittet Python i docs/operations/install.md" in result.output
+
+
+def test_a_local_python_goes_before_a_packaged_one(machine):
+    machine.write("/usr/bin/python3.15", b"", 0o755)
+    assert machine.find_python() == machine.path(LOCAL_PYTHON)
+
+    machine.path(LOCAL_PYTHON).unlink()
+    assert machine.find_python() == machine.path("/usr/bin/python3.15")
+
+
+def test_the_installer_the_image_and_the_guides_use_the_required_python():
+    version = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]["requires-python"].lstrip(">=")
+
+    assert f"python{version}" == PYTHON
+    assert f"FROM python:{version}-slim-trixie " in (ROOT / "Containerfile").read_text("utf-8")
+    for name in ("Containerfile", "docs/operations/install.md", "docs/operations/fleet.md"):
+        assert set(re.findall(r"(\S+) -m venv", (ROOT / name).read_text("utf-8"))) == {PYTHON}
+
+
+@pytest.mark.parametrize("failing", ["klubba-backup.service", f"venv {VENV}", f"{PIP} install", "db upgrade"])
 def test_a_failed_upgrade_starts_the_old_program_again(installed, failing):
     before = installed.read_files()
 
@@ -217,11 +265,15 @@ def test_a_failed_upgrade_starts_the_old_program_again(installed, failing):
 
 
 def test_an_upgrade_backs_up_first_and_changes_only_the_program(installed):
+    installed.write(f"{VENV}/klubba-1.3.0-py3-none-any.whl", b"kept by the operator", 0o644)
     before = installed.read_files()
 
     assert installed.invoke("upgrade", "--yes").exit_code == 0
 
-    order = ("systemctl stop", "klubba-backup.service", "--force-reinstall", "db upgrade", "systemctl restart")
+    order = (
+        "pip wheel", "systemctl stop", "klubba-backup.service", f"{LOCAL_PYTHON} -m venv {VENV}", f"{PIP} install",
+        "db upgrade", "systemctl restart",
+    )  # fmt: skip
     assert tuple(part for line in installed.commands for part in order if part in line) == order
     assert {path for path, _ in installed.read_files().items() ^ before.items()} == {installed.path(PROGRAM)}
 
@@ -232,6 +284,7 @@ def test_klubba_upgrade_refuses_a_folder_without_an_installer(tmp_path):
     assert (result.exit_code, "varken källkod" in result.output) == (1, True)
 
 
+@needs_system_python
 def test_the_installer_starts_from_a_wheel_with_only_click(tmp_path):
     (tmp_path / "click").symlink_to(Path(click.__file__).parent)
     with zipfile.ZipFile(tmp_path / "klubba.whl", "w") as wheel:
@@ -239,7 +292,7 @@ def test_the_installer_starts_from_a_wheel_with_only_click(tmp_path):
             for path in (ROOT / folder).glob("*.py"):
                 wheel.write(path, path.relative_to(ROOT))
 
-    arguments = [sys.executable, "-S", "klubba.whl/app/server", "install", "--help"]
+    arguments = [SYSTEM_PYTHON, "-B", "-S", "klubba.whl/app/server", "install", "--help"]
     usage = subprocess.check_output(arguments, cwd=tmp_path, env=os.environ | {"PYTHONPATH": str(tmp_path)}, text=True)
 
     guide = (ROOT / "docs/operations/install.md").read_text("utf-8")
