@@ -78,8 +78,9 @@ class Machine:
         if any(python.resolve().is_relative_to(self.path(folder)) for folder in _HIDDEN_FOLDERS):
             raise StepError(f"{python} leder till {python.resolve()}, som Klubbas tjänster inte kan läsa. {remedy}")
         # The user klubba may not exist yet. A Python that is built from source silently leaves out modules.
-        if not self.succeeds("runuser", "-u", "nobody", "--", python, "-Ic", "import ensurepip, sqlite3, ssl, zlib"):
-            raise StepError(f"{python} ska kunna köras av alla och ha ensurepip, sqlite3, ssl och zlib. {remedy}")
+        modules = "bz2, ctypes, ensurepip, lzma, sqlite3, ssl, zlib"
+        if not self.succeeds("runuser", "-u", "nobody", "--", python, "-Ic", f"import {modules}"):
+            raise StepError(f"{python} ska kunna köras av alla och ha modulerna {modules}. {remedy}")
         return python
 
     def write(self, name: str, content: bytes, mode: int, group: str = "") -> None:
