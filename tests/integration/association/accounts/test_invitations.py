@@ -192,10 +192,11 @@ def test_an_unknown_link_says_what_to_do(new_client: NewClient, office: Actor) -
 
 
 def test_a_new_invitation_ends_the_earlier_one_but_not_the_password(
-    client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person
+    client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person, clock
 ) -> None:
     factory.create_login(db_session, bo)
     first = extract_link_path(invite(client, bo))
+    clock.move(minutes=2)  # sooner, it counts as a double click
     second = extract_link_path(invite(client, bo))
     assert new_client().get(first).status_code == 410
     form = {"email": bo.email, "password": factory.PASSWORD}

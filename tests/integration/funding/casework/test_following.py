@@ -399,10 +399,10 @@ def test_web_application_keeps_the_day_it_was_sent(db_session, clock, new_client
 
 
 def test_application_cannot_have_arrived_after_its_completion(office, db_session, world, placed):
-    submit(office, drop(office, BUDGET, query=f"?kompletterar={placed.id}"), {"received_on": "2017-02-10"})
+    submit(office, drop(office, BUDGET, query=f"?kompletterar={placed.id}"), {"received_on": "2017-02-06"})
 
     with refused(db_session, "registering.arrived_later"):
-        redate_first_record(db_session, world, placed, date(2017, 2, 11))
-    redate_first_record(db_session, world, placed, date(2017, 2, 10))
+        redate_first_record(db_session, world, placed, date(2017, 2, 7))
+    redate_first_record(db_session, world, placed, date(2017, 2, 6))
 
-    assert placed.submitted_at.date() == date(2017, 2, 10)
+    assert placed.submitted_at.date() == date(2017, 2, 6)

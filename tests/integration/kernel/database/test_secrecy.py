@@ -370,7 +370,7 @@ def test_a_sub_item_stays_secret_when_it_is_parted_from_its_item(db_session, wor
     mark_item(parent)
 
     if change == "moved":
-        do(agenda.move_item, meeting=meeting, item_id=parent.id, step=-1)
+        do(agenda.move_item, meeting=meeting, item_id=item.id, step=-1)
     elif change == "removed":
         do(agenda.remove_item, meeting=meeting, item_id=parent.id)
     elif change == "promoted":
