@@ -1,25 +1,12 @@
 """Queries for budgets, contributions and samråd."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
+from itertools import groupby
 from typing import Any, Literal
 
-from sqlalchemy import (
-    ColumnElement,
-    Integer,
-    Select,
-    Subquery,
-    case,
-    cast,
-    extract,
-    func,
-    literal,
-    null,
-    select,
-    union,
-    union_all,
-)
+from sqlalchemy import Integer, Select, cast, extract, func, literal, null, select, union
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
@@ -221,81 +208,57 @@ class PendingMatter:
 
 
 def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
-    """List uninterpreted §, overdue members and years with contributions to request.
-
-    One statement is used, since the overview queries every package.
-    """
-    return db.fetch_all(
-        session, PendingMatter, _select_pending_matters(today=today, year=today.year, month=today.month)
-    )
-
-
-def _select_shares(today: date) -> Subquery:
-    """Select each member's sums of each year, as ``MemberShare`` has them, for those who cannot load every year."""
-    entry = models.ContributionEntry
-    is_payment, is_active = entry.kind == EntryKind.RECEIVED, entry.struck_on.is_(None)
-    signed = case((is_payment, entry.ore), else_=-entry.ore)
-
-    def select_ahead(is_counted: ColumnElement[bool], *order: Any) -> ColumnElement[int]:
-        ahead = func.sum(case((is_counted, signed), else_=0)).over(partition_by=entry.contribution_id, order_by=order)
-        return case((ahead > 0, ahead), else_=0)
-
-    entries = select(
-        entry.contribution_id,
-        entry.kind,
-        case((is_active, entry.due_on)).label("due_on"),
-        case((is_active, entry.ore), else_=0).label("ore"),
-        select_ahead(is_active, entry.dated, entry.id).label("by_date"),
-        select_ahead(is_active | is_payment, entry.id).label("as_entered"),
-    ).subquery()
-    ore, is_request = entries.c.ore, entries.c.kind == EntryKind.REQUESTED
-    decided = func.coalesce(Contribution.own_ore, Contribution.by_key_ore)
-    by_date, as_entered = func.max(entries.c.by_date), func.max(entries.c.as_entered)
-    advance = func.coalesce(case((by_date < as_entered, by_date), else_=as_entered), 0)
-    asked = func.sum(case((is_request, ore), else_=0)) + advance
-    covered = case((asked < decided, asked), else_=decided)
-    statement = select(
-        Contribution.id,
-        ContributionYear.year,
-        Contribution.member_id,
-        decided.label("decided"),
-        covered.label("covered"),
-        (covered - func.sum(case((~is_request, ore), else_=0))).label("unpaid"),
-        func.sum(case((entries.c.due_on >= today, ore), else_=0)).label("not_yet_due"),
-        func.max(case((entries.c.due_on < today, entries.c.due_on))).label("due_on"),
-    )
-    statement = statement.join_from(ContributionYear, Contribution).outerjoin(entries)
-    return statement.group_by(Contribution.id, ContributionYear.year).subquery()
+    """List uninterpreted §, overdue members and years with contributions to request."""
+    matters = set(db.fetch_all(session, PendingMatter, _select_unstated_rulings()))
+    for year, share, _ in _iter_all_shares(session):
+        if share.overdue(today):
+            matters.add(PendingMatter("overdue", year, share.name, max(d for d, _ in share.requests if d < today)))
+        if share.needs_request(year, today):
+            matters.add(PendingMatter("request", year, "", None))
+    return sorted(matters, key=lambda matter: (matter.year, matter.name))
 
 
-def select_unpaid_request_files() -> Select[*tuple[int | None]]:
-    """Select the request letters of the members that have not paid all that is requested for that year."""
-    entry, shares = models.ContributionEntry, _select_shares(clock.today())
-    letters = select(entry.file_version_id).join(shares, shares.c.id == entry.contribution_id)
-    return letters.where(entry.file_version_id.is_not(None), entry.struck_on.is_(None), shares.c.unpaid > 0)
+def list_unpaid_request_files(session: Session) -> list[int]:
+    """List the request letters of the members that have not paid all that is requested for that year."""
+    entries = (entry for _, share, entries in _iter_all_shares(session) if share.unpaid for entry in entries)
+    return [entry.file_version_id for entry in entries if entry.file_version_id and not entry.struck_on]
+
+
+def _iter_all_shares(session: Session) -> Iterator[tuple[int, MemberShare, list[Any]]]:
+    """Yield each year, share and its entries from one statement, since the overview queries every package."""
+    for (year, member_id, name, decided), rows in groupby(db.fetch_rows(session, _select_entries()), lambda r: r[:4]):
+        entries = [row for row in rows if row.kind]
+        yield year, MemberShare(member_id, name, "", decided, decided, line="", **_sum_entries(entries)), entries
+
+
+def _sum_entries(entries: Sequence[Any]) -> dict[str, Any]:
+    """Return the fields of a ``MemberShare`` that follow from its requests and payments, in the order of entry."""
+    active = [row for row in entries if not row.struck_on]
+    return {
+        "received": sum(row.ore for row in active if row.kind is EntryKind.RECEIVED),
+        "requests": tuple((row.due_on or row.dated, row.ore) for row in active if row.kind is EntryKind.REQUESTED),
+        "advance": sharing.compute_advance([(row.kind, row.ore, row.dated, not row.struck_on) for row in entries]),
+    }
 
 
 @prepared
-def _select_pending_matters(*, today: date, year: int, month: int) -> Statement:
-    shares, paragraph_reference = _select_shares(today), Budget.heard["reference"].as_string()
-    late = (
-        select(literal("overdue").label("kind"), shares.c.year, MemberOrganisation.name, shares.c.due_on)
-        .join_from(shares, MemberOrganisation, MemberOrganisation.id == shares.c.member_id)
-        .where(shares.c.unpaid > shares.c.not_yet_due)
+def _select_entries() -> Statement:
+    entry, decided = models.ContributionEntry, func.coalesce(Contribution.own_ore, Contribution.by_key_ore)
+    return (
+        select(ContributionYear.year, Contribution.member_id, MemberOrganisation.name, decided)
+        .add_columns(entry.kind, entry.ore, entry.dated, entry.due_on, entry.struck_on, entry.file_version_id)
+        .join_from(ContributionYear, Contribution)
+        .join(MemberOrganisation)
+        .outerjoin(entry)
+        .order_by(Contribution.id, entry.id)
     )
-    # Last year counts only for a member with an entry, since others were handled outside Klubba.
-    is_current = (shares.c.year == year) | ((shares.c.year + 1 == year) & (shares.c.covered > 0))
-    months_passed = (year - shares.c.year) * 12 + month - 1
-    to_request = (
-        select(literal("request"), shares.c.year, literal(""), null())
-        .where(is_current, shares.c.covered < shares.c.decided)
-        .where(shares.c.covered * 12 <= shares.c.decided * months_passed)
-        .group_by(shares.c.year)
-    )
-    unstated = select(literal("ruling"), Budget.year, paragraph_reference, null()).where(
-        paragraph_reference.is_not(None)
-    )
-    return union_all(late, unstated, to_request).order_by("year", "name")
+
+
+@prepared
+def _select_unstated_rulings() -> Statement:
+    reference = Budget.heard["reference"].as_string()
+    columns = (literal("ruling").label("kind"), Budget.year, reference.label("name"), null().label("due_on"))
+    return select(*columns).where(reference.is_not(None))
 
 
 def list_members(session: Session, year: int) -> list[Member]:
@@ -330,19 +293,14 @@ def build_member_share(contribution_year: ContributionYear, contribution: Contri
     """Summarize a member's contribution: decided, requested and received."""
     member = _to_member(contribution.member)
     payers = [_to_member(other.member) for other in contribution_year.contributions if other.by_key_ore]
-    requests = contribution.list_active_entries(EntryKind.REQUESTED)
     return MemberShare(
         member_id=member.id,
         name=member.name,
         share=sharing.describe_share(member, contribution.key, contribution_year.basis, payers),
         by_key=contribution.by_key_ore,
         decided=contribution.ore,
-        received=sum(entry.ore for entry in contribution.list_active_entries(EntryKind.RECEIVED)),
         line=member.line,
-        requests=tuple((entry.due_on or entry.dated, entry.ore) for entry in requests),
-        advance=sharing.compute_advance(
-            [(row.kind, row.ore, row.dated, not row.struck_on) for row in contribution.entries]
-        ),
+        **_sum_entries(contribution.entries),
     )
 
 

@@ -215,6 +215,12 @@ class MemberShare:
         """Return the öre that was due before a day and is still unpaid."""
         return max(self.unpaid - sum(ore for due_on, ore in self.requests if due_on >= today), 0)
 
+    def needs_request(self, year: int, today: date) -> bool:
+        """Say whether only the months that have passed are covered. Last year may have been handled outside Klubba."""
+        is_current = year == today.year or (year == today.year - 1 and self.covered > 0)
+        months_passed = (today.year - year) * 12 + today.month - 1
+        return is_current and self.to_request > 0 and self.covered * 12 <= self.decided * months_passed
+
     def tag(self, today: date) -> tuple[str, str]:
         """Return the style and label of the payment status tag."""
         if not self.to_receive:

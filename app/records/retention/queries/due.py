@@ -12,7 +12,7 @@ from app.association.register.domain import CaseState
 from app.association.register.models import Case, CaseLink, Record, RecordFile
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import Document, FileVersion
-from app.finance.budget.queries import select_unpaid_request_files
+from app.finance.budget.queries import list_unpaid_request_files
 from app.funding.payments.domain import RequestState
 from app.funding.payments.models import PaymentRequest
 from app.kernel.core import clock
@@ -103,7 +103,7 @@ def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
     )
     unfinished = select(FileVersion.document_id).join(PaymentRequest).where(_IS_UNFINISHED)
     holders = holders.where(Document.id.not_in(unfinished.correlate(None)))
-    holders = holders.where(FileVersion.id.not_in(select_unpaid_request_files()))
+    holders = holders.where(FileVersion.id.not_in(list_unpaid_request_files(session)))
     return _find_records(session, Record.id.in_(holders), Record.dated < before)
 
 
