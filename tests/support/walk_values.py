@@ -26,7 +26,7 @@ _FILES = (
 )
 _DAY = re.compile(r"20\d\d-\d\d-\d\d")
 _DAY_SLIPS = (-365, -100, -30, -7, -1, 1, 7, 30, 100)
-_TIMES = ("08.30", "09.30", "10.15", "11.00", "11.45", "13.30", "15.00")
+_TIMES = ("08.00", "08.30", "09.30", "10.15", "11.00", "11.45", "13.30", "15.00")
 _AMOUNTS = ("2 000", "5 000", "100 000")
 
 
@@ -90,7 +90,7 @@ class Typist:
         empty = [c for c in list_figures(form) if not shown.get(c.attrib["name"])]
         changed = self._sample(choices, self._random.randint(1, 3))
         changed += self._sample([control for control in empty if _is_amount(control)], 1)
-        changed += self._sample(empty, self._random.choice((0, 1, 1)))
+        changed += self._sample(empty, self._random.choice((0, 1, 1, 2)))
         entry = {control.attrib["name"]: self._change(control, shown) for control in changed}
         return entry | self._choose_slip(form, shown)
 
@@ -98,7 +98,9 @@ class Typist:
         """Return another value for one figure of an entry, or for one of the form's lists, such as that of the §§."""
         lists = [control for control in list_inputs(form) if control.tag == "select"]
         corrections = [{control.attrib["name"]: self._acceptable_value(control)} for control in lists]
-        return self._random.choice([self._choose_slip(form, entry), *corrections])
+        if slip := self._choose_slip(form, entry):
+            corrections.append(slip)
+        return self._random.choice(corrections or [{}])
 
     def _choose_slip(self, form: Element, values: dict[str, Any]) -> dict[str, str]:
         """Return another value for one of the days, times and amounts that are filled in, if there is any."""

@@ -229,7 +229,7 @@ class Walker:
             }
             route = self._draw({route: self._interest.get(route, _FIELDS) for route in pages})
             offers = self._open_offers(visitor, self._random.choice(pages[route]))
-            offers = [offer for offer in offers if _suits_errand(offer)]
+            offers = [offer for offer in offers if _is_within(offer.address, subject) and _suits_errand(offer)]
             interests = {offer.kind: _rate(offer.form) for offer in offers}
             self._interest[route] = max(interests.values(), default=self._interest.get(route, 0) / 2 + _NO_FORM)
             if offers:

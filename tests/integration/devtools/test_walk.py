@@ -49,19 +49,20 @@ ERRAND_SHARE = 0.4  # of the steps in CI; a longer walk has seen most pages earl
 LONG_ERRAND_SHARE = 0.75
 IN_SESSION, BEING_WRITTEN, SUMMONED = (f"/sammantraden/2018-10-{day}" for day in (17, 12, 26))
 EDITOR = f"{IN_SESSION}/protokoll/skriv"
-ONE_PARAGRAPH = (f"{EDITOR}?oppen=5", f"{EDITOR}/5")
+# A narrow subject makes it likely that two entries concern the same person, § or payment.
 SUBJECTS = (
-    (f"{IN_SESSION}/narvaro", f"{EDITOR}/5/kom-eller-gick", f"{EDITOR}/6/kom-eller-gick"),
+    tuple(f"{EDITOR}/{place}/kom-eller-gick" for place in (2, 5, 6)),
     ("/insatser/1/pengar", "/insatser/1/rekvisitioner/1"),
-    ONE_PARAGRAPH,
+    (f"{EDITOR}?oppen=5", f"{EDITOR}/5"),
     (BEING_WRITTEN, "/ansokningar/4"),
     tuple(f"/ansokningar/grupper/{number}" for number in (2, 4, 6, 7)),
     (IN_SESSION,),
     ("/insatser/1", "/ansokningar/1", "/utbetalningar"),
     (EDITOR, f"{IN_SESSION}/narvaro"),
+    (f"{IN_SESSION}/ratta-dag", f"{SUMMONED}/andra", *(f"{EDITOR}/5/{page}" for page in ("utfall", "reservation"))),
     (SUMMONED, "/sammantraden/2018-11-23"),
     ("/ansokningar/6", "/ansokningar/8", "/ansokningar/grupper"),
-    (*ONE_PARAGRAPH, f"{SUMMONED}/andra"),
+    (f"{IN_SESSION}/narvaro",),
     ("/insatser/2", "/ansokningar/2", "/utbetalningar"),
     ("/sammantraden/2018-10-02", "/sammantraden/2018-09-14", "/sammantraden/beslut", "/delegationsbeslut"),
 )
