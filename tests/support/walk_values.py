@@ -25,7 +25,7 @@ _FILES = (
     ("anteckning.txt", b"En anteckning."),
 )
 _DAY = re.compile(r"20\d\d-\d\d-\d\d")
-_DAY_SLIPS = (-365, -100, -30, -7, -1, 1, 7, 30, 100)
+_DAY_SLIPS = (-365, -100, -30, -14, -7, -1, 1, 7, 30, 100)
 _TIMES = ("08.00", "08.30", "09.30", "10.15", "11.00", "11.45", "13.30", "15.00")
 _AMOUNTS = ("2 000", "5 000", "100 000")
 
@@ -84,15 +84,18 @@ class Typist:
         return values
 
     def choose_entry(self, form: Element) -> dict[str, Any]:
-        """Return changes that are likely to be accepted: a few choices, a few empty figures, and one slip."""
+        """Return changes that are likely to be accepted: one slip, alone or with a few choices and new figures."""
         shown, inputs = form_values(form), list_inputs(form)
+        slip = self._choose_slip(form, shown)
+        if slip and self._random.choice((True, False)):
+            return slip
         choices = [c for c in inputs if c.tag == "select" or c.get("type") in {"radio", "checkbox"}]
         empty = [c for c in list_figures(form) if not shown.get(c.attrib["name"])]
         changed = self._sample(choices, self._random.randint(1, 3))
         changed += self._sample([control for control in empty if _is_amount(control)], 1)
         changed += self._sample(empty, self._random.choice((0, 1, 1, 2)))
         entry = {control.attrib["name"]: self._change(control, shown) for control in changed}
-        return entry | self._choose_slip(form, shown)
+        return entry | slip
 
     def choose_correction(self, form: Element, entry: dict[str, Any]) -> dict[str, Any]:
         """Return another value for one figure of an entry, or for one of the form's lists, such as that of the §§."""
