@@ -53,7 +53,7 @@ def test_incomplete_date_is_rejected_and_kept_in_the_field(helena):
 def test_the_calendar_of_the_browser_fills_the_field(helena):
     group = helena.page.locator("[data-date-picker]").first
     button = group.get_by_role("button")
-    expect(button).to_have_accessible_name("Välj datum i kalendern")
+    expect(button).to_have_accessible_name("Kalender, välj datum")
     button.click()
     group.locator(".day-calendar").evaluate(
         "calendar => { calendar.value = '2017-06-30'; calendar.dispatchEvent(new Event('change')) }"
@@ -67,7 +67,7 @@ def test_a_tap_on_the_calendars_button_lands_on_a_date_field(helena):
     page = helena.page
     page.context.new_cdp_session(page).send("Emulation.setTouchEmulationEnabled", {"enabled": True})
     helena.field("Datum").fill("2017-06-01")
-    page.get_by_role("button", name="Välj datum i kalendern").first.click(force=True)
+    page.get_by_role("button", name="Kalender, välj datum").first.click(force=True)
 
     calendar = page.locator(".day-calendar").first
     expect(calendar).to_be_focused()

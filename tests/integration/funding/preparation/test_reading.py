@@ -180,11 +180,12 @@ def test_a_secret_application_is_asked_about_by_itself_without_its_sentence(db_s
 def test_an_earlier_link_opens_what_is_added_and_its_open_page_still_answers_the_first(client, db_session, world):
     first = create_in_round(db_session, world, "Bron")
     [url] = ask(db_session, first)
+    [action] = client.get(url).tree.xpath("//form[.//*[@name='stance']]/@action")
     second = create_in_round(db_session, world, "Stegen")
     ask(db_session, second)
 
     for _ in range(2):
-        client.post(f"{url}?medlem={world.members[0].id}", data={"stance": "Tillstyrker"})
+        client.post(action, data={"stance": "Tillstyrker"})
 
     assert [snapshot_opinion(db_session, one, 0).state for one in (first, second)] == ["sent", "open"]
     assert client.get(url).heading == "Stegen"

@@ -95,10 +95,12 @@ def summon(director):
 def write_and_lock_minutes(director):
     director.follow("Öppna sammanträdet")
     director.press("Öppna sammanträdet")
+    director.follow("Gäster, distans och tjänstgöring")
+    director.press("Spara närvaron")  # the roll call, after which the lock asks nothing
+    director.open(f"{MEETING}/protokoll/skriv")
     director.press("Spara justeraren", attester=director.find_option("Kjell Asp"))
     director.press("Besluta enligt förslagen")
     director.follow("Lås protokollet")
-    director.press("Det stämmer")  # the attendance
     director.press(".*ås protokollet och numrera")
 
 
