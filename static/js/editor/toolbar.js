@@ -61,8 +61,11 @@ const CONTEXT_TOOLS = [
 /** @param {import("prosemirror-view").EditorView} view @param {Tool} tool @returns {HTMLButtonElement} */
 function createButton(view, { sign, tag = "span", label, command }) {
   const button = Object.assign(document.createElement("button"), { type: "button", tabIndex: -1 });
-  button.append(Object.assign(document.createElement(tag), { textContent: sign ?? label }));
-  if (sign) Object.assign(button, { ariaLabel: label, title: label });
+  const content = button.appendChild(document.createElement(tag));
+  if (sign) {
+    content.dataset.sign = sign;
+    Object.assign(button, { ariaLabel: label, title: label });
+  } else content.textContent = label;
   button.addEventListener("click", () => {
     view.focus();
     const dispatchAlone = (tr) => view.dispatch(command === undo ? tr : history.closeHistory(tr)); // one step to undo
