@@ -67,6 +67,8 @@ SENTENCES = {
     "contribution.over_receipt": (
         "Från {member} återstår {left}. Skriv högst det, eller ändra det beslutade beloppet först."
     ),
+    "contribution.requested_twice": "Samma belopp har redan begärts i dag. Är det nästa del, ange dess betalningsdag.",
+    "contribution.paid_twice": "Beloppet är redan registrerat den dagen. Kom det två, makulera och registrera summan.",
     "contribution.due": "Sista dag att betala ska vara i dag eller senare.",
     "consultation.exists": "Förslaget är redan utskickat på samråd.",
     "consultation.no_draft": "Det finns inget budgetförslag för {year} att samråda om.",

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from datetime import date
+from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
@@ -111,6 +112,13 @@ def record_member_decision(
     services.sync_draft_contributions(session, actor, year)
 
 
+def _is_repeat(contribution: Contribution, kind: EntryKind, ore: int, day: date, due_on: date | None = None) -> bool:
+    """Say whether a request or a payment is entered already, with none of the other kind after it."""
+    standing = (entry for entry in reversed(contribution.entries) if not entry.struck_on)
+    latest = takewhile(lambda entry: entry.kind is kind, standing)
+    return any((entry.ore, entry.dated, entry.due_on) == (ore, day, due_on) for entry in latest)
+
+
 def request_contributions(
     session: Session, *, actor: Actor | None, year: int, version: int, payment_request: Request
 ) -> None:
@@ -127,6 +135,9 @@ def request_contributions(
     check_typed_text(session, contribution_year, message=payment_request.message)
     contribution_year.giro = format_giro_account(payment_request.giro_kind, payment_request.giro)
     contributions = [queries.get_contribution(contribution_year, member_id) for member_id in payment_request.by_member]
+    amounts = ((each, payment_request.by_member[each.member_id][0]) for each in contributions)
+    if all(_is_repeat(each, EntryKind.REQUESTED, ore, clock.today(), payment_request.due_on) for each, ore in amounts):
+        raise DomainError("contribution.requested_twice", field="due_on")
     for contribution in contributions:
         ore, field = (payment_request.by_member[contribution.member_id][0], f"ore-{contribution.member_id}")
         sharing.require_within_remaining(
@@ -211,6 +222,8 @@ def record_payment(
     """Record a payment, requested or not; raises DomainError on ``ore`` or ``day``."""
     contribution_year = db.or_404(_lock_contribution_year(session, year, version))
     contribution = queries.get_contribution(contribution_year, member_id)
+    if _is_repeat(contribution, EntryKind.RECEIVED, ore, day):
+        raise DomainError("contribution.paid_twice", field="ore")
     sharing.require_within_remaining(
         EntryKind.RECEIVED, ore, queries.build_member_share(contribution_year, contribution), "ore"
     )

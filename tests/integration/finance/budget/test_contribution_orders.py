@@ -98,6 +98,9 @@ def test_requests_reminders_and_payments_add_up_to_the_share_in_any_order(member
             events[member.request(kronor, due_on)] = kronor, due_on
         elif step == "pay" and not_invoiced + unpaid:
             kronor = random.choice((unpaid, unpaid // 2, (not_invoiced + unpaid) // 3)) or 1
+            if (kronor, None) in events.values():  # on the same day it would be refused as a repeat
+                clock.move(days=1)
+                today = klubba_clock.today()
             events[member.pay(kronor)] = kronor, None
         elif step == "void" and events:
             member.void(entry_id := random.choice(list(events)))
@@ -155,3 +158,18 @@ def test_a_request_is_due_for_disposal_only_when_it_is_paid(member, clock):
     member.pay(100_000)
 
     assert len(due.list_due_items(member.session, Disposable.PAYMENTS, term)) == 1
+
+
+def test_the_same_request_or_payment_counts_once_but_the_next_instalment_is_taken(member):
+    member.request(50_000, date(2018, 2, 1))
+    with refused(member.session, "contribution.requested_twice"):
+        member.request(50_000, date(2018, 2, 1))
+    member.pay(50_000)
+    with refused(member.session, "contribution.paid_twice"):
+        member.pay(50_000)
+
+    member.request(50_000, date(2018, 2, 1))
+    member.request(50_000, date(2018, 8, 1))
+    member.pay(50_000)
+
+    assert (member.share.requested, member.share.received) == (150_000 * KR, 100_000 * KR)
