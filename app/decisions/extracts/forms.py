@@ -94,6 +94,7 @@ class ResendForm(Form):
     """Where an extract is sent again, and the reason if it has become sensitive since."""
 
     address = EmailField("E-postadress", "Fyll i e-postadressen.")
+    annex_ids = MultiCheckboxField("Bifoga i e-posten", coerce=coerce_id, validate_choice=False)
     release_reason = ApprovalReasonField()
 
 

@@ -180,13 +180,7 @@ def send_extracts(
     picked = [pair for choice, lines in picked for pair in _split_choice(session, choice, lines)]
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
     emails = [choice.address for choice, _ in picked if choice.way is DeliveryMethod.MAIL]
-    annexes = [
-        annex for annex in queries.list_attachable_annexes(session, meeting_id, numbers) if annex.id in annex_ids
-    ]
-    if len(annexes) < len(set(annex_ids)):
-        raise DomainError("dispatch.annex_gone")
-    if sum(annex.size for annex in annexes) > MAX_ATTACHED_BYTES:
-        raise DomainError("dispatch.too_large", field="annex_ids")
+    annexes = _choose_annexes(session, meeting_id, numbers, annex_ids)
     approval = _require_release(session, actor, meeting, numbers, annexes, emails, release_reason) if emails else None
     _mark_not_needed(session, actor, meeting, picked)
     if not deliveries:
@@ -229,6 +223,15 @@ def _add_recipient(session: Session, line: DispatchRecipient, member_name: str =
     session.add(row)
     session.flush()
     return row
+
+
+def _choose_annexes(session: Session, meeting_id: int, numbers: Sequence[int], ids: Collection[int]) -> list[AnnexRow]:
+    annexes = [annex for annex in queries.list_attachable_annexes(session, meeting_id, numbers) if annex.id in ids]
+    if len(annexes) < len(set(ids)):
+        raise DomainError("dispatch.annex_gone")
+    if sum(annex.size for annex in annexes) > MAX_ATTACHED_BYTES:
+        raise DomainError("dispatch.too_large", field="annex_ids")
+    return annexes
 
 
 def list_findings(
@@ -453,6 +456,7 @@ def resend_extract(
     meeting_id: int,
     dispatch_id: int,
     address: str = "",
+    annex_ids: Collection[int] = (),
     release_reason: str = "",
 ) -> None:
     """Send an extract once more, to ``address`` or else the current one; a new extract if a § has been corrected since.
@@ -474,7 +478,7 @@ def resend_extract(
         addresses = dict.fromkeys(addresses, address.lower())
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
-    annexes = queries.list_annexes_to_repeat(session, meeting_id, dispatch)
+    annexes = _choose_annexes(session, meeting_id, numbers, annex_ids)
     approval = _require_release(session, actor, meeting, numbers, annexes, addresses.values(), release_reason)
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
     sending = _Sending(session, actor, meeting, current, approval, annexes)
@@ -485,7 +489,7 @@ def resend_extract(
         # That address has had this extract before, so its e-mail is the one to repeat.
         dispatch = db.require(queries.find_dispatch(session, extract_id=current.id, address=min(addresses.values())))
     message = db.require(dispatch.message)
-    if message.sent_at or message.recipient not in addresses.values() or message.attachments[1:]:
+    if message.sent_at or message.recipient not in addresses.values() or message.attachments[1:] or annexes:
         _stop_unsent(message)  # it may have an annex that has been withdrawn or marked since
         sending = replace(sending, extract=dispatch.extract)
         mail = ExtractEmail(message.heading, message.body)

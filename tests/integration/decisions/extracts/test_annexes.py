@@ -82,6 +82,14 @@ def test_a_ticked_annex_follows_the_extract_also_when_it_is_sent_again_or_correc
     assert "Protokollsutdrag § 5, expedierat med e-post, bilaga 1" in desk.session.scalars(select(Record.content))
 
 
+def test_a_forgotten_annex_is_attached_when_the_extract_is_sent_again(desk):
+    submit(desk, {})
+
+    desk.send_again(annex_ids=[desk.annexes["Plan"].id])
+
+    assert [list_annex_names(message) for message in desk.outbox()] == [[], ["Plan.pdf"]]
+
+
 @pytest.mark.parametrize("withhold", [withdraw, mark_annex, mark_item])
 def test_a_withheld_annex_is_refused_whatever_the_reason(desk, withhold):
     withhold(desk)
