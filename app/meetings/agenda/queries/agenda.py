@@ -334,6 +334,11 @@ def map_item_groups(session: Session, meeting_id: int) -> dict[int, list[int]]:
     return {group[0]: group for group in groups}
 
 
+def find_parent_id(session: Session, item: AgendaItem) -> int | None:
+    groups = map_item_groups(session, item.meeting_id) if item.subordinate else {}
+    return next((first for first, group in groups.items() if item.id in group[1:]), None)
+
+
 def list_sub_item_ids(session: Session, meeting_id: int, item_id: int) -> list[int]:
     return map_item_groups(session, meeting_id).get(item_id, [])[1:]
 

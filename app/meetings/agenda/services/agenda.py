@@ -505,6 +505,7 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
         background_blocks=item.background_blocks,
         more=asdict(marks.describe_details(session, item, get_item_details(item))),
         item_id=item.id,
+        parent_id=item_queries.find_parent_id(session, item),
         order=[other_item.id for other_item in item_queries.list_item_entities(session, meeting.id)],
         clauses=[clause.text for clause in item.clauses],
         ruling=item.ruling,

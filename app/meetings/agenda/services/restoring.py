@@ -98,6 +98,8 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         ids_above = details["order"][: details["order"].index(details["item_id"])]
         order.insert(max((order.index(n) + 1 for n in ids_above if n in order), default=0), item.id)
         agenda.order_items(session, actor=actor, meeting=meeting, order=order)
+        if details.get("parent_id") not in {None, item_queries.find_parent_id(session, item)}:
+            item.subordinate = False  # rather than stand under another heading
         with agenda.changing_annexes(session, meeting):
             _restore_sent_numbers(session, meeting, item, details["item_id"])
     source = CitingText(item.wording, parse_references(details.get("annex_references")))

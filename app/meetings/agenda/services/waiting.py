@@ -434,7 +434,19 @@ def _copy_carried_item(
     paragraph = earlier.find_paragraph_summary(session, source)
     item = _copy_item(session, actor, meeting, source, with_annexes=True, paragraph=paragraph, into=into)
     follow_item(session, actor, item, source)
+    if into is None and (parent_id := item_queries.find_parent_id(session, source)):
+        _put_under_heading(session, actor, meeting, item, session.get_one(AgendaItem, parent_id).heading)
     return item
+
+
+def _put_under_heading(session: Session, actor: Actor | None, meeting: Meeting, item: AgendaItem, heading: str) -> None:
+    """Make a new item the last sub-item of the item with this heading, if the agenda has one."""
+    groups = item_queries.map_item_groups(session, meeting.id)
+    others = [group for first, group in groups.items() if first != item.id]
+    if parent := next((group for group in others if session.get_one(AgendaItem, group[0]).heading == heading), None):
+        parent.append(item.id)
+        item.subordinate = True
+        agenda.order_items(session, actor=actor, meeting=meeting, order=[each for group in others for each in group])
 
 
 def _add_to_prepared_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem | None) -> None:
@@ -633,12 +645,15 @@ def copy_agenda(
     """
     queries.lock_meeting(session, meeting.id)
     current_items = item_queries.list_item_entities(session, meeting.id)
-    order, index = [item.id for item in current_items], 0
+    order, index, has_parent = [item.id for item in current_items], 0, False
     for row in item_queries.load_agenda(session, source.id):
-        if existing_id := _find_item_id_by_heading(row, current_items):
+        existing_id = _find_item_id_by_heading(row, current_items)
+        has_parent = has_parent if row.subordinate else bool(existing_id or row.id in items)
+        if existing_id:
             index = order.index(existing_id) + 1
         elif row.id in items:
-            order.insert(index, _add_item_from_row(session, actor, meeting, row, with_texts=with_texts).id)
+            copied = row._replace(subordinate=row.subordinate and has_parent)
+            order.insert(index, _add_item_from_row(session, actor, meeting, copied, with_texts=with_texts).id)
             index += 1
     agenda.order_items(session, actor=actor, meeting=meeting, order=order)
 

@@ -6,7 +6,7 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, planning, waiting
+from app.meetings.agenda.services import agenda, carrying, planning, restoring, summoning, waiting
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-02-24/dagordning"
@@ -94,3 +94,51 @@ def test_a_meeting_is_not_moved_to_a_day_before_its_summons(db_session, world, d
         move(sent_on - timedelta(days=1))
     move(sent_on)
     assert meeting.held_on == sent_on
+
+
+@pytest.fixture
+def later(db_session, world):
+    return make.create_meeting(db_session, world, held_on=date(2017, 5, 12))
+
+
+@pytest.mark.parametrize(
+    ("taken", "expected"), [(HEADINGS, "Budget Rapporter -Norr -Syd Arvoden"), (("Budget", "Syd"), "Budget Syd")]
+)
+def test_sub_items_return_from_a_cancelled_meeting_under_their_own_item(
+    db_session, director, meeting, ids, later, taken, expected
+):
+    summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Storm.")
+    carrying.carry_over(db_session, actor=director, meeting=meeting, item_ids=ids.values())
+
+    for matter in item_queries.list_waiting_matters(db_session, body_id=later.body_id, day=later.held_on):
+        if matter.heading in taken:
+            waiting.take_up_matter(db_session, actor=director, meeting=later, waiting_id=matter.id)
+    db_session.flush()
+
+    assert outline(db_session, later) == expected
+
+
+def test_a_sub_item_that_is_copied_without_its_item_stands_by_itself(db_session, director, meeting, ids, later):
+    chosen = [ids["Budget"], ids["Syd"]]
+    waiting.copy_agenda(db_session, actor=director, meeting=later, source=meeting, items=chosen, with_texts=False)
+    db_session.flush()
+
+    assert outline(db_session, later) == "Budget Syd"
+
+
+@pytest.mark.parametrize(
+    ("restored", "expected"),
+    [(["Norr"], "Budget Norr Arvoden"), (["Rapporter", "Norr"], "Budget Rapporter -Norr Arvoden")],
+)
+def test_a_restored_sub_item_stands_under_no_other_heading(db_session, director, meeting, ids, restored, expected):
+    for heading in ("Norr", "Syd", "Rapporter"):
+        agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=ids[heading])
+    entries = {
+        entry.details["item_id"]: entry.id for entry in item_queries.list_removal_entries(db_session, meeting.id)
+    }
+
+    for heading in restored:
+        restoring.restore_removed(db_session, actor=director, meeting=meeting, entry_id=entries[ids[heading]])
+    db_session.flush()
+
+    assert outline(db_session, meeting) == expected
