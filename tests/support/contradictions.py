@@ -88,8 +88,10 @@ QUERIES = {
         SELECT max(id) FROM paid WHERE kind IN ('earlier', 'repaid')
         GROUP BY initiative_id, kind, paid_on, note, parts HAVING count(*) > 1""",
     "a claim is stored twice": """
-        SELECT max(id) FROM repayment_claim WHERE struck_on IS NULL
-        GROUP BY initiative_id, made_on, note, ore HAVING count(*) > 1""",
+        SELECT max(id) FROM repayment_claim claim WHERE struck_on IS NULL
+        GROUP BY initiative_id, made_on, note, ore,
+            (SELECT group_concat(year) FROM claim_year WHERE claim_id = claim.id)
+        HAVING count(*) > 1""",
     "more is claimed than is paid": """
         SELECT initiative_id FROM repayment_claim claim WHERE struck_on IS NULL GROUP BY initiative_id
         HAVING sum(ore) > (

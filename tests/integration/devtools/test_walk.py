@@ -168,3 +168,14 @@ def test_a_contradiction_that_the_user_has_confirmed_is_no_finding(demonstrated,
         VALUES ('minutes:1', '{question}:1', '', 'Helena Rosvall', '2018-10-17 07:30:00')"""
 
     assert list_findings(demonstrated, check, leave_late, confirm) == findings
+
+
+@pytest.mark.parametrize(("year", "findings"), [(2017, ["a claim is stored twice"]), (2018, [])])
+def test_the_same_amount_may_be_claimed_for_another_year(demonstrated, year, findings):
+    _, check = build_checks(demonstrated)
+    claim = """
+        INSERT INTO repayment_claim (initiative_id, ore, giro, note, made_on, due_on)
+        VALUES (1, 500000, '5050-1055', 'Oanvänt', '2018-10-17', '2018-11-16')"""
+    years = f"INSERT INTO claim_year (claim_id, year, ore) VALUES (1, 2017, 500000), (2, {year}, 500000)"
+
+    assert list_findings(demonstrated, check, claim, claim, years) == findings
