@@ -16,7 +16,7 @@ from app.devtools import seed_minutes_play, seed_summons
 from app.devtools.demo.people import load_association
 from app.kernel.database import engines
 from app.meetings.minutes.services import session as session_services
-from tests.support.paper import confirm_attendance
+from tests.support.paper import confirm_attendance, decline_follow_up
 
 MINUTES, AGENDA = "/sammantraden/2016-11-18", "/sammantraden/2017-02-24"
 FIELDS = ("background", "clauses-0")  # running text, and a plain field in a list
@@ -308,6 +308,7 @@ class Desk:
         """Open the final step, which must name each row with unsent text, and must not be sent meanwhile."""
         final_step = self.rows[number].final_step
         confirm_attendance(self.colleague, final_step)
+        decline_follow_up(self.colleague, final_step)
         self._navigate(lambda: self.page.goto(final_step))
         self.settle()
         self.check()
