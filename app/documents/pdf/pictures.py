@@ -27,12 +27,10 @@ _ERROR_CODES = {
 def picture_to_pdf(content: bytes, *, timeout: float = 120) -> bytes:
     """Return a PDF with one page, at most A4, for each picture in the file. Raises ConversionError."""
     libraries = _list_library_folders()
-    command = [sys.executable, "-I", "-S", picture_decoder.__file__, *libraries]
-    interpreter = [
-        str(Path(sys.executable).resolve()),
-        sysconfig.get_path("stdlib"),
-        str(Path(sys.base_prefix) / "lib"),
-    ]
+    # Without symbolic links, which may lead through folders that the sandbox lacks.
+    paths = (sys.executable, sysconfig.get_path("stdlib"), f"{sys.base_prefix}/lib")
+    interpreter = [str(Path(path).resolve()) for path in paths]
+    command = [interpreter[0], "-I", "-S", picture_decoder.__file__, *libraries]
     try:
         process = subprocess.run(  # noqa: S603 -- a fixed command
             sandbox.confine(command, readable=[*interpreter, *libraries, picture_decoder.__file__]),
