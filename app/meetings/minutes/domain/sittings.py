@@ -105,7 +105,8 @@ def warn_of_times(facts: MinutesFacts) -> Iterator[Problem]:
                 fix = FixLocation.PARAGRAPH if what == "ajourneringen" else FixLocation.ATTENDANCE
                 yield facts.at(place).warning("time", f"{what} kl. {format_time(at)} stämmer inte med {other}.", fix)
     attestation = (facts.attestation_on or date.max, facts.attestation_time or time.max)
-    if attestation < (facts.hours.last_day, facts.closed_at or time.min):
+    last_day = max([facts.hours.last_day, *(day_break.resumes_on for day_break in facts.day_breaks)])
+    if attestation < (last_day, facts.closed_at or time.min):
         sentence = "Justeringen är satt till en tid innan sammanträdet är avslutat."
         yield Problem("freeze.early_attestation", None, sentence, weight=Severity.WARNING, field="attestation_on")
 

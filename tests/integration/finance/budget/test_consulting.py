@@ -79,13 +79,14 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(desk,
     assert [paragraph.text for paragraph in annex.paragraphs if "Mer till" in paragraph.text] == ["Mer till inlandet."]
 
 
-def test_new_link_replaces_old_and_budget_decision_ends_consultation(desk, client, outbox):
+def test_new_link_replaces_old_and_budget_decision_ends_consultation(desk, client, outbox, clock):
     assert "inget budgetförslag" in desk.send(HOME, {"due_on": "2017-03-01"}).words
     desk.draft()
     assert "i dag eller senare" in desk.fill(HOME, due_on="2017-02-14").words
     desk.fill(HOME)
     for _ in range(2):
         desk.fill(f"{HOME}/medlemmar/{desk.ids[0]}/lank", email="af@example.se")
+        clock.move(minutes=2)  # sooner, it counts as a double click
     old, new = map(extract_answer_link, outbox())
     assert [client.get(link).status_code for link in (old, new)] == [404, 200]
     desk.send(ACT, {"do": "ta-tillbaka"})

@@ -8,7 +8,7 @@ from sqlalchemy import select
 
 from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain import ApplicationKind, ApplicationState
 from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.refusals import AnswersRefused
 from app.funding.applications.domain.tailoring import FormPreset, list_sections
@@ -214,10 +214,11 @@ def save_full_answers(session, application):
 
 
 def test_application_received_as_file_becomes_the_board_paper(office, db_session, world):
-    submit_form(office, "/ansokningar/ny", kind="new", as_file="y")
-    application = db_session.scalars(select(Application)).one()
-    url = f"/ansokningar/{application.id}"
     actor = Actor(1, world.director.person_id, "Helena")
+    application = drafts.create_draft(
+        db_session, actor=actor, call_id=None, kind=ApplicationKind.NEW, on_paper=True, as_file=True
+    )
+    url = f"/ansokningar/{application.id}"
     sample = full_answers()
     for page in list_sections(application.form):
         names = {field.name for field in page.fields}
