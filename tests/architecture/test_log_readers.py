@@ -52,6 +52,7 @@ READERS = {
         "reporting/annual_report": "_is_same_edit_session",
     },
     "It asks whether anything was done, whatever the action is called": {
+        "association/accounts": "_refuse_repeat",
         "association/organisation": "has_acted_during_seat",
         "documents/files": "list_uploads",
         "imports/existing_data": "_describe_dependents list_later_log_entries",

@@ -77,7 +77,7 @@ class Browser:
     app: Flask
     clients: dict[str, FlaskClient] = field(default_factory=dict)
     forms: list[Form] = field(default_factory=list)
-    written: set[str] = field(default_factory=set)
+    written: dict[Any, set[str]] = field(default_factory=dict)  # by connection
     committed: set[str] = field(default_factory=set)
 
     def sign_in(self, *names: str) -> None:
@@ -96,14 +96,14 @@ class Browser:
             build(form, *args, **kwargs)
             self.forms.append(form)
 
-        def note_write(_connection: Any, _cursor: Any, statement: str, values: Any, *_: Any) -> None:
+        def note_write(connection: Any, _cursor: Any, statement: str, values: Any, *_: Any) -> None:
             if statement.startswith(("INSERT", "UPDATE")):
-                self.written.update(map(str.capitalize, MARKER.findall(str(values))))
+                self.written.setdefault(connection, set()).update(map(str.capitalize, MARKER.findall(str(values))))
 
         listeners = {
             "before_cursor_execute": note_write,
-            "commit": lambda _: self.committed.update(self.written),
-            "rollback": lambda _: self.written.clear(),
+            "commit": lambda connection: self.committed.update(self.written.pop(connection, ())),
+            "rollback": lambda connection: self.written.pop(connection, None),
         }
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(Form, "__init__", note_form)
@@ -114,7 +114,7 @@ class Browser:
                 event.remove(engine, name, listener)
 
     def open(self, who: str, address: str, values: dict[str, Any] | None = None) -> Answer:
-        self.forms, self.written, self.committed = [], set(), set()
+        self.forms, self.written, self.committed = [], {}, set()
         method = "GET" if values is None else "POST"
         with self.clients[who].open(address, method=method, data=self._complete(who, values)) as response:
             assert response.status_code != 500, f"{who}: {method} {address} {values}"
