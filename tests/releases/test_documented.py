@@ -15,7 +15,7 @@ from tests.releases.test_variables import list_variables
 
 FOLDERS = ("docs/operations", "docs/reference", "docs/handbok")  # without the upgrade steps, which name what is gone
 PAGES = [ROOT / "README.md", *(path for folder in FOLDERS for path in sorted((ROOT / folder).glob("*.md")))]
-SYSTEM_PATHS = ("/etc/", "/mnt/", "/opt/", "/root", "/var/", "/favicon")  # the last is a prefix in nginx
+SYSTEM_PATHS = ("/etc/", "/home", "/mnt/", "/opt/", "/root", "/usr/", "/var/", "/favicon")  # the last is for nginx
 
 
 @pytest.fixture(scope="module")
