@@ -240,7 +240,7 @@ def test_a_new_split_keeps_the_years_account_and_case_and_reaches_the_draft(db_s
 
     treasurer.split(4_000_000)
     assert contribution_year.giro == "Bankgiro 670-6600"
-    treasurer.request(1_000)
+    treasurer.request(2_000)
 
     assert (contribution_year.case_id, queries.load_plan(db_session, draft).contributions()) == (
         case_id,
