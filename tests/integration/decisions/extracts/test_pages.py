@@ -114,7 +114,8 @@ def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(db_se
     db_session.flush()
     confirmation_page = office.get(resend_url)
     assert (
-        "Skicka det en gång till bara om adressen var fel eller mottagaren har bett om det." in confirmation_page.words
+        "Skicka det en gång till bara om adressen var fel, en bilaga saknades eller mottagaren har bett om det."
+        in confirmation_page.words
     )
     office.post(resend_url, data=confirmation_page.form())
     assert len(outbox()) == 2

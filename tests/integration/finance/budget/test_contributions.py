@@ -155,7 +155,7 @@ def test_one_task_asks_for_the_next_instalment_when_the_last_has_run_out(desk):
     assert count_tasks("2017-12-31", "2018-01-01", "2019-01-01") == [0, 1, 0]
     desk.fill("/bidrag/2018/begar?delar=2", giro="670-6600")
     assert count_tasks("2018-06-30", "2018-07-01", "2019-02-01") == [0, 1, 1]
-    desk.fill("/bidrag/2018/begar?delar=2", giro="670-6600")
+    desk.fill("/bidrag/2018/begar?delar=2", giro="670-6600", due_on="2018-07-31")
     assert count_tasks("2018-12-31", "2019-02-01") == [0, 0]
 
 
