@@ -181,6 +181,7 @@ def _list_minutes_rows(start: date, first_ids: _FirstIds, sample: SampleMinutes)
             file_version_id=file,
             sha256=sample.file.sha256,
             frozen_at=_to_datetime(day),
+            is_transcript=False,
             frozen_by="Kansliet",
             void_reason="",
         )

@@ -1,6 +1,6 @@
 """The model for rättelser: signed notes on §§ of attested minutes, which never change."""
 
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy import JSON, CheckConstraint, ForeignKey, UniqueConstraint
@@ -53,16 +53,20 @@ class Correction(Base):
     first_page: Mapped[dict[str, Any] | None] = mapped_column(
         JSON(none_as_null=True), info=holds.kept("Närvaro, plats och tid i en rättelse", Stays.MINUTES)
     )
+    # Of one that was signed on paper. ``made_at`` is then when it was registered.
+    scan_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    signed_on: Mapped[date | None]
 
     meeting: Mapped[Meeting] = relationship()
     paragraph: Mapped[Paragraph] = relationship()
     minutes_version: Mapped[MinutesVersion] = relationship()
     person: Mapped[Person] = relationship()
-    file_version: Mapped[FileVersion] = relationship()
+    file_version: Mapped[FileVersion] = relationship(foreign_keys=[file_version_id])
+    scan: Mapped[FileVersion | None] = relationship(foreign_keys=[scan_id])
 
 
 class CorrectionProposal(Base):
-    """A rättelse of a decision, which the chair and a justerare must sign before it is made.
+    """A rättelse that waits for signatures: on paper, or of the chair and a justerare.
 
     It is closed when it is made, replaced or called off.
     """
@@ -84,8 +88,11 @@ class CorrectionProposal(Base):
     first_page: Mapped[dict[str, Any] | None] = mapped_column(
         JSON(none_as_null=True), info=holds.kept("Närvaro, plats och tid i en föreslagen rättelse", Stays.MINUTES)
     )
+    printout_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the document to sign on paper
+    is_minor: Mapped[bool] = mapped_column(default=False)  # it touches no decision, so the director or the chair signs
 
     paragraph: Mapped[Paragraph] = relationship()
+    printout: Mapped[FileVersion | None] = relationship()
     signatures: Mapped[list[CorrectionSignature]] = relationship(order_by="CorrectionSignature.id")
 
     @property
@@ -130,6 +137,8 @@ reject_unless(
 secrecy.link(Correction.paragraph_id, Correction.id)
 secrecy.link(Correction.paragraph_id, Correction.id, source=WORDS_OF_PARAGRAPH)
 secrecy.link(Correction.id, Correction.file_version_id)
+secrecy.link(Correction.id, Correction.scan_id)
+secrecy.link(CorrectionProposal.paragraph_id, CorrectionProposal.printout_id)
 secrecy.link(
     RecordFile.record_id, Correction.id, Correction.file_version_id == RecordFile.file_version_id, only_own_mark=True
 )

@@ -38,4 +38,5 @@ def _register_export_part() -> None:
         since=2,
     )
     MEETING.later["correction.first_page"] = 6
+    MEETING.later.update({"correction.scan_id": 7, "correction.signed_on": 7})
     matter_names.subscribe(services.name_waiting_matter)

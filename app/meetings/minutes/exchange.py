@@ -252,6 +252,7 @@ MEETING = Format(
         "adjournment.is_called_off": 5,
         "meeting.resumes_at": 5,
         "withdrawn_annexes": 7,
+        "minutes_version.is_transcript": 7,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{

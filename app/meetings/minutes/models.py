@@ -540,6 +540,7 @@ class MinutesVersion(Base):
     sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     frozen_at: Mapped[datetime]
     frozen_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    is_transcript: Mapped[bool] = mapped_column(default=False)  # retyped from minutes that were signed outside Klubba
     voided_at: Mapped[datetime | None]
     void_reason: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att protokollet låstes upp"))
 

@@ -241,6 +241,7 @@ class Charter:
     term_starts: str = "04-01"
     attestation_days: int = 14  # rule K7
     attestation_reminder_days: int = 10
+    signs_on_paper: bool = False  # nobody is asked by e-mail to sign in Klubba
     opening_items: str = "Sammanträdet öppnas\nGodkännande av dagordning\nFöregående protokoll\nVal av justerare"
     closing_items: str = "Informationsärenden\nÖvriga frågor"
     board_shown_tolerance_hours: int = 12  # rule K20: a longer gap breaks the appeal period

@@ -40,6 +40,7 @@ BY_HEADING = {
         "per_capsulam": SettingDescription("Beslut per capsulam används", _PROCEDURE),
     },
     "Justering och anslag": {
+        "signs_on_paper": SettingDescription("Förbundet undertecknar på papper", _CHOICE),
         "attestation_days": SettingDescription(
             "Justering senast", "Högst 14 dagar enligt 5 kap. 69 § och 6 kap. 35 § kommunallagen", "dagar efter", 1, 14
         ),

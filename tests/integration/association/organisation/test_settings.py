@@ -58,6 +58,7 @@ class TestSettings:
             "per_capsulam",
             "papers_by_link",
             "register_on_web",
+            "signs_on_paper",
         }
         assert "6 kap. 35 § kommunallagen" in page.words
         client.post("/forbundet/installningar", data=page.form())
