@@ -51,6 +51,10 @@ class SignedRuling(Base):
     confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     confirmed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     applied_at: Mapped[datetime | None]
+    # Only if the case was opened to carry out some att-satser of a § that is not its own (``queries.shared``): their
+    # positions in the §, and how many rättelser the § had when they were read.
+    clause_positions: Mapped[list[Any] | None] = mapped_column(JSON(none_as_null=True), info=holds.NO_TEXT)
+    correction_count: Mapped[int | None]
 
 
 freeze_once_set(SignedRuling, "applied_at", "case_id", "record_id", "origin", "stated_by_id", "confirmed_by_id")

@@ -149,6 +149,8 @@ class Application(Base):
     ends_on: Mapped[date | None]
     applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
     on_paper: Mapped[bool] = mapped_column(default=False)  # the office writes for the applicant
+    # Nobody has applied: the board has taken up the change or the grant itself. It has no submission and no file.
+    is_board_initiated: Mapped[bool] = mapped_column(default=False, server_default=false())
     created_at: Mapped[datetime]
     # For the limits on drafts. No foreign key: an unused login is deleted with its drafts.
     begun_by_user_id: Mapped[int | None] = mapped_column(index=True)
@@ -166,6 +168,8 @@ class Application(Base):
     delegated_body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
     # When the applicant declined the grant; the money returns to the frame (FRAME).
     declined_on: Mapped[date | None]
+    # The office has chosen that this change applies when its decision letter is sent, without a new agreement.
+    letter_suffices: Mapped[bool] = mapped_column(default=False, server_default=false())
     # A placeholder for an imported grant; it has no pages of its own.
     moved_in: Mapped[bool] = mapped_column(default=False)
     # The office has edited the proposal, or its agenda item's background, and the source has changed since.
@@ -216,8 +220,8 @@ class Application(Base):
     @property
     def has_registered_facts(self) -> bool:
         """Whether its answers are those of the office's one-page registration."""
-        is_supported = self.extends_id is None or self.topic in {changes.Topic.TIME, changes.Topic.MONEY}
-        return self.is_received_file and is_supported
+        is_supported = self.extends_id is None or (self.form.change is not None and self.form.change.has_amounts)
+        return self.is_received_file and is_supported and not self.is_board_initiated
 
     @property
     def begun_on(self) -> date:
@@ -278,7 +282,8 @@ class Application(Base):
     @property
     def about(self) -> str:
         """The Swedish heading for its subject, such as "Ansökan om förlängning"."""
-        return f"Ansökan om {changes.get_subject_word(self.topic)}"
+        subject = changes.get_subject_word(self.topic)
+        return subject.capitalize() if self.is_board_initiated else f"Ansökan om {subject}"
 
     @property
     def heading(self) -> str:

@@ -284,6 +284,8 @@ APPLICATION = exchange.Format(
         "agreement.restates": 2,
         "agreement.early_reason": 5,
         "application.declined_on": 2,
+        "application.is_board_initiated": 6,
+        "application.letter_suffices": 6,
         "application.delegated_body_id": 3,
         "application_decision.ends_on": 2,
         "completion_request.answer_text": 2,

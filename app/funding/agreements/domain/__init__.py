@@ -57,10 +57,11 @@ AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMac
 
 
 class SignedBy(StrEnum):
-    """How an agreement was signed: on paper or in an external e-signing service."""
+    """How an agreement came into force: signed on paper or in an external service, or changed by a letter."""
 
     ON_PAPER = "on_paper"
     ELSEWHERE = "elsewhere"
+    LETTER = "letter"  # nobody has signed: the row holds the terms after a change that the decision letter documents
 
 
 SIGNED_WORDS = {

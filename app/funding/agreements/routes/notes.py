@@ -21,7 +21,6 @@ from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
 from app.funding.agreements.documents import build_general_clauses
 from app.funding.agreements.domain import DATES_BY_RHYTHM, Terms, list_yearly_days
-from app.funding.agreements.domain.named_days import find_named_days, find_yearly_days, is_about_reporting
 from app.funding.agreements.forms import find_part
 from app.funding.agreements.queries import drafts, report_plans
 from app.funding.agreements.queries.late_days import find_late_days
@@ -32,6 +31,7 @@ from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.ui import setting_url
+from app.kernel.text.named_days import find_named_days, find_yearly_days, is_about_reporting
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import format_day, join_words
 

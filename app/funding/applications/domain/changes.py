@@ -35,6 +35,7 @@ class Topic(StrEnum):
 
     TIME = "time"
     MONEY = "money"
+    REDUCTION = "reduction"
     YEARS = "years"
     LINES = "lines"
     OWNER = "owner"
@@ -45,6 +46,7 @@ class Topic(StrEnum):
 TOPIC_WORDS = {
     Topic.TIME: "Förlängning utan nya medel",
     Topic.MONEY: "Ytterligare medel",
+    Topic.REDUCTION: "Minskade medel",
     Topic.YEARS: "Flytt till andra år",
     Topic.LINES: "Omfördelning mellan kostnader",
     Topic.OWNER: "Byte av insatsägare",
@@ -54,13 +56,14 @@ TOPIC_WORDS = {
 TOPIC_HELP = {
     Topic.TIME: "Insatsen får mer tid för samma belopp. Det som är oförbrukat vid årsskiftet förs över till nästa år.",
     Topic.MONEY: "Beloppet höjs. Insatsen kan samtidigt förlängas.",
+    Topic.REDUCTION: "Beloppet sänks, och skillnaden återförs till förbundet. Insatsen kan samtidigt förlängas.",
     Topic.YEARS: "Samma belopp används andra år, till exempel när starten skjuts upp eller ett förskott är oförbrukat.",
     Topic.LINES: "Medel flyttas från en kostnad till en annan inom samma år.",
     Topic.OWNER: "En annan organisation tar över insatsen och det som återstår av medlen.",
     Topic.END: "Insatsen slutar tidigare. Det som inte behövs återförs till förbundet.",
     Topic.CANCEL: "Insatsen börjar aldrig. Hela beloppet återförs till förbundet.",
 }
-_EXTENDING_TOPICS = frozenset({Topic.TIME, Topic.MONEY, Topic.YEARS})
+EXTENDING_TOPICS = frozenset({Topic.TIME, Topic.MONEY, Topic.REDUCTION, Topic.YEARS})
 _SAME_TOTAL_TOPICS = frozenset({Topic.TIME, Topic.YEARS, Topic.LINES})
 
 SENTENCES = {
@@ -204,9 +207,7 @@ class Change:
     def years(self) -> range:
         """Return the years that amounts can be written for."""
         granted_years = [*self.before.years, *sum_by_year(self.before.amounts)]
-        return range(
-            min(granted_years), max(granted_years) + 1 + (_NEW_YEARS if self.topic in _EXTENDING_TOPICS else 0)
-        )
+        return range(min(granted_years), max(granted_years) + 1 + (_NEW_YEARS if self.topic in EXTENDING_TOPICS else 0))
 
     @property
     def rows(self) -> list[tuple[int, str]]:
@@ -291,10 +292,10 @@ def build_change_pages(change: Change, full_form: tuple[Section, ...]) -> tuple[
 
 def _iter_change_fields(change: Change) -> Iterator[Field]:
     before, topic = change.before, change.topic
-    if topic in _EXTENDING_TOPICS and not change.begun:
+    if topic in EXTENDING_TOPICS and not change.begun:
         current_note = f"Nu gäller {before.starts_on}."
         yield Field("starts_on", "Nytt startdatum", FieldType.DAY, current_note, required=False)
-    if topic in _EXTENDING_TOPICS or topic is Topic.END:
+    if topic in EXTENDING_TOPICS or topic is Topic.END:
         current_note, is_required = f"Nu gäller {before.ends_on}.", topic in {Topic.TIME, Topic.END}
         yield Field("ends_on", "Nytt slutdatum", FieldType.DAY, current_note, required=is_required)
     help_text = "Vad har hänt, och vad betyder det för målen? Skriv inget om enskilda personer."
@@ -491,6 +492,8 @@ def _describe_total_error(change: Change, after: Grant) -> str:
     totals_text = f"Summan är {format_kronor(after.total)} och {format_kronor(change.before.total)} är beviljat."
     if change.topic is Topic.MONEY:
         return f"{totals_text} Höj de belopp som inte räcker." if increase <= 0 else ""
+    if change.topic is Topic.REDUCTION:
+        return f"{totals_text} Sänk de belopp som inte behövs." if increase >= 0 else ""
     if increase > 0:
         return f"{totals_text} Sänk med {format_kronor(increase)}, eller ansök i stället om ytterligare medel."
     return (

@@ -10,10 +10,19 @@ from enum import StrEnum
 
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.changes import AMOUNTS, CHANGE, Change, Grant, Topic, compute_requested_grant
+from app.funding.applications.domain.changes import (
+    AMOUNTS,
+    CHANGE,
+    EXTENDING_TOPICS,
+    Change,
+    Grant,
+    Topic,
+    compute_difference,
+    compute_requested_grant,
+    sum_by_year,
+)
 from app.funding.applications.domain.form import BUDGET, Content
 from app.kernel.core.errors import DomainError
-from app.kernel.core.money import format_kronor
 
 SENTENCES = {
     "registering.no_file": "Välj filen med ansökan.",
@@ -26,11 +35,12 @@ SENTENCES = {
     "registering.late": "Utlysningens sista dag hade passerat. Skriv varför ansökan ändå tas emot.",
     "registering.marked": "Filen hör till något som har sekretessmarkering. Ange bestämmelsen också för ansökan.",
     "registering.after_meeting": "Ansökan måste ha kommit in senast på sammanträdesdagen, {day}.",
-    "registering.nothing_changed": (
-        "Ange ett senare slutdatum, eller höj beloppen så att summan blir större än beviljade {total}. "
-        "Andra ändringar registrerar du från insatsens sida."
+    "registering.nothing_changed": "Ange ett annat slutdatum eller andra belopp än de som gäller nu.",
+    "registering.new_cost": (
+        "En ny kostnad får antingen ytterligare medel, eller medel från en annan kostnad samma år. "
+        "I det senare fallet kan tiden och årets summa inte ändras samtidigt."
     ),
-    "registering.new_cost": "En ny kostnad utan ytterligare medel är en omfördelning. Registrera den från insatsen.",
+    "registering.new_start": "Startdatumet kan inte flyttas samtidigt med den här ändringen.",
     "registering.closed": "Ansökan är återtagen eller avskriven. Återuppta den först, om den ska prövas.",
     "registering.decided": (
         "Uppgiften ingår i ett beslut som är låst eller fattat. Är protokollet fel låser du upp det, eller gör en "
@@ -46,7 +56,7 @@ SENTENCES = {
     "registering.unchanged": "Ingen uppgift är ändrad.",
     "registering.before_application": "Kompletteringen kan inte ha kommit före ansökan, som kom in {day}.",
     "registering.other_topic": (
-        "En förlängning kan inte bli en ansökan om ytterligare medel, eller tvärtom. "
+        "Uppgifterna gör ansökan till ett annat slags ändring, till exempel ytterligare medel i stället för mer tid. "
         "Avskriv ansökan och registrera den på nytt."
     ),
     "registering.group_saw": "Ansökan har redan beretts. Ange vad gruppen utgick från.",
@@ -123,16 +133,32 @@ class Routing:
 
 
 def choose_topic(before: Grant, answers: Content) -> Topic:
-    """Name a change after what it asks for: more money, with or without more time, or only more time."""
+    """Name a change after what its new period and amounts do, and refuse those that no single topic covers."""
     after = compute_requested_grant(Change(Topic.MONEY, before), answers)
+    topic = _name_difference(before, after)
+    if topic not in {Topic.MONEY, Topic.LINES} and set(after.texts) - set(before.texts):
+        raise DomainError("registering.new_cost", field="new_cost")
+    if topic not in EXTENDING_TOPICS and after.starts_on != before.starts_on:
+        raise DomainError("registering.new_start", field="starts_on")
+    for year, ore in sum_by_year(compute_difference(before, after)).items():
+        if topic is Topic.END and ore > 0 and year > after.ends_on.year:
+            raise DomainError("grant.after_shortened_end", field="ends_on", year=year)
+    return topic
+
+
+def _name_difference(before: Grant, after: Grant) -> Topic:
+    difference = compute_difference(before, after)
     if after.total > before.total:
         return Topic.MONEY
-    new_cost_names = set(after.texts) - set(before.texts)
-    if new_cost_names:  # without more money this is a reallocation, which is registered from the initiative
-        raise DomainError("registering.new_cost", field="new_cost")
+    if after.ends_on < before.ends_on:
+        return Topic.END
+    if after.total < before.total:
+        return Topic.REDUCTION
     if after.ends_on > before.ends_on:
         return Topic.TIME
-    raise DomainError("registering.nothing_changed", total=format_kronor(before.total))
+    if not difference:
+        raise DomainError("registering.nothing_changed")
+    return Topic.YEARS if sum_by_year(difference) else Topic.LINES
 
 
 def read_decided_facts(answers: Content) -> dict[str, object]:

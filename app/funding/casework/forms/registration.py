@@ -88,6 +88,8 @@ class RegistrationForm(NumbersForm):
         "Skäl", limit=4000, description="Behövs vid avslag. Står i att-satsen och i beslutsmeddelandet."
     )
 
+    clause_positions = forms.MultiCheckboxField("Att-satser som gäller insatsen", coerce=int)  # of a signed §
+
     # A form with a long text must either keep the text that it replaces, or give the reason why it does not.
     keeps_no_wordings = "every version of the facts is kept as a submission"
     choice_field = "proposal"
@@ -297,7 +299,7 @@ class ExtensionForm(RegistrationForm):
     """A running grant's period and amounts, to be changed into those that are applied for."""
 
     reason = TextField("Skäl för ändringen, i en mening")
-    new_cost = TextField("Namn på ny kostnad", description="Bara om ansökan gäller ytterligare medel till något nytt.")
+    new_cost = TextField("Namn på ny kostnad", description="Bara om medel ska gå till något nytt.")
 
     change: changes.Change
 

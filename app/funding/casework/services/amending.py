@@ -57,7 +57,7 @@ def amend(
         raise obstacle
     if version != application.submissions[-1].number:
         raise DomainError("registering.stale")
-    # An application to change a grant must keep its topic, which is either more money or only more time.
+    # An application to change a grant must keep its topic.
     if (change := application.form.change) and choose_topic(change.before, facts.answers) is not change.topic:
         raise DomainError("registering.other_topic")
     old_name, old_contacts = application.name, list_contacts(session, application)[:1]

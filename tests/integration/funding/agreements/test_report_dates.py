@@ -6,7 +6,7 @@ import pytest
 
 from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements import queries
-from app.funding.agreements.domain.named_days import find_yearly_days
+from app.kernel.text.named_days import find_yearly_days
 from tests.factories import board
 from tests.factories.meetings import director
 from tests.factories.reports import create_initiative

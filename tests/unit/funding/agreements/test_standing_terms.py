@@ -6,8 +6,8 @@ import pytest
 
 from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.funding.agreements.domain import ReportRules, build_default_reports, build_payments
-from app.funding.agreements.domain.named_days import find_named_days
 from app.kernel.core.money import sum_by_key
+from app.kernel.text.named_days import find_named_days
 
 START, END = date(2027, 2, 1), date(2028, 8, 15)
 GRANTED = {2027: 90_000_050, 2028: 80_000_000}
