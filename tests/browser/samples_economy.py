@@ -30,10 +30,16 @@ def _sample_manual_payments(session: Session) -> list[dict[str, Any]]:
     return [{"initiative_id": payment.initiative_id, "kind": "betalning", "entry_id": payment.id} for payment in rows]
 
 
+def _sample_movable_payments(session: Session) -> list[dict[str, Any]]:
+    rows = [row for row in session.scalars(select(Payment).order_by(Payment.id)) if row.is_movable]
+    return [{"initiative_id": payment.initiative_id, "entry_id": payment.id} for payment in rows[:1]]
+
+
 _MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim", "settle", "waive")
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **{f"money.{name}": _sample_initiatives for name in _MONEY},
     "money.strike": _sample_manual_payments,
+    "money.move_payment": _sample_movable_payments,
     "payees.choose": _sample_initiatives,
     "payees.account_holder": _sample_payment_requests,
     "requisitions.write": _sample_initiatives,

@@ -321,7 +321,7 @@ def _select_requested(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 
 
 def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
-    """Select approved requests, each until it was stopped."""
+    """Select approved requests, each until it was stopped. One that is voided after it was paid has been moved."""
     part = PaymentPart
     return (
         _select_entries(
@@ -333,6 +333,7 @@ def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
             Payment.made_on,
             known_on=Payment.made_on,
             withdrawn_on=Payment.struck_on,
+            voided_on=case((Payment.paid_on.is_not(None), Payment.struck_on)),
             request_number=PaymentRequest.number,
         )
         .join_from(Payment, part, part.payment_id == Payment.id)

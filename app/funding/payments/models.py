@@ -219,8 +219,8 @@ class PaymentList(Base):
 
     @property
     def gross_ore(self) -> int:
-        """The öre of the payments that are not voided, including moms."""
-        return _sum_gross([payment for payment in self.payments if not payment.struck_on])
+        """The öre of the payments that are not stopped, including moms."""
+        return _sum_gross([payment for payment in self.payments if payment.paid_on or not payment.struck_on])
 
     @property
     def unpaid_gross_ore(self) -> int:
@@ -257,14 +257,18 @@ class Payment(Base):
     paid_on: Mapped[date | None] = mapped_column(index=True)
     marked_paid_on: Mapped[date | None]  # when the office registered that a request was paid
     struck_on: Mapped[date | None]
-    # Who has asked to void it, and why; another person does the voiding (rule PAY).
+    # Who has asked to void or move it, and why; another person does it (rule PAY).
     doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     doubt: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl att makulera en betalning", personal=True))
+    # Where she has asked to move it: "initiative_id", and "amounts" with the öre by ``Key.field``.
+    proposed_move: Mapped[dict[str, Any] | None] = mapped_column(info=holds.NO_TEXT)
+    replaces_id: Mapped[int | None] = mapped_column(ForeignKey("payment.id"))  # of a moved payment: the voided entry
     # Moms on a payment that has no request, if the office stated any; negative for a repayment.
     entered_vat_ore: Mapped[int | None] = mapped_column(BigInteger)
 
     initiative: Mapped[Initiative] = relationship()
     doubted_by: Mapped[Person | None] = relationship()
+    replaces: Mapped[Payment | None] = relationship(remote_side=id)
     request: Mapped[PaymentRequest | None] = relationship(back_populates="payment")
     listed: Mapped[PaymentList | None] = relationship(back_populates="payments")
     parts: Mapped[list[PaymentPart]] = relationship(order_by="PaymentPart.id", lazy="selectin")
@@ -273,6 +277,20 @@ class Payment(Base):
     def ore(self) -> int:
         """The total in öre, without moms; negative for a repayment."""
         return sum(part.ore for part in self.parts)
+
+    @property
+    def amounts(self) -> dict[Key, int]:
+        return dict(sum_by_key((part.key, part.ore) for part in self.parts))
+
+    @property
+    def approved_request(self) -> PaymentRequest | None:
+        """The request that it was paid on. Unlike ``request``, it follows a move."""
+        return self.replaces.approved_request if self.replaces else self.request
+
+    @property
+    def is_movable(self) -> bool:
+        """Whether it is money that has been paid out, and still counts."""
+        return bool(self.paid_on) and self.ore > 0 and not self.struck_on
 
     @property
     def vat_ore(self) -> int:
@@ -492,7 +510,7 @@ class Settlement(Base):
 freeze_once_set(PaymentRequest, "approved_by_id", "checked_by_id", "payee", "giro", "reference", "vat_ore")
 append_only(
     Payment,
-    mutable=("list_id", "paid_on", "marked_paid_on", "struck_on", "doubted_by_id", "doubt"),
+    mutable=("list_id", "paid_on", "marked_paid_on", "struck_on", "doubted_by_id", "doubt", "proposed_move"),
     erasable={"note": ERASED_TEXT},
 )
 freeze_once_set(Payment, "list_id")

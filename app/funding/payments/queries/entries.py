@@ -38,7 +38,7 @@ def _select_payments_missing() -> Statement:
 
 
 def list_payments_to_void(session: Session) -> Sequence[Payment]:
-    """List the payments whose voiding waits for a second person."""
+    """List the payments whose voiding or move waits for a second person."""
     return execute(session, _select_to_be_voided()).scalars().unique().all()
 
 
@@ -147,12 +147,12 @@ def _select_claims() -> Statement:
 
 
 def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple[str, int], models.VoidableEntry]:
-    """Map (the kind's name in URLs, id) to each entry that the office has made by hand and can still void."""
+    """Map (the kind's name in URLs, id) to each entry that the office has made by hand and can still void, or wants to move."""
     entries: dict[tuple[str, int], models.VoidableEntry] = {}
     last_signed_day = grant_queries.get_last_signed_move_day(initiative)
     changes = list_line_changes(session, initiative)
     for payment in list_payments(session, initiative):
-        if payment.kind in {PaymentKind.EARLIER, PaymentKind.REPAID, PaymentKind.DEDUCTED}:  # the office's own
+        if payment.kind not in {PaymentKind.REQUESTED, PaymentKind.REBOOKED} or payment.proposed_move:
             entries["betalning", payment.id] = payment
     for change in changes:
         # A release has no target line, and can be voided. A move stays once a signed agreement includes it.

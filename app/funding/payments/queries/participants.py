@@ -74,12 +74,22 @@ def list_next_approvers(session: Session, payment_request: PaymentRequest) -> li
     return _list_eligible_approvers(session, can_take_step)
 
 
+def map_barred_confirmers(session: Session, payment: Payment) -> dict[int | None, str]:
+    """Map the ids of those who may not confirm that a payment is voided or moved to the code of the reason."""
+    grants = [payment.initiative]
+    if payment.proposed_move:
+        grants.append(initiatives.get_initiative(session, payment.proposed_move["initiative_id"]))
+    barred: dict[int | None, str] = {}
+    for grant in grants:
+        barred |= {recusal.person_id: "payment.recused" for recusal in list_recusals(session, [grant.case_id])}
+        barred |= dict.fromkeys(initiatives.load_access(session, grant).owner_side, "payment.own")
+    return barred | {payment.doubted_by_id: "payment.same_striker"}
+
+
 def list_void_confirmers(session: Session, payment: Payment) -> list[SeatRow]:
-    """List who can confirm voiding a payment. That excludes the person who asked for it (``doubted_by_id``)."""
-    owner_side_ids = initiatives.load_access(session, payment.initiative).owner_side
-    return _list_eligible_approvers(
-        session, lambda person_id: person_id not in {*owner_side_ids, payment.doubted_by_id}
-    )
+    """List who can confirm that a payment is voided or moved."""
+    barred = map_barred_confirmers(session, payment)
+    return _list_eligible_approvers(session, lambda person_id: person_id not in barred)
 
 
 def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool]) -> list[SeatRow]:

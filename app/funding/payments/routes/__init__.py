@@ -81,7 +81,8 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
     for payment in queries.list_payments_to_void(session):
         if any(seat.person_id == actor.person_id for seat in queries.list_void_confirmers(session, payment)):
             url_args: dict[str, Any] = {"initiative_id": payment.initiative_id, "entry_id": payment.id}
-            text = f"Ta ställning till makuleringen av {payment.amount_words} för {payment.initiative.name}"
+            action = "flytten" if payment.proposed_move else "makuleringen"
+            text = f"Ta ställning till {action} av {payment.amount_words} för {payment.initiative.name}"
             href = url_for("money.strike", kind="betalning", **url_args)
             yield payment.initiative_id, Task(text, href, mine=True)
     for row in list_doubtful_accounts(session) if handles else ():

@@ -579,6 +579,9 @@ def _set_paid_day(payment: Payment, day: date) -> None:
 
 def _undo_paid_day(session: Session, payment: Payment) -> None:
     """Clear the day, and keep it for the ledger, which says what was known at earlier dates."""
+    if payment.struck_on:
+        raise DomainError("payment.moved", name=payment.name)
+    payment.doubted_by_id, payment.doubt, payment.proposed_move = None, "", None  # it was asked on other facts
     days = {"paid_on": payment.paid_on, "marked_paid_on": payment.marked_paid_on, "undone_on": clock.today()}
     session.add(UndonePayment(payment_id=payment.id, **days))
     payment.paid_on = payment.marked_paid_on = None

@@ -11,7 +11,7 @@ from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, requesting, reviewing
+from app.funding.payments.services import adjusting, moves, requesting, reviewing
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal
@@ -40,6 +40,7 @@ WEIGHTS = {
     "pay": 6, "overpay": 2, "wait": 2, "report": 3, "restate": 2, "claim": 3, "repay": 3,
     "end": 0.7, "reopen": 1, "settle": 2, "settle_short": 1, "waive": 6, "take_back_waiver": 1,
     "move": 3, "cut": 6, "extend": 2, "add_money": 0.6, "move_year": 3, "correct": 3, "deduct": 4,
+    "move_payment": 3,
 }  # fmt: skip
 
 
@@ -72,9 +73,10 @@ class Office:
     def _period(self):
         return report_queries.get_schedule(self.session, self.initiative).owed
 
-    def _adjust(self, service, **values):
+    def _adjust(self, service, actor=None, **values):
         version = queries.get_account_version(self.session, self.initiative)
-        service(self.session, adjusting.Adjustment(self.clerk, self.initiative, version, f"Ver {version}"), **values)
+        adjustment = adjusting.Adjustment(actor or self.clerk, self.initiative, version, f"Ver {version}")
+        service(self.session, adjustment, **values)
 
     def _require_refusal(self, step):
         try:
@@ -124,6 +126,32 @@ class Office:
         line = self.random.choice(LINES)
         most = max(self.model.compute_limit(line) - self.model.paid[line], 0)
         return line, self._require_refusal(lambda: self._pay(line, most + 1))
+
+    def _move_payment(self, row, target):
+        self._adjust(moves.request_move, row=row, target=self.initiative, amounts={Key(*target): row.ore})
+        self._adjust(moves.confirm_move, self.director, row=row)
+
+    def move_payment(self):
+        """Move a whole payment to another line, on the day that it was paid."""
+        model = self.model
+        rows = [row for row in queries.list_payments(self.session, self.initiative) if row.is_movable]
+        if not rows or model.is_settled:
+            return None
+        row = self.random.choice(rows)
+        (source,), kronor, day = row.amounts, row.ore // KR, row.paid_on
+        target = self.random.choice([line for line in LINES if line != source])
+        after = deepcopy(model)
+        after.pay(day, tuple(source), -kronor)
+        fits = kronor <= min(after.compute_budget(target) - after.paid[target], after.compute_room(target[1]))
+        after.pay(day, target, kronor)
+        claimed = model.sum_claimed(source.year)
+        is_backed = after.sum_paid(source.year) >= min(claimed, model.sum_paid(source.year))
+        if not (fits and is_backed and after.paid[source] >= 0):
+            return self._require_refusal(lambda: self._move_payment(row, target))
+        self._move_payment(row, target)
+        after.waived = after.waived_in_effect
+        self.model = after
+        return source, target, kronor
 
     def wait(self):
         self.go_to(self.today + timedelta(days=self.random.choice((1, 9, 40))))
