@@ -54,14 +54,13 @@ _HOLDER_ID = _select_holder_id()
 
 
 def select_open_by_person(_after: date) -> Select[*tuple[Any, ...]]:
-    is_taken_over = func.coalesce(_HOLDER_ID, Commission.person_id) != Commission.person_id
+    """Select the unreported commissions, except those that have already passed to the next holder of an office."""
+    is_still_own = func.coalesce(_HOLDER_ID, Commission.person_id) == Commission.person_id
     return (
-        select(
-            Commission.person_id, Commission.id.label("row_id"), Commission.what, is_taken_over.label("is_taken_over")
-        )
+        select(Commission.person_id, Commission.id.label("row_id"), Commission.what)
         .join(Paragraph, Paragraph.id == Commission.paragraph_id)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
-        .where(Commission.reported_on.is_(None))
+        .where(Commission.reported_on.is_(None), is_still_own)
     )
 
 

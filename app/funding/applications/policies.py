@@ -76,6 +76,11 @@ def has_seat_in_body(actor: Actor | None, obj: object | None) -> bool:
     return any(body_id == obj for _, body_id in actor.seats)
 
 
+def sits_in_presidium(actor: Actor | None, obj: object | None) -> bool:
+    """Allow a member of the presidium whose id is ``obj``."""
+    return actor is not None and any(obj in {None, body_id} for body_id in actor.presidium_ids)
+
+
 # The list of applications: each sees those that READ_APPLICATION lets through.
 SEE_APPLICATIONS = permission("applications.see", is_office, is_board, is_preparatory_member, is_auditor, is_applicant)
 # One application; a draft is private to its writers.
@@ -127,8 +132,10 @@ READ_PREPARATION = permission(
 READ_AS_BOARD = permission("applications.read_as_board", (is_board, has_reached_board))
 # Give one's own organisation's opinion.
 GIVE_OPINION = permission("applications.give_opinion", (group_seat, is_in_assigned_group, is_submitted))
-# The meetings of the preparatory groups: notes and reports. The office writes them.
-READ_GROUPS = permission("applications.read_groups", is_office, is_auditor, (group_seat, has_seat_in_body))
+# The meetings of the preparatory groups and the presidium: notes and reports. The office writes them.
+READ_GROUPS = permission(
+    "applications.read_groups", is_office, is_auditor, (group_seat, has_seat_in_body), sits_in_presidium
+)
 KEEP_GROUPS = permission("applications.keep_groups", is_office)
 # Calls, frames, exports, saved views of the whole.
 MANAGE_CALLS = permission("applications.manage_calls", is_office)

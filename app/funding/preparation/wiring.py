@@ -35,7 +35,7 @@ from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.funding.preparation.services.refreshing import follow_names_after_unlocking
-from app.kernel.core import errors
+from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.kernel.mail.outbox import quotes_secret
 from app.meetings.agenda.services import (
@@ -77,6 +77,7 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(recipients.list_link_kinds)
     calendar_entries.subscribe(calendar.list_meetings)
     unscheduled.subscribe(calendar.list_unscheduled)
+    todo.tasks.subscribe(summoning.list_sending_tasks)
     feed_events.subscribe(invitations.list_feed_events)
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     outdated.subscribe(summons_queries.is_email_outdated)

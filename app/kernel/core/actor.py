@@ -42,6 +42,7 @@ class Actor:
 
     ``seats`` holds (role, body id) pairs; the body is None for roles outside any body.
     ``committee_ids`` are those of the bodies that meet but are not the board.
+    ``presidium_ids`` are those of them that only prepare, and keep notes.
     """
 
     user_id: int
@@ -50,6 +51,7 @@ class Actor:
     seats: frozenset[tuple[Role, int | None]] = frozenset()
     coming_seats: frozenset[ComingSeat] = frozenset()
     committee_ids: frozenset[int] = frozenset()
+    presidium_ids: frozenset[int] = frozenset()
 
     @property
     def roles(self) -> frozenset[Role]:

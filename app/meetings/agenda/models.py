@@ -8,6 +8,7 @@ from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
 from app.association.register.domain import RecordDirection
 from app.association.register.models import FOLLOWS_RECORD, Case, Record, RecordFile
@@ -21,7 +22,7 @@ from app.kernel.database.db import Base, OccasionType, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
-from app.meetings.agenda.domain import Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
+from app.meetings.agenda.domain import UNSENT, Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason, is_close
 from app.meetings.agenda.domain.change_notices import Audience, Occasion
 from app.meetings.agenda.domain.mentions import Wording
@@ -95,6 +96,11 @@ class Meeting(Base):
     def hours(self) -> Hours:
         """The planned start and end."""
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on, self.resumes_at)
+
+    @property
+    def needs_notes(self) -> bool:
+        """Whether it is a presidium's and was never summoned. It is then held as a group's meeting, without minutes."""
+        return self.state in UNSENT and not self.calendar_sequence and self.body.kind is BodyKind.PRESIDIUM
 
     @property
     def cancellation_heading(self) -> str:

@@ -230,7 +230,7 @@ def _build_meeting_cards(
 
 def _build_group_cards(session: Session, actor: Actor, day: date) -> list[MeetingCard]:
     """Build a card for each group's next meeting, and for its later ones that are summoned."""
-    if Feature.APPLICATIONS in organisation.get_hidden_features(session):
+    if Feature.MEETINGS in organisation.get_hidden_features(session):
         return []
     cards: list[MeetingCard] = []
     for entry in calendar.list_meetings(session, actor, day):

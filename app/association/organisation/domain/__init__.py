@@ -44,7 +44,7 @@ MISSING_WORDS = PARTY_WORDS | {PartyType.REGION: "en region", PartyType.MUNICIPA
 
 
 class BodyKind(StrEnum):
-    """What a body is for: a board decides, a preparatory body never does."""
+    """What a body is for: a board decides, a presidium or a preparatory body never does."""
 
     BOARD = "board"
     PRESIDIUM = "presidium"
@@ -81,9 +81,10 @@ ROLES_IN: Mapping[BodyKind, tuple[Role, ...]] = {
 }
 
 
-# Those that meet with a summons and minutes; preparatory groups have pages of their own.
-MEETS = frozenset({BodyKind.BOARD, BodyKind.PRESIDIUM, BodyKind.COMMITTEE})
-COMMITTEES = MEETS - {BodyKind.BOARD}
+# Those that meet with a summons and minutes; a presidium and the preparatory groups keep notes.
+MEETS = frozenset({BodyKind.BOARD, BodyKind.COMMITTEE})
+# Those that the board appoints among its own. A seat counts in that body only.
+COMMITTEES = frozenset({BodyKind.PRESIDIUM, BodyKind.COMMITTEE})
 
 
 ROLES_OUTSIDE = (Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR, Role.APPLICANT)

@@ -16,7 +16,7 @@ from app.association.organisation.domain import BodyKind, PartyType, staffing
 from app.association.organisation.domain.seats import SeatFacts
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import not_ended_before
-from app.association.organisation.queries.last_days import LAST_DAY
+from app.association.organisation.queries.last_days import LAST_DAY, select_last_day
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.database import db
@@ -67,7 +67,25 @@ def _seat_valid_on(day: date) -> ColumnElement[bool]:
     return and_(Seat.valid_from <= day, not_ended_before(LAST_DAY, day))
 
 
-def _select_seats(last_day: SQLColumnExpression[date | None] = LAST_DAY) -> Select[*tuple[Any, ...]]:
+def _counts_in_body(day: date) -> ColumnElement[bool]:
+    """Join a seat to its own body. The board's chairs also sit in a presidium that nobody is named to on the day."""
+    named, board = Seat.__table__.alias().c, Body.__table__.alias().c
+    is_named = sa.exists().where(
+        named.body_id == Body.id, named.valid_from <= day, not_ended_before(select_last_day(named), day)
+    )
+    follows_board = and_(
+        Body.kind == BodyKind.PRESIDIUM,
+        Seat.role.in_([Role.CHAIR, Role.VICE_CHAIR]),
+        Seat.body_id.in_(select(board.id).where(board.kind == BodyKind.BOARD)),
+        not_ended_before(Body.ended_on, day),
+        ~is_named.correlate(Body),
+    )
+    return or_(Body.id == Seat.body_id, follows_board)
+
+
+def _select_seats(
+    last_day: SQLColumnExpression[date | None] = LAST_DAY, in_body: ColumnElement[bool] = Body.id == Seat.body_id
+) -> Select[*tuple[Any, ...]]:
     """Return the statement behind every list of seats, sorted by role, the substitutes' order of call, and name."""
     return (
         select(
@@ -81,7 +99,7 @@ def _select_seats(last_day: SQLColumnExpression[date | None] = LAST_DAY) -> Sele
             Seat.id,
             Person.email,
             Person.title,
-            Seat.body_id,
+            Body.id.label("body_id"),
             Body.name.label("body_name"),
             MemberOrganisation.party_type,
             Seat.order_of_call,
@@ -89,7 +107,7 @@ def _select_seats(last_day: SQLColumnExpression[date | None] = LAST_DAY) -> Sele
             Seat.appointed_by,
         )
         .join(Person, Person.id == Seat.person_id)
-        .outerjoin(Body, Body.id == Seat.body_id)
+        .outerjoin(Body, in_body)
         .outerjoin(MemberOrganisation, MemberOrganisation.id == Seat.member_organisation_id)
         .order_by(case(_RANK, value=Seat.role), Seat.order_of_call, Person.sort_key, Person.id, Seat.id)
     )
@@ -109,7 +127,7 @@ def list_seats_on(session: Session, *, body_id: int, day: date) -> list[SeatRow]
 
 @prepared
 def _select_seats_on(*, body_id: int, day: date) -> Statement:
-    return _select_seats().where(Seat.body_id == body_id, _seat_valid_on(day))
+    return _select_seats(in_body=_counts_in_body(day)).where(Body.id == body_id, _seat_valid_on(day))
 
 
 def list_office_seats(session: Session, day: date) -> list[SeatRow]:
@@ -214,13 +232,15 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
     All rights follow from these, and one statement loads them. Every seat in a preparatory group
     counts as a plain member's, so its chair is no chair of the board.
     """
-    current_seats, coming_seats, committee_ids = set(), set(), set()
+    current_seats, coming_seats, committee_ids, presidium_ids = set(), set(), set(), set()
     for row in db.fetch_rows(session, _select_person_seats(person_id=actor.person_id, day=day)):
         role = Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role
         if row.kind in domain.COMMITTEES:
             committee_ids.add(row.body_id)
         if row.valid_from <= day:
             current_seats.add((role, row.body_id))
+            if row.kind is BodyKind.PRESIDIUM:
+                presidium_ids.add(row.body_id)
         elif role in BOARD_ROLES:
             coming_seats.add(ComingSeat(row.body_id, row.valid_from, row.valid_to))
     return replace(
@@ -228,6 +248,7 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
         seats=frozenset(current_seats),
         coming_seats=frozenset(coming_seats),
         committee_ids=frozenset(committee_ids),
+        presidium_ids=frozenset(presidium_ids),
     )
 
 
@@ -235,8 +256,8 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
 def _select_person_seats(*, person_id: int, day: date) -> Statement:
     """Select a person's current and future seats as of a day."""
     return (
-        select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, LAST_DAY.label("valid_to"))
-        .outerjoin(Body, Body.id == Seat.body_id)
+        select(Seat.role, Body.id.label("body_id"), Body.kind, Seat.valid_from, LAST_DAY.label("valid_to"))
+        .outerjoin_from(Seat, Body, _counts_in_body(day))
         .where(Seat.person_id == person_id, not_ended_before(LAST_DAY, day))
         .where(not_ended_before(Body.ended_on, day))  # earlier releases closed a body without ending its seats
     )

@@ -71,7 +71,7 @@ def index() -> ViewResponse:
         facts=association,
         members=members,
         party_words=domain.PARTY_WORDS,
-        bodies=[(body, sum(seat.body_id == body.id for seat in seats)) for body in bodies],
+        bodies=[(body, len(seat_queries.list_seats_on(session, body_id=body.id, day=day))) for body in bodies],
         body_words=domain.BODY_WORDS,
         outside=[seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT],
         boards=boards,

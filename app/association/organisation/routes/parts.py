@@ -132,8 +132,7 @@ def new_body() -> ViewResponse:
     if form.validate_on_submit() and (
         created_body := form.run_for_result(member_services.add_body, actor=require_actor(), **form.service_kwargs)
     ):
-        message = f"{created_body.name} har lagts till. Lägg till dem som ingår i organet."
-        return flash_and_redirect(message, "association.body", body_id=created_body.id)
+        return flash_and_redirect(f"{created_body.name} har lagts till.", "association.body", body_id=created_body.id)
     return form.render("association/organisation/body_form.html", stored=None)
 
 
@@ -268,6 +267,7 @@ def _render_seats(place: _Place, rows: list[seat_queries.SeatRow]) -> str:
     day = clock.today()
     return render_template(
         "association/organisation/seats.html",
+        members=seat_queries.list_seats_on(db.session(), body_id=place.body.id, day=day) if place.body else [],
         place=place,
         kind=domain.BODY_WORDS[place.body.kind] if place.body else "",
         now=[row for row in rows if covers(row, day)],

@@ -26,7 +26,6 @@ from app.funding.casework.queries.tasks import (
     list_waiting_applications,
 )
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.routes.summoning import list_sending_tasks
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries.agenda import list_placements
 from app.funding.rulings.routes import differences
@@ -59,7 +58,6 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
         tasks += [task for task in office_tasks if task is not None]
         tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
         tasks += _list_changed_call_tasks(session, today)
-        tasks += list_sending_tasks(session, today)
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks

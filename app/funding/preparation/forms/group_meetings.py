@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from wtforms import BooleanField, SelectField
 from wtforms.validators import InputRequired, Optional
 
+from app.association.organisation.domain import MEETS
 from app.funding.applications.domain import STANCE_WORDS, Stance
 from app.funding.applications.domain.shares import Share, get_year_field_name
 from app.funding.applications.forms import NumbersForm
@@ -149,7 +150,7 @@ class MoveMeetingForm(Form):
 
 
 class NewMeetingForm(OccasionFields):
-    """New meetings of a preparatory group, or a medlemssamråd."""
+    """New meetings of a preparatory group or the presidium, or a medlemssamråd."""
 
     body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
     held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
@@ -173,10 +174,11 @@ class NewMeetingForm(OccasionFields):
         return parse_near_date(line)
 
     @classmethod
-    def for_bodies(cls, bodies: Iterable[Body], board: Body) -> NewMeetingForm:
-        """Return the form with the groups to choose among."""
+    def for_bodies(cls, bodies: Sequence[Body]) -> NewMeetingForm:
+        """Return the form with the bodies that keep notes to choose among. The board comes first in ``bodies``."""
         form = cls()
-        form.body_id.choices = {str(body.id): body.name for body in bodies} | {str(board.id): "Medlemssamråd"}
+        groups = {str(body.id): body.name for body in bodies if body.kind not in MEETS}
+        form.body_id.choices = groups | {str(bodies[0].id): "Medlemssamråd"}
         return form
 
 

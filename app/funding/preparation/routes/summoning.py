@@ -22,6 +22,7 @@ from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes.group_meetings import get_meeting_or_404
 from app.funding.preparation.services import planning, recipients, summoning
 from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.todo import Task
 from app.kernel.database import db, editing, secrecy
@@ -197,9 +198,9 @@ def group_file(meeting_id: int, file_id: int) -> ViewResponse:
     return routes.download_file_or_404(next((file for file in readable if file.id == file_id), None))
 
 
-def list_sending_tasks(session: Session, today: date) -> list[Task]:
+def list_sending_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     tasks = []
-    for meeting in summons_queries.list_summoned_meetings(session, today):
+    for meeting in summons_queries.list_summoned_meetings(session, today) if actor.may(KEEP_GROUPS) else ():
         name = f"{meeting.name} den {format_day(meeting.held_on)}"
         if meeting.held_on < today:
             href = url_for("applications.group_meeting", meeting_id=meeting.id)

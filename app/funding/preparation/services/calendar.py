@@ -4,12 +4,15 @@ from datetime import date, time
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import get_hidden_features
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
 from app.funding.preparation.domain import choose_meeting_tag
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.features import Feature
 from app.kernel.core.panels import PanelLink
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain.calendar import CalendarEntry
@@ -18,6 +21,8 @@ from app.meetings.agenda.domain.calendar import CalendarEntry
 def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
     """List the meetings that the actor may read from a day on, the earliest first."""
     rows = meeting_queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
+    if rows and Feature.APPLICATIONS in get_hidden_features(session):
+        rows = [row for row in rows if row.meeting.body.kind is not BodyKind.PREPARATORY]
     return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))
 
 

@@ -27,7 +27,12 @@ from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import recipients, requests, summoning
 from app.funding.preparation.services.opinions import require_open_round
-from app.funding.preparation.services.planning import make_calendar_uid, require_not_cancelled, require_while_pending
+from app.funding.preparation.services.planning import (
+    add_points,
+    make_calendar_uid,
+    require_not_cancelled,
+    require_while_pending,
+)
 from app.funding.preparation.services.sheet import load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -36,11 +41,14 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, editing, wordings
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.kernel.text.stored_text import spell_out_links
+from app.meetings.agenda.services.carrying import list_own_items
+from app.meetings.agenda.services.summoning import cancel_meeting
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
     from app.documents.files.models import FileVersion
     from app.funding.applications.documents import Context
+    from app.meetings.agenda.models import Meeting
 
 
 _record_audit = audit_log.Recorder("group_meeting")
@@ -199,9 +207,23 @@ def plan_meetings(
 ) -> list[GroupMeeting]:
     """Create a meeting on each day. With the board's id they are medlemssamråd."""
     occasion.validate()
-    board = organisation.get_board(session)
-    body = board if body_id == board.id else get_preparatory_group(session, body_id)
+    body = organisation.get_body(session, body_id)
+    if body.kind is BodyKind.COMMITTEE:
+        raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
     return [_add_meeting(session, actor, body, day, occasion) for day in sorted(set(days))]
+
+
+def replace_planned_meeting(session: Session, *, actor: Actor, planned: Meeting) -> GroupMeeting:
+    """Cancel a presidium's meeting that was planned with minutes, and create one with notes in its place."""
+    if not planned.needs_notes:
+        raise DomainError("group.not_replaceable")
+    occasion = Occasion(planned.starts_at, planned.ends_at, planned.place, planned.digital_link)
+    meeting = _add_meeting(session, actor, planned.body, planned.held_on, occasion)
+    session.flush()
+    headings = [item.heading for item in list_own_items(session, planned)]
+    add_points(session, actor=actor, meeting=meeting, headings=headings)
+    cancel_meeting(session, actor=actor, meeting=planned, reason="Mötet hålls samma tid, men med anteckningar.")
+    return meeting
 
 
 def _add_meeting(session: Session, actor: Actor, body: Body, held_on: date, occasion: Occasion) -> GroupMeeting:

@@ -194,6 +194,7 @@ SENTENCES = {
         "Det är mindre än {days} dagar till den nya dagen, som är kallelsetiden enligt arbetsordningen. Välj en "
         "senare dag, eller kryssa för att beskedet ändå ska skickas. Att det är sent antecknas i händelserna."
     ),
+    "meeting.needs_notes": "Presidiet för anteckningar. Välj Håll mötet med anteckningar på sammanträdets sida.",
     "meeting.started": "Sammanträdet har börjat. Rätta dagen eller ångra öppnandet på sammanträdets sida.",
     "agenda.already_linked": "Ärendet gäller redan något annat. Lägg till ett nytt ärende på dagordningen.",
     "agenda.has_ruling": (

@@ -23,7 +23,7 @@ from app.meetings.agenda.routes.parts import STATE_MARKS
 from app.meetings.calendar.services import describe_deadlines
 from app.meetings.minutes.queries.held import map_time_and_place
 
-_TASK_PACKAGES = ("app.meetings", "app.decisions", "app.funding.casework")
+_TASK_PACKAGES = ("app.meetings", "app.decisions", "app.funding.casework", "app.funding.preparation")
 
 
 @routes.pages.get("")

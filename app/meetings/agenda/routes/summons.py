@@ -21,7 +21,7 @@ from app.kernel.core.settings import absolute_url, settings
 from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
+from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 from app.kernel.mail import statuses
 from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.text.notes import Note
@@ -153,6 +153,8 @@ def turn_on_links(day: date) -> ViewResponse:
 def summons(day: date) -> ViewResponse:
     """Show the office a preview while the agenda is open; else show the sent summons."""
     meeting = get_authorized_meeting(day, READ_AGENDA)
+    if meeting.needs_notes:
+        return redirect_to("meetings.workspace", day=day)
     if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
         return _render_preview(meeting, SendForm())
     last_sent = queries.find_last_summons_with_document(db.session(), meeting.id)

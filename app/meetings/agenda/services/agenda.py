@@ -358,6 +358,8 @@ def transition_meeting(
     Raises:
         DomainError: when the event is not allowed in the present state.
     """
+    if meeting.needs_notes and event not in {domain.MeetingEvent.BEGIN_AGENDA, domain.MeetingEvent.CANCEL}:
+        raise DomainError("meeting.needs_notes")
     _transition(session, actor, meeting, event, sentence, facts or domain.MeetingFacts(), **details)
 
 

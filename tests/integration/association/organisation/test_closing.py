@@ -83,7 +83,7 @@ def test_a_seat_that_would_begin_after_the_last_day_is_removed(db_session, world
 
 
 def test_a_later_seat_that_was_used_at_a_meeting_is_kept(db_session, world, director):
-    body = member_services.add_body(db_session, actor=director, name="Presidiet", kind=BodyKind.PRESIDIUM)
+    body = member_services.add_body(db_session, actor=director, name="Utskottet", kind=BodyKind.COMMITTEE)
     seat = create_seat(db_session, world.chair.person, Role.CHAIR, body=body, valid_from=date(2017, 2, 1))
     meeting = make.create_meeting(db_session, world, body_id=body.id, held_on=date(2017, 2, 10))
     make.send_summons(db_session, world, meeting)

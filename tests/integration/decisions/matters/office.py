@@ -36,7 +36,7 @@ from tests.support.snapshots import snapshot
 def create_association(session):
     """Return an association with a presidium, an applicant, and her application."""
     world = create_world(session)
-    presidium = create_body(session, "Presidiet", BodyKind.PRESIDIUM)
+    presidium = create_body(session, "Presidiet", BodyKind.COMMITTEE)
     roles = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
     for user, role in zip(world.board_users, roles, strict=False):
         create_seat(session, user.person, role, body=presidium)

@@ -50,7 +50,7 @@ def send_letter(session, world, application):
 @snapshot
 def plan_presidium(session, world):
     """Return a proposed application, and the meetings of the presidium and of the board."""
-    presidium = create_body(session, "Presidiet", BodyKind.PRESIDIUM)
+    presidium = create_body(session, "Presidiet", BodyKind.COMMITTEE)
     roles = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
     for user, role in zip(world.board_users, roles, strict=False):
         create_seat(session, user.person, role, body=presidium)
