@@ -7,7 +7,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import cast
 
-from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy import ColumnElement, Select, bindparam, exists, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts import domain, models
@@ -24,11 +24,13 @@ from app.association.accounts.models import (
     User,
 )
 from app.association.organisation import queries as organisation
+from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import get_extension
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared import Statement, prepared
+from app.kernel.mail.outbox import OutboxMessage
 
 
 class LoginState(StrEnum):
@@ -58,6 +60,7 @@ class PersonRow:
     is_activated: bool
     closed_at: datetime | None
     self_registered: bool
+    has_invitation: bool  # one that still works, and has not come back
     has_namesake: bool = False  # set in lists only
 
     @property
@@ -125,6 +128,18 @@ class OpenSession:
             raise DomainError("outside.opened_with_eid")
 
 
+_NOW = bindparam("invited_now", callable_=clock.now, type_=Invitation.expires_at.type)  # read anew at each execution
+HAS_INVITATION = exists().where(
+    Invitation.user_id == User.id,
+    Invitation.expires_at > _NOW,
+    ~exists().where(
+        OutboxMessage.subject_type == Invitation.__tablename__,
+        OutboxMessage.subject_id == Invitation.id,
+        OutboxMessage.failed_at.is_not(None),
+    ),
+)
+
+
 @prepared
 def _select_people() -> Statement:
     return (
@@ -143,6 +158,7 @@ def _select_people() -> Statement:
             User.is_activated.label("is_activated"),
             User.closed_at,
             Person.self_registered,
+            HAS_INVITATION.label("has_invitation"),
         )
         .outerjoin(User, User.person_id == Person.id)
         .order_by(Person.sort_key, Person.id)

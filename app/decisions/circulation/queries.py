@@ -11,6 +11,7 @@ from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import select_member_addresses
+from app.association.organisation.queries.departures import may_email
 from app.decisions.circulation.domain import Audience, Recipient
 from app.decisions.circulation.models import Circulation
 from app.documents.files.models import FileVersion
@@ -24,8 +25,10 @@ from app.meetings.signing.models import AttestedDocument
 
 
 def map_recipients(session: Session, meeting: Meeting, today: date) -> dict[Audience, list[Recipient]]:
-    """Return those who hold the seats today. Only the board's minutes go outside the body."""
+    """Return those who hold the seats today, or did at the meeting. Only the board's minutes go outside the body."""
     seats = seat_queries.list_all_seats_on(session, today)
+    then = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats += [seat for seat in then if may_email(session, seat.email)]
     people = {seat.person_id: Recipient(seat.name, seat.email, person_id=seat.person_id) for seat in seats}
     in_body = {seat.person_id: people[seat.person_id] for seat in seats if seat.body_id == meeting.body_id}
     if meeting.body.kind is not BodyKind.BOARD:

@@ -87,7 +87,9 @@ def new() -> ViewResponse:
     has_ruling = corrected and corrected in map_ruling_decisions(session, corrected.case_id).values()
     replaced = None if has_ruling else corrected
     form = _build_replacement_form(replaced) if replaced else _build_form(session, corrected)
-    cases = {str(replaced.case_id): replaced.case.number} if replaced else services.build_case_choices(session)
+    cases = services.build_case_choices(session)
+    if replaced:
+        cases.setdefault(str(replaced.case_id), replaced.case.number)  # it may be closed
     form.offer(queries.map_deciders(session, form.decided_on.data), cases)
     is_ready = form.edit_rows_or_validate() and between.is_complete(form) and not between.hold_for_frame(form)
     if (

@@ -122,7 +122,7 @@ def register_decision(
     att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter, may_correct=True)
     facts = DecisionFacts(kind, decided_on, heading, att_clauses, ground, urgency)
     domain.check_decision(facts, today=clock.today())
-    if replaces and not (is_replaceable(session, replaces) and case_id == replaces.case_id):
+    if replaces and not is_replaceable(session, replaces):
         raise DomainError("delegation.replaced", label=replaces.label)
     if replaces and decided_on < min(replaces.decided_on, replaces.case.opened_on) - domain.MAX_BACKDATING:
         raise DomainError("delegation.long_before", field="decided_on")
@@ -191,7 +191,8 @@ def is_replaceable(session: Session, decision: DelegatedDecision) -> bool:
 def _retire_decision(session: Session, actor: Actor | None, old: DelegatedDecision, new: DelegatedDecision) -> None:
     """Let the case's heading, unless it has been edited, and the notification follow a correction."""
     _record_audit(session, actor, old, "replaced", f"rättade {old.label} genom {new.label}")
-    register_cases.follow_source(session, actor, old.case, heading=(old.heading, new.heading))
+    if new.case_id == old.case_id:
+        register_cases.follow_source(session, actor, old.case, heading=(old.heading, new.heading))
     replace_notification(session, actor, Origin(delegated_decision_id=old.id), Origin(delegated_decision_id=new.id))
 
 
@@ -232,7 +233,7 @@ def _tell_decider(session: Session, actor: Actor | None, decision: DelegatedDeci
         return
     queue_rendered(
         session,
-        render_email("decisions/delegated/email/registered.txt", title=decision.label),
+        render_email("decisions/delegated/email/registered.txt", title=decision.label, decision_id=decision.id),
         sender=get_association_name(session),
         address=person.email,
         name=person.name,

@@ -7,8 +7,11 @@ from flask import Blueprint, abort, render_template, url_for
 from flask import request as http_request
 from sqlalchemy.orm import Session
 
+from app.association.inbox.queries import find_message
+from app.association.inbox.services import read_message
 from app.association.register import queries as register
-from app.association.register.domain import DIRECTION_WORDS, CasePanel
+from app.association.register.domain import DIRECTION_WORDS, CasePanel, RecordDirection
+from app.association.saved_mail.services import propose_record
 from app.decisions.delegated.queries import map_deciders
 from app.documents.screening.queries import screen_uploads_ahead
 from app.kernel.core.actor import Actor
@@ -56,18 +59,32 @@ def index() -> ViewResponse:
 @pages.route("/ny", methods=GET_POST)
 @requires(HANDLE_REQUESTS)
 def new() -> ViewResponse:
-    """Register a new request for public records."""
-    form = forms.RequestForm()
+    """Register a new request for public records; with ``meddelande``, one that waits in Inkommet."""
+    message_id = coerce_id(http_request.args.get("meddelande"))
+    form = forms.RequestForm(data=_read_message(message_id) if message_id else None)
     if form.validate_on_submit() and (
         request := form.run_for_result(
             services.receive_request,
             actor=require_actor(),
             uploads=forms.read_uploads(form.file),
+            message_id=message_id,
             **form.service_kwargs_except("file"),
         )
     ):
         return _redirect_to_request(request.id, f"Begäran har diarienummer {request.case.number}.")
-    return form.render("records/record_requests/new.html")
+    return form.render("records/record_requests/new.html", message_id=message_id)
+
+
+def _read_message(message_id: int) -> dict[str, Any]:
+    """Propose the form's values. A message that is gone gives none, and the service says why."""
+    row = find_message(db.session(), message_id)
+    if row is None:
+        return {}
+    proposal = propose_record(db.session(), read_message(row), row.arrived_at)
+    letter = proposal.letter
+    values = {"subject": letter.text or letter.subject, "received_on": proposal.facts.dated}
+    is_sender_known = proposal.facts.direction is RecordDirection.IN and "counterpart" not in proposal.unknown
+    return values | ({"name": letter.sender.name, "email": letter.sender.email} if is_sender_known else {})
 
 
 @pages.get(_REQUEST)

@@ -71,7 +71,11 @@ def list_own_body_ids(actor: Actor) -> list[int]:
 def list_upcoming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
     """List the actor's next three unfinished meetings; any body's for office or auditor."""
     statement = _select_coming_meetings(
-        is_office_or_auditor(actor), actor.coming_seats, today=today, body_ids=list_own_body_ids(actor)
+        is_office_or_auditor(actor),
+        actor.coming_seats,
+        today=today,
+        person_id=actor.person_id,
+        body_ids=list_own_body_ids(actor),
     )
     return sorted(execute(session, statement).scalars(), key=lambda meeting: meeting.hours.get_next_day(today))
 
@@ -83,9 +87,15 @@ def _select_coming_meetings(
     /,
     *,
     today: date,
+    person_id: int,
     body_ids: list[int],
 ) -> Statement:
-    concerns = true() if everything else Meeting.body_id.in_(body_ids)
+    is_seated = exists().where(
+        Seat.person_id == person_id,
+        Seat.body_id == Meeting.body_id,
+        func.coalesce(Seat.valid_to, Meeting.held_on) >= Meeting.held_on,
+    )
+    concerns = true() if everything else Meeting.body_id.in_(body_ids) & is_seated
     within_coming_terms = (
         and_(
             Meeting.body_id == seat.body_id,

@@ -9,9 +9,14 @@ from typing import Any, NamedTuple
 from flask import Blueprint, jsonify, render_template, request, url_for
 from sqlalchemy.exc import OperationalError
 
+from app.association.accounts.domain import SEE_PEOPLE
+from app.association.organisation.queries import get_board
+from app.association.organisation.queries.seats import list_seats_on
 from app.association.register.domain import KEEP_REGISTER
+from app.decisions.governing.domain import READ_GOVERNING
 from app.decisions.notice_board.domain import DecisionLine
 from app.funding.applications.policies import MANAGE_CALLS
+from app.kernel.core import clock
 from app.kernel.core.errors import LimitReached, format_error
 from app.kernel.database import db, engines
 from app.kernel.health import locks
@@ -96,6 +101,7 @@ def index() -> ViewResponse:
     named_hits, links, hits = Documents(), list[Link](), results.hits
     if page == 1 and not group:
         named_hits, links, hits = _arrange_first_page(text, words, hits, has_content=has_content)
+        links = _find_colleagues(words) + links
     may_be_misspelt = not links or (all(link.is_partial for link in links) and get_index().list_unknown_words(text))
     is_unanswered = words and not has_content and may_be_misspelt
     url_args: dict[str, Any] = {"q": text, "visa": group.key if group else None}
@@ -140,8 +146,22 @@ def suggest() -> ViewResponse:
         for kind, document in queries.search_index(session, actor, words, NAMED_KINDS, page_size=_NAMES_READ).hits
         if all(find_match_spans(f"{document.name} {document.heading}", [word]) for word in words)
     ]
+    names += _find_colleagues(words)
     links = names[:_MAX_NAMES_SUGGESTED] + find_links(text, has_content=bool(names), is_unfinished=True)
     return jsonify(suggestions=[{"kind": link.kind, "title": link.title, "href": link.href} for link in links])
+
+
+def _find_colleagues(words: list[WordToken]) -> list[Link]:
+    """Find names in the list of the board, for those who may read it but not the register of people."""
+    session, actor = db.session(), current_actor()
+    if not words or SEE_PEOPLE.allows(actor) or not READ_GOVERNING.allows(actor):
+        return []
+    href = url_for("governing.index", _anchor="styrelsen")
+    return [
+        Link("Person", seat.name, href, f"{seat.role_word.capitalize()}, {seat.member_organisation}")
+        for seat in list_seats_on(session, body_id=get_board(session).id, day=clock.today())
+        if all(find_match_spans(seat.name, [word]) for word in words)
+    ]
 
 
 def _arrange_first_page(

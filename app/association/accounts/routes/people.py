@@ -125,12 +125,12 @@ def invite_all() -> ViewResponse:
     assignments_by_person: dict[int, list[str]] = {}
     for first_day in (*seat_queries.list_coming_starts(session, day), day):
         assignments_by_person |= seat_queries.describe_assignments(session, first_day)
-    notes_by_state = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
+    without_login = {LoginState.NONE, LoginState.INVITED}
     candidates = [
-        row for row in queries.list_people(session) if row.id in assignments_by_person and row.login in notes_by_state
+        row for row in queries.list_people(session) if row.id in assignments_by_person and row.login in without_login
     ]
     with_email = [row for row in candidates if row.email]
-    form = InviteAllForm(people=[str(row.id) for row in with_email if row.login is LoginState.NONE])
+    form = InviteAllForm(people=[str(row.id) for row in with_email if not row.has_invitation])
     form.people.choices = {str(row.id): row.label for row in with_email}
     return_url, links = (sanitize_redirect_url(request.args.get("next"), url_for("accounts.people")), None)
     if form.validate_on_submit():
@@ -146,7 +146,8 @@ def invite_all() -> ViewResponse:
         back=return_url,
         without_email=[row for row in candidates if not row.email],
         notes={
-            str(row.id): ", ".join([row.email, *assignments_by_person[row.id]]) + notes_by_state[row.login]
+            str(row.id): ", ".join([row.email, *assignments_by_person[row.id]])
+            + (", har redan fått en inbjudan" if row.has_invitation else "")
             for row in with_email
         },
     )

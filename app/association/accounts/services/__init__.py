@@ -290,6 +290,7 @@ def use_invitation(session: Session, *, token: str, password: str, user_agent: s
     user = invitation.user
     identities.refuse_closed_password(user)
     user.password_hash = strong.hash_new_password(password, user.person, user.email)
+    strong.clear_password_failures(session, user)
     invitation.consumed_at = clock.now()
     revoke_all_sessions(session, user.id)
     sentence = "valde ett lösenord med sin inbjudan"
@@ -315,6 +316,7 @@ def set_first_password(session: Session, person: Person, password: str) -> User:
     """Give a person who has no password a login with this one; waiting invitations end."""
     user = ensure_login(session, person)
     user.password_hash = strong.hash_new_password(password, person, user.email)
+    strong.clear_password_failures(session, user)
     expire_invitations(session, user)
     return user
 

@@ -97,6 +97,12 @@ def clear_failures(session: Session, limits: Mapping[str, int]) -> None:
     session.execute(delete(LoginAttempt).where(LoginAttempt.key.in_(keys)))
 
 
+def clear_password_failures(session: Session, user: User) -> None:
+    """Forget the wrong guesses at a password that has been replaced, in every browser."""
+    is_own = (LoginAttempt.key == f"account:{user.email}") | LoginAttempt.key.like(f"browser:%:{user.id}")
+    session.execute(delete(LoginAttempt).where(is_own))
+
+
 def require_below_failure_limit(session: Session, limits: Mapping[str, int]) -> None:
     """Raise if any key has too many failures; the error says when to try again."""
     since = clock.now() - domain.FAILURE_WINDOW

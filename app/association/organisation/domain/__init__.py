@@ -450,6 +450,7 @@ SENTENCES = {
         "Ersättaren kan inte inträda. Platsen är redan tillsatt, uppdraget slutar med mandattiden, "
         "eller så är ersättaren inte utsedd av samma medlem."
     ),
+    "association.board_full": "Styrelsen har ingen ledig plats. Välj vem personen efterträder, eller ändra datumen.",
     "association.seats_day": "Välj en dag från {low} till {high}.",
     "association.seats_too_few": "Fler ledamöter än så har uppdrag {day}. Rätta antalet, dagen eller uppdragen.",
     "association.role_not_here": "Den rollen finns inte i {body}. Välj en annan.",

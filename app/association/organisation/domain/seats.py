@@ -13,6 +13,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing
 
 MOST_HOLDERS = {Role.CHAIR: 1, Role.VICE_CHAIR: 2}  # at a time (rule F10)
+_EXTENSION = timedelta(
+    days=183
+)  # a last day this soon after the term's is meant: she sits until a successor is elected
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,6 +208,8 @@ def _check_seats_within_term(seats: Sequence[SeatFacts], charter: Charter, day: 
         yield Shortcoming("F11", text, "board", term_end=term_end)
         return
     for seat, last_day in beyond:
+        if seat.valid_to and seat.valid_to - last_day <= _EXTENSION:
+            continue
         verb = "gick ut" if last_day < day else "går ut"
         text = f"Mandatperioden för {seat.name} {verb} {last_day}, men uppdraget gäller {seat.span}."
         yield Shortcoming("F11", text, "board", term_end=last_day)

@@ -1,10 +1,12 @@
 """Pages of member organisations, bodies with their seats and § numbers, and notice boards."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
 
 from flask import Response, flash, render_template, request, url_for
+from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
@@ -29,7 +31,7 @@ from app.association.organisation.models import Body, MemberOrganisation, Notice
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
-from app.association.organisation.services import closing, duties, leaving, notice_boards, numbering
+from app.association.organisation.services import closing, duties, leaving, notice_boards, numbering, succession
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services import seats as seat_services
 from app.association.organisation.services.addresses import save_addresses
@@ -314,8 +316,7 @@ def newcomer(body_id: int) -> ViewResponse:
         form.same_as.choices = match.choices
     if form.validate_on_submit() and (
         seat := form.run_for_result(
-            seat_services.add_newcomer,
-            actor=require_actor(),
+            _with_room(form, seat_services.add_newcomer),
             facts=form.to_dataclass(PersonFacts),
             values=form.to_values(body_id),
             same_as=form.same_as.data or "",
@@ -327,6 +328,18 @@ def newcomer(body_id: int) -> ViewResponse:
             return place.redirect_back(message)
         return flash_and_redirect(message, "association.newcomer", body_id=body_id, efter=seat.id)
     return form.render("association/organisation/newcomer.html", place=place)
+
+
+def _with_room[T](form: Form, service: Callable[..., T], *, is_new: bool = True) -> Callable[..., T]:
+    """Wrap a service that saves a seat, so that a new ledamot in a full board first replaces somebody."""
+
+    def run(session: Session, *, values: seat_services.SeatValues, **arguments: Any) -> T:
+        if is_new and isinstance(form, forms.BoardSeatForm):
+            form.offer_predecessors(succession.map_predecessors(session, values))
+            succession.make_room(session, require_actor(), values, form.predecessor_id.data)
+        return service(session, actor=require_actor(), values=values, **arguments)
+
+    return run
 
 
 @pages.route("/forbundet/kansli/ny", methods=GET_POST)
@@ -363,7 +376,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
         if stored is None:
-            if form.run_service(seat_services.add_seat, actor=require_actor(), values=values):
+            if form.run_service(_with_room(form, seat_services.add_seat), values=values):
                 return place.redirect_back("Uppdraget är tillagt.")
         elif response := _save_seat(form, place, stored, values):
             return response
@@ -383,8 +396,7 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: seat_services.Se
         stored.valid_to or date.max
     )
     substitute_name = form.run_for_result(
-        leaving.save_seat,
-        actor=require_actor(),
+        _with_room(form, leaving.save_seat, is_new=stored.role is Role.SUBSTITUTE),
         seat_id=stored.id,
         values=values,
         steps_in="steps_in" in form and form["steps_in"].data,

@@ -55,9 +55,9 @@ def give_office(
         for seat in _list_unbroken_seats(session, replaces_id, first_day):
             if seat.role is not office.role:
                 break
-            _change_role(session, actor, seat, Role.REGULAR, Period(first_day, date.max))
+            change_role(session, actor, seat, Role.REGULAR, Period(first_day, date.max))
     for seat in person_seats:
-        _change_role(session, actor, seat, office.role, Period(first_day, min(end_limits)))
+        change_role(session, actor, seat, office.role, Period(first_day, min(end_limits)))
 
 
 def _list_unbroken_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
@@ -68,7 +68,7 @@ def _list_unbroken_seats(session: Session, person_id: int, day: date) -> list[Se
     )
 
 
-def _change_role(session: Session, actor: Actor, seat: SeatRow, role: Role, period: Period) -> None:
+def change_role(session: Session, actor: Actor, seat: SeatRow, role: Role, period: Period) -> None:
     """Give a seat another role during a period. The stored seat becomes the first part, and later parts are added."""
     stored = db.from_row(SeatValues, seat)
     parts = []

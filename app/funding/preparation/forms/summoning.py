@@ -9,6 +9,7 @@ from wtforms import BooleanField
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation.models import GroupPoint
 from app.kernel.http import forms
+from app.kernel.http.forms import Form, TellField
 
 
 class OccasionFields(forms.Form):
@@ -62,3 +63,7 @@ class AdditionsForm(forms.Form):
 
 class NotesForm(forms.ConfirmForm):
     marks_duty = BooleanField("Registrera årets samråd om budgeten som gjort, med anteckningarna som hänvisning")
+
+
+class CancelForm(Form):
+    tell = TellField()

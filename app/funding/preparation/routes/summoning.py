@@ -15,7 +15,7 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import documents
 from app.funding.preparation.domain import Occasion, SendingKind
-from app.funding.preparation.forms.summoning import AdditionsForm, NotesForm, PlanForm
+from app.funding.preparation.forms.summoning import AdditionsForm, CancelForm, NotesForm, PlanForm
 from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
@@ -147,10 +147,12 @@ def group_summons_skip(meeting_id: int) -> ViewResponse:
 @requires(KEEP_GROUPS)
 def group_meeting_cancel(meeting_id: int) -> ViewResponse:
     """Call a meeting off, or hold it after all."""
-    form = Form()
+    form = CancelForm()
     if request.form.get("do") == "reinstate":
         form.run_on_submit(summoning.reinstate_meeting, meeting_id=meeting_id)
-    elif count := form.run_for_result(summoning.cancel_meeting, actor=require_actor(), meeting_id=meeting_id):
+    elif count := form.run_for_result(
+        summoning.cancel_meeting, actor=require_actor(), meeting_id=meeting_id, tell=form.tell.data
+    ):
         flash(f"{count} mottagare får besked med e-post.", "success")
     form.flash_errors()
     return redirect_to(".group_meeting", meeting_id=meeting_id)

@@ -69,13 +69,17 @@ def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
     return {seat.email.lower(): seat.name for seat in seats if departure_queries.may_email(session, seat.email)}
 
 
-def map_notified(session: Session, meeting: GroupMeeting, rounds: Iterable[Preparation]) -> dict[str, str]:
+def map_notified(
+    session: Session, meeting: GroupMeeting, rounds: Iterable[Preparation], *, assumes_known: bool = False
+) -> dict[str, str]:
     """Map address to name for those who expect a coming meeting with these rounds.
 
     Without a summons from Klubba, the group knows the day from another summons, a request for opinions or a move.
     """
     if meeting.held_on < clock.today():
         return {}
+    if assumes_known and not meeting.calendar_sequence:
+        return map_names(list_recipients(session, meeting))
     if meeting.calendar_sequence or meeting.is_consultation:
         return map_summoned(session, meeting)
     is_asked = any(not (round_.meeting_only or round_.awaits_summons) for round_ in rounds)

@@ -188,14 +188,17 @@ def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
         _queue(session, summons, _render_cancellation(meeting, summons.held_on), former, is_cancelled=True)
 
 
-def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
-    """Cancel a meeting, and return the number of people notified. Its applications wait for another meeting."""
+def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int, tell: bool = False) -> int:
+    """Cancel a meeting, and return the number of people notified. Its applications wait for another meeting.
+
+    Those whom Klubba has given the day are always notified. With ``tell``, so is a group that has not been summoned.
+    """
     meeting = require_not_cancelled(meeting_queries.lock_group_meeting(session, meeting_id))
     rounds = queries.list_meeting_rounds(session, meeting.id)
     is_written_up = meeting.file_version_id or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES)
     if is_written_up or any(round_.position for round_ in rounds):
         raise DomainError("group.was_held")
-    notified = recipients.map_notified(session, meeting, rounds)
+    notified = recipients.map_notified(session, meeting, rounds, assumes_known=tell)
     for round_ in rounds:
         requests.leave_summons(round_)
         round_.meeting, round_.has_lost_meeting = None, True

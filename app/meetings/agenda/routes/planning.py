@@ -47,6 +47,7 @@ from app.meetings.agenda.services import (
     carrying,
     change_notices,
     conveners,
+    early_notices,
     planning,
     restoring,
     summoning,
@@ -162,6 +163,7 @@ def cancel(day: date) -> ViewResponse:
         names=list_names([holder for holder in holders if holder not in applicants], is_emailed=True),
         applicants=list_names(applicants, is_emailed=True),
         by_hand=list_names(holders, is_emailed=False),
+        members=[seat.name for seat in early_notices.list_members(db.session(), meeting, of_cancellation=True)],
     )
 
 
@@ -172,6 +174,7 @@ def _cancel_and_tell(session: Session, meeting: Meeting, form: CancelForm) -> No
     )
     if form.tell.data:
         change_notices.notify_recipients(session, actor=require_actor(), meeting=meeting)
+        early_notices.notify_members(session, meeting)
 
 
 @routes.pages.post(f"{_MEETING_PATH}/for-over")
@@ -201,6 +204,8 @@ def reinstate(day: date) -> ViewResponse:
         is_told = ReinstateForm().tell.data and change_notices.notify_recipients(
             session, actor=require_actor(), meeting=meeting, late_accepted=True
         )
+        if ReinstateForm().tell.data:
+            early_notices.notify_members(session, meeting)
     message = f"Sammanträdet hålls. {NOTIFIED_MESSAGE}" if is_told else "Sammanträdet hålls."
     if removed_headings:
         message += f" Följande har redan tagits upp och har därför tagits bort: {quote_headings(removed_headings)}."

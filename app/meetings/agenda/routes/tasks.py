@@ -21,6 +21,7 @@ from app.meetings.agenda.domain.change_notices import name_change
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
+from app.meetings.agenda.queries.newcomers import list_uninvited
 from app.meetings.agenda.queries.notice_recipients import map_unnotified_recipients
 from app.meetings.agenda.queries.occasions import get_present_occasion
 from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
@@ -31,7 +32,7 @@ SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons
 
 
 def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the office's tasks to send, revise or resend summonses, or begin the minutes.
+    """List the office's tasks to invite new members, to send, revise or resend summonses, or begin the minutes.
 
     The deadline of a summons follows rule SUM. Minutes are due when the meeting's day has passed.
     """
@@ -39,7 +40,15 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
         return []
     summons_days = settings_queries.get_charter(session).summons_days
     until = today + SUMMONS_TASK_LEAD + timedelta(days=summons_days)
-    tasks = []
+    tasks = [
+        Task(
+            text=f"Bjud in {newcomer.name} att logga in",
+            href=url_for("accounts.invite", person_id=newcomer.person_id),
+            due=max(today, last_summons_day(newcomer.first_meeting_on, summons_days)),
+            rule=f"före kallelsen till sammanträdet {ui.long_date(newcomer.first_meeting_on)}",
+        )
+        for newcomer in list_uninvited(session, today)
+    ]
     for row in list_meetings_to_summon(session, until, today):
         day = ui.long_date(row.held_on)
         if journey.awaits_minutes(row.state, row.hours.last_day, today):

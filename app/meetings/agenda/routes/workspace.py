@@ -35,7 +35,7 @@ from app.meetings.agenda.queries.notice_recipients import (
 )
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
 from app.meetings.agenda.routes.summons import record_opened
-from app.meetings.agenda.services import by_link, carrying
+from app.meetings.agenda.services import by_link, carrying, early_notices
 from app.meetings.minutes.queries.held import map_time_and_place
 
 if TYPE_CHECKING:
@@ -121,9 +121,10 @@ def _build_reinstating(meeting: Meeting) -> dict[str, Any]:
     holders = (
         list_notified_of_cancellation(map_recipients(db.session(), meeting)) if meeting.hours.ends > clock.now() else []
     )
+    members = early_notices.list_members(db.session(), meeting, of_cancellation=False)
     return {
         "form": ReinstateForm(),
-        "names": list_names(holders, is_emailed=True),
+        "names": list_names(holders, is_emailed=True) + [seat.name for seat in members],
         "by_hand": list_names(holders, is_emailed=False),
     }
 

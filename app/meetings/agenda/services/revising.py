@@ -1,7 +1,7 @@
 """Decide whether a sent summons must be revised because the meeting has changed, and by which day (rule SUM).
 
-The result becomes a task for the office. A removed item is urgent. A new day needs the same notice as a first summons.
-Any other change can wait until the day of the meeting.
+The result becomes a task for the office. A removed item is urgent. A new day or a new member needs the same notice as
+a first summons. Any other change can wait until the day of the meeting.
 """
 
 from datetime import date
@@ -14,6 +14,7 @@ from app.meetings.agenda import documents, queries
 from app.meetings.agenda.domain import changes, last_summons_day
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.occasions import get_present_occasion
+from app.meetings.agenda.queries.sending import load_convened
 from app.meetings.agenda.queries.sent import is_moved
 
 
@@ -30,9 +31,13 @@ def plan_revision(session: Session, meeting: Meeting, today: date) -> Revision |
         return None
     if changes.has_removed_items(sent.data, context):
         return Revision(today, "Ett ärende i kallelsen har utgått")
+    in_time = max(today, last_summons_day(meeting.held_on, settings_queries.get_charter(session).summons_days))
     if is_moved(meeting, sent):
-        last_day = last_summons_day(meeting.held_on, settings_queries.get_charter(session).summons_days)
-        return Revision(max(today, last_day), "Kallelsen och handlingarna anger den tidigare dagen")
+        return Revision(in_time, "Kallelsen och handlingarna anger den tidigare dagen")
+    convened = load_convened(session, meeting)
+    summoned_ids = {row.person_id for row in sent.recipients}
+    if any(person.person_id not in summoned_ids for person in (*convened.regulars, *convened.substitutes)):
+        return Revision(in_time, "En ny ledamot eller ersättare har inte fått kallelsen")
     # Give the sent summons the present time and place, so that only other changes count.
     sent_with_new_time = {**sent.data, "tid": sent.data["tid"] | get_present_occasion(meeting).as_time()}
     if changes.describe_changes(sent_with_new_time, context):

@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.inbox import services as inbox
+from app.association.register.domain import CaseState, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.documents.files import services as files
@@ -40,22 +41,22 @@ def receive_request(
     email: str = "",
     reply_note: str = "",
     uploads: Sequence[Upload] = (),
+    message_id: int | None = None,
 ) -> RecordRequest:
-    """Open a case for a request. Neither name nor purpose is needed (TF 2 kap. 18 §)."""
+    """Open a case for a request. Neither name nor purpose is needed (TF 2 kap. 18 §).
+
+    With ``message_id``, that message in Inkommet is the request's record.
+    """
     domain.require_valid_day(received_on, field="received_on", today=clock.today())
     case = register_cases.open_case(session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id)
     session.flush()
-    record = register_records.register_record(
-        session,
-        actor=actor,
-        case_id=case.id,
-        direction=RecordDirection.IN,
-        dated=received_on,
-        counterpart=name or "Anonym",
-        content=domain.HEADING,
-        file_version_ids=[file.id for file in store_uploads(session, actor, uploads)],
-        is_public=True,
-    )
+    facts = RecordFacts(RecordDirection.IN, received_on, name or "Anonym", domain.HEADING)
+    if message_id:
+        record = inbox.register_message(session, actor=actor, message_id=message_id, case_id=case.id, facts=facts)
+    else:
+        file_ids = [file.id for file in store_uploads(session, actor, uploads)]
+        record = register_records.add_record(session, actor, case, facts, file_ids)
+    record.is_public = True
     session.flush()
     request = RecordRequest(
         case=case, record_id=record.id, received_on=received_on, subject=subject, email=email, reply_note=reply_note

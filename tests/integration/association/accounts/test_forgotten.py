@@ -70,3 +70,15 @@ def test_reset_link_expires_after_a_day(client, asa, clock, outbox):
     clock.move(days=1)
 
     assert "gått ut" in client.get(extract_link(outbox()[0])).words
+
+
+def test_a_new_password_ends_the_lock_after_wrong_ones(client, asa, outbox):
+    def log_in(password):
+        return client.post("/logga-in", data={"email": asa.email, "password": password}).status_code
+
+    assert [log_in("fel lösenord här") for _ in range(6)][-1] == 429
+    request_reset(client, asa.email)
+    client.post(extract_link(outbox()[-1]), data={"password": NEW_PASSWORD, "again": NEW_PASSWORD})
+    client.post("/logga-ut")
+
+    assert log_in(NEW_PASSWORD) == 303

@@ -74,7 +74,6 @@ def test_a_correction_changes_something_and_is_made_once(office, decide):
     old = decide()
 
     assert correct(office, old).status_code == 422
-    assert correct(office, old, ground="Punkt 4", case_id="").status_code == 422
     assert correct(office, old, ground="Punkt 4").status_code == 303
     assert correct(office, old, ground="Punkt 5").status_code == 422
 
@@ -98,3 +97,14 @@ def test_a_correction_to_the_year_before_is_refused(office, decide):
     response = correct(office, old, decided_on=str(old.decided_on.replace(year=old.decided_on.year - 1)))
 
     assert "mer än ett halvår före" in response.words
+
+
+def test_a_decision_in_the_wrong_case_is_corrected_in_the_right_one(office, db_session, director, decide):
+    old = decide(heading="Hyra av lokal")
+    case = cases.open_case(db_session, actor=director, heading="Lokaler")
+    db_session.flush()
+
+    correct(office, old, case_id=case.id, heading="Ny rubrik")
+
+    db_session.expire_all()
+    assert (old.replacement.case, case.heading, old.case.heading) == (case, "Lokaler", "Hyra av lokal")
