@@ -24,11 +24,13 @@ def upgrade() -> None:
     with op.batch_alter_table('signed_ruling', schema=None) as batch_op:
         batch_op.add_column(sa.Column('clause_positions', sa.JSON(none_as_null=True), nullable=True))
         batch_op.add_column(sa.Column('correction_count', sa.Integer(), nullable=True))
+        batch_op.create_index(batch_op.f('ix_signed_ruling_paragraph_id'), ['paragraph_id'], unique=False)
 
 
 
 def downgrade() -> None:
     with op.batch_alter_table('signed_ruling', schema=None) as batch_op:
+        batch_op.drop_index(batch_op.f('ix_signed_ruling_paragraph_id'))
         batch_op.drop_column('correction_count')
         batch_op.drop_column('clause_positions')
 

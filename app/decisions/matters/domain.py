@@ -1,7 +1,7 @@
 """What the audit of decisions can find, how an appeal stands, what doubt holds back, and who may do what. Pure."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -10,6 +10,8 @@ from typing import Any
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import capfirst
+
+QUORUM_INVARIANT = "I20"
 
 SENTENCES = {
     "decision.in_doubt": "{sentence}",
@@ -33,6 +35,7 @@ SENTENCES = {
         "Paragrafen kan inte avgöra ärendet. Den hör till ett annat organ, eller så är ärendet "
         "avslutat eller bereds på nytt."
     ),
+    "matter.corrected_since": "Paragrafen har rättats sedan beslutet angavs. Kansliet behöver ange det på nytt.",
     "matter.later_ruling": ("Ärendet har avgjorts igen i en senare paragraf. Det är det beslutet som gäller."),
     "matter.in_effect": ("Ett beslut gäller redan med stöd av paragrafen. Ange vad paragrafen beslutar i stället."),
     "matter.signed_with_ruling": (
@@ -226,3 +229,23 @@ READ_RULING = permission("matters.read", is_office, is_board, is_auditor)
 STATE_RULING = permission("matters.state", is_office)
 CONFIRM_RULING = permission("matters.confirm", is_office, is_board)
 RELEASE_RECUSAL = permission("matters.release_recusal", is_office)
+
+
+def apply_corrections(clause: str, corrections: Iterable[tuple[str, str]]) -> str:
+    """Return an att-sats as it reads after its §'s rättelser, each a pair of old and new words.
+
+    A rättelse quotes the signed words, so of two about the same words the later counts.
+    """
+    signed = " ".join(clause.split())
+    wording = clause
+    for was, should_be in {_strip_clause(old): _strip_clause(new) for old, new in corrections}.items():
+        if was in signed:
+            wording = " ".join(wording.split()).replace(was, should_be)
+        elif signed in was:  # it quotes several att-satser at once
+            wording = should_be
+    return wording
+
+
+def _strip_clause(words: str) -> str:
+    """Remove the "att" and the punctuation that a page prints around an att-sats."""
+    return words.removeprefix("att ").rstrip(",.") or words

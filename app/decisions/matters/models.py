@@ -37,7 +37,7 @@ class SignedRuling(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
     record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), index=True)
     # None when the case was imported without its minutes.
-    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"), index=True)
     origin: Mapped[Origin]
     # a MatterRuling
     content: Mapped[dict[str, Any] | None] = mapped_column(
@@ -155,3 +155,4 @@ class Appeal(Base):
 
 
 secrecy.link(RecusalRelease.case_id, RecusalRelease.id)
+secrecy.link(SignedRuling.paragraph_id, SignedRuling.record_id, SignedRuling.clause_positions.is_not(None))

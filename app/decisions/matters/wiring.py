@@ -1,5 +1,7 @@
 """Registers the matters package with the application."""
 
+from typing import TYPE_CHECKING
+
 from flask import Flask
 from sqlalchemy.orm import Session
 
@@ -17,13 +19,20 @@ from app.kernel.core.actor import Actor
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.meetings.agenda.queries.sent import settled_between_meetings
-from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed
+from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed, text_corrected
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.services import attested, attested_immediately
+
+if TYPE_CHECKING:
+    from app.meetings.corrections.models import Correction
 
 
 def _audit_signed_minutes(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
     audit.store_meeting_findings(session, minutes.meeting_id)
+
+
+def _audit_corrected_minutes(session: Session, _actor: Actor, correction: Correction) -> None:
+    audit.store_meeting_findings(session, correction.meeting_id)
 
 
 def init_app(app: Flask) -> None:
@@ -49,5 +58,6 @@ def init_app(app: Flask) -> None:
     todo.tasks.subscribe(findings.list_tasks)
     attested.subscribe(_audit_signed_minutes)
     attested_immediately.subscribe(_audit_signed_minutes)
+    text_corrected.subscribe(_audit_corrected_minutes)
     upgraded.subscribe(audit.check_after_upgrade)
     worker.long_jobs.subscribe(audit.run_check_if_due)

@@ -54,6 +54,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
         restates=application.topic is not None,
         continues=application.extends_id is not None and application.topic is None,
         cancels=is_cancellation,
+        has_application=not application.is_board_initiated,
     )
     return facts | {
         "kontakter": _build_contacts(session, application, facts["forbund"]),

@@ -23,7 +23,7 @@ from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
-from app.funding.agreements.queries import drafts, report_plans
+from app.funding.agreements.queries import by_letter, drafts, report_plans
 from app.funding.agreements.queries.annex import list_annex_files
 from app.funding.applications import documents as application_documents
 from app.funding.applications import domain as application_domain
@@ -426,13 +426,48 @@ def sign_agreement(
     label = "Undertecknad överenskommelse"
     if handed_in is None:
         services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
-    agreement_signed(session, actor, domain.SignedAgreement(agreement.id, application.id, signed_on))
-    if application.state is application_domain.ApplicationState.DECIDED:  # from now on it is an initiative
-        log_text = "avslutade ansökan: överenskommelsen är undertecknad"
-        services.advance_application(session, actor, application, application_domain.ApplicationEvent.CLOSE, log_text)
+    _put_in_force(session, actor, agreement, "överenskommelsen är undertecknad")
     if application.topic is Topic.OWNER:
         _release_old_owner(session, application)
     return agreement
+
+
+def _put_in_force(session: Session, actor: Actor, agreement: Agreement, ground: str) -> None:
+    """Let the agreement begin or change its initiative, and close the application."""
+    application = agreement.application
+    signed = domain.SignedAgreement(agreement.id, application.id, db.require(agreement.signed_on))
+    agreement_signed(session, actor, signed)
+    if application.state is application_domain.ApplicationState.DECIDED:  # from now on it is an initiative
+        log_text = f"avslutade {application.noun}: {ground}"
+        services.advance_application(session, actor, application, application_domain.ApplicationEvent.CLOSE, log_text)
+
+
+def choose_letter(session: Session, *, actor: Actor, application_id: int, suffices: bool) -> None:
+    """Choose whether a change applies by its decision letter or by a new agreement. A saved draft is voided."""
+    application = application_queries.get_application_for_update(session, application_id)
+    if not by_letter.can_choose(session, application):
+        raise DomainError("agreement.not_by_letter")
+    if suffices and queries.find_agreement(session, application.id):
+        give_up_agreement(session, actor=actor, application_id=application.id)
+    application.letter_suffices = suffices
+    log_text = f"valde att ändringen ska gälla genom {'beslutsmeddelandet' if suffices else 'en ny överenskommelse'}"
+    services.record_audit(session, actor, application, "document_chosen", log_text)
+
+
+def apply_by_letter(session: Session, actor: Actor, application: Application) -> None:
+    """Put a change in force as its letter is sent. The terms are stored as those of an agreement that nobody signs."""
+    if minutes.has_locked_ruling(session, [application.case_id]):
+        raise DomainError("decision.awaits_signatures")
+    number = queries.get_last_agreement_number(session, application.id) + 1
+    agreement = Agreement(application=application, number=number, restates=True)
+    write_terms(agreement, drafts.build_default_terms(session, application))
+    session.add(agreement)
+    session.flush()
+    ground = "ändringen gäller genom beslutsmeddelandet"
+    with session.no_autoflush:  # state and day reach the database together
+        agreement.signed_on, agreement.signed_by = clock.today(), SignedBy.LETTER
+        _apply_event(session, actor, agreement, AgreementEvent.APPLY_BY_LETTER, "signed", f"registrerade att {ground}")
+    _put_in_force(session, actor, agreement, ground)
 
 
 def correct_signing(

@@ -286,6 +286,11 @@ class Application(Base):
         return subject.capitalize() if self.is_board_initiated else f"Ansökan om {subject}"
 
     @property
+    def noun(self) -> str:
+        """What a Swedish sentence calls it."""
+        return "förslaget" if self.is_board_initiated else "ansökan"
+
+    @property
     def heading(self) -> str:
         """The heading that its case and its agenda item are given."""
         return f"{self.about}, {self.name}"

@@ -9,9 +9,11 @@ from app.decisions.after_meeting.services import rows as after_meeting_rows
 from app.decisions.matters.services.appeals import hold_changed, hold_recipients
 from app.funding.casework import cli
 from app.funding.casework.domain import registration
+from app.funding.casework.domain.board_initiative import SENTENCES as BOARD_INITIATIVE_SENTENCES
 from app.funding.casework.routes import (
     after_meeting,
     applicant_page,
+    board_initiative,
     home,
     intake,
     lists,
@@ -30,7 +32,8 @@ from app.kernel.core import errors, todo
 def init_app(app: Flask) -> None:
     app.register_blueprint(open_data.grants)
     app.register_blueprint(registering.pages)
-    errors.register_messages(registration.SENTENCES)
+    app.register_blueprint(board_initiative.pages)
+    errors.register_messages(registration.SENTENCES | BOARD_INITIATIVE_SENTENCES)
     cli.init_app(app)
     app.add_template_global(home.build_initiative_home)
     app.add_template_global(home.find_case_home)

@@ -12,6 +12,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.wording import states_reasons
 from app.decisions.matters.queries.appeals import is_record_annulled
 from app.documents.word import parse_prose
+from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain import DecisionKind
@@ -20,13 +21,13 @@ from app.funding.applications.domain.form import DisplayTable
 from app.funding.applications.domain.sentences import format_years, stress_amount
 from app.funding.applications.models import Application
 from app.funding.rulings import models, queries
-from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
+from app.funding.rulings.domain import BOARD_INITIATED_SENTENCE, GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
 from app.funding.rulings.queries.cases import list_own_clauses
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
 from app.kernel.database import memo
 from app.kernel.text.notation import Block
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 
 def format_comparison(table: DisplayTable | None) -> list[Any]:
@@ -45,6 +46,10 @@ _AGREEMENT_COMES = (
 _CHANGE_COMES = (
     "En ny överenskommelse skickas separat. Ändringen gäller när båda parter har undertecknat den.",
     "Till dess gäller den tidigare överenskommelsen.",
+)
+_CHANGE_APPLIES = (
+    "Ändringen gäller från och med det här meddelandet. Ingen ny överenskommelse behöver undertecknas.",
+    "I övrigt fortsätter överenskommelsen att gälla.",
 )
 _AGREEMENT_STAYS = (
     "Överenskommelsen fortsätter att gälla, med de belopp och villkor som anges i beslutet.",
@@ -112,7 +117,7 @@ def build_letter_context(
     label = paragraph.paragraph_label.replace(" ", money.NBSP)
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
     delegate = queries.find_delegate(session, paragraph.record_id)
-    heading = f"Beslut om er ansökan, {application.name}"
+    heading = f"Beslut om {'insatsen' if application.is_board_initiated else 'er ansökan,'} {application.name}"
     clauses = list_own_clauses(session, row, paragraph)
     reasons = "" if states_reasons(clauses, ruling.reasons) else ruling.reasons
     return {
@@ -154,7 +159,8 @@ def _describe_grant(ruling: Ruling, clauses: Sequence[str]) -> Block:
 
 def _format_opening(session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision) -> str:
     kind = DecisionKind.GRANT_IN_PART if decision.ends_on else decision.kind
-    opening = _OPENINGS[kind].format(body=strip_abbreviation(paragraph.body_name))
+    opening = BOARD_INITIATED_SENTENCE if decision.application.is_board_initiated else _OPENINGS[kind]
+    opening = opening.format(body=strip_abbreviation(paragraph.body_name))
     if not decision.cause:
         return opening
     replaced = "det tidigare beslutet i ärendet"
@@ -179,7 +185,21 @@ def _replaces_annulled(session: Session, decision: models.ApplicationDecision) -
 def _get_next_steps(session: Session, decision: models.ApplicationDecision, *, is_change: bool) -> tuple[str, ...]:
     if queries.get_cause_since_signing(session, decision.application_id):
         return _AGREEMENT_STAYS if decision.kind in GRANTING else _GRANT_REVOKED
+    if is_change and decision.application.letter_suffices:
+        return _describe_change_by_letter(session, decision.application)
+    if not is_change and decision.application.is_board_initiated and decision.kind not in GRANTING:
+        return ("Ni behöver inte göra något.",)
     return _CHANGE_COMES if is_change else _NEXT[decision.kind]
+
+
+def _describe_change_by_letter(session: Session, application: Application) -> tuple[str, ...]:
+    """Say that the change applies at once, and give the report dates that a new agreement would have given."""
+    reports = [
+        f"{'slutrapport' if report.final else 'lägesrapport'} senast den {format_day(report.due_on)}"
+        for report in build_default_terms(session, application).reports
+        if report.due_on >= clock.today()
+    ]
+    return (*_CHANGE_APPLIES, f"Ni lämnar {join_words(reports)}.") if reports else _CHANGE_APPLIES
 
 
 def _format_appeal_text(text: str, last_day: date | None) -> str:

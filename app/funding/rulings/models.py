@@ -3,9 +3,20 @@
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, exists, text
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    ColumnElement,
+    ForeignKey,
+    Index,
+    UniqueConstraint,
+    exists,
+    or_,
+    text,
+)
 from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
 
+from app.decisions.matters.models import SignedRuling
 from app.decisions.public_minutes.models import is_shown
 from app.documents.files.models import FileVersion
 from app.funding.applications import domain
@@ -189,6 +200,11 @@ class DecisionLetter(Base):
 
 append_only(RecordedDecision)
 
+
+def _is_reviewed(ground: Any) -> ColumnElement[bool]:
+    return or_(is_shown(ground), ground.table == "masking")
+
+
 # An application is secret with the item that proposes a ruling on it, until the § is signed.
 secrecy.link(
     AgendaItem.id,
@@ -209,5 +225,13 @@ secrecy.link(
     .where(ApplicationDecision.application_id == Application.id)
     .where(ApplicationDecision.former_record_id == Paragraph.record_id)
     .correlate_except(ApplicationDecision),
-    unless=lambda ground: is_shown(ground) | (ground.table == "masking"),
+    unless=_is_reviewed,
+)
+# Likewise with a § that its case was opened from.
+secrecy.link(
+    SignedRuling.paragraph_id,
+    Application.id,
+    Application.case_id == SignedRuling.case_id,
+    SignedRuling.clause_positions.is_not(None),
+    unless=_is_reviewed,
 )

@@ -1,6 +1,6 @@
 """Find the dates in Swedish prose, such as the conditions of a grant. Pure.
 
-They are used to ask the office about deadlines that the agreement's plan lacks, and never change the plan themselves.
+They are used to check what a person has entered, or to ask her about it, and never change anything themselves.
 """
 
 import re
@@ -25,6 +25,7 @@ _PATTERNS = tuple(
         r"(?:(?<=den\s)|(?<=senast\s))(?P<day>\d\d?)/(?P<month>\d\d?)\b(?![/.]\d|\s?-\d|\s20\d\d)",
     )
 )
+_LEAP_YEAR = date(2000, 1, 1)
 _REPORTING = re.compile("rapport|redovis|uppföljning|utvärdering", re.IGNORECASE)
 _YEARLY = re.compile(
     r"\b(?:(?:varje|vart|per|respektive|alla)\s+(?:kalender|verksamhets|projekt)?år|årlig\w*|årsvis|om året)\b",
@@ -45,6 +46,17 @@ def find_named_days(texts: Iterable[str], *, not_before: date) -> dict[date, str
                 with suppress(ValueError):  # no such day
                     words_by_day.setdefault(_read_day(match.groupdict(), not_before), match[0])
     return dict(sorted(words_by_day.items()))
+
+
+def list_impossible_days(texts: Iterable[str]) -> list[str]:
+    """List the words that name a day which its month does not have, such as "2017-06-31" and "31 juni"."""
+    impossible = []
+    for text in texts:
+        for match in (*_PATTERNS[0].finditer(text), *_PATTERNS[1].finditer(text)):
+            is_number = re.fullmatch(r"\d\d", match["year"] or "")  # such as "12-34-56"
+            if not is_number and not find_named_days([match[0]], not_before=_LEAP_YEAR):
+                impossible.append(match[0])
+    return impossible
 
 
 def find_yearly_days(texts: Iterable[str], *, not_before: date, ends_on: date) -> dict[date, str]:

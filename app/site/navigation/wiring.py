@@ -52,7 +52,7 @@ _APPLICATIONS: Tabs = {
         Page(
             "Ansökningar och insatser",
             "applications.index",
-            covers=("applications.", "following.", "registering.", *_INITIATIVE_PAGES),
+            covers=("applications.", "board_initiative.", "following.", "registering.", *_INITIATIVE_PAGES),
         )
     ],
     "Utlysningar": [Page("Utlysningar", "applications.calls", covers=("applications.call",))],

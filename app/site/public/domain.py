@@ -43,11 +43,14 @@ class Award(NamedTuple):
     change: str = ""  # what it changes in an earlier grant: "Avslut i förtid"
     reasons: str = ""  # for a rejection
     is_corrected: bool = False
+    is_board_initiated: bool = False  # nobody has applied, so nobody gets a yes or a no
 
     @property
     def headline(self) -> str:
         """The outcome as a headline, such as "Växtplats får 450 000 kr"; may be ""."""
         change_suffix = f" till {self.change.lower()}" if self.change else ""
+        if self.is_board_initiated and self.granted_ore <= 0:
+            return f"{self.name}: {self.change.lower()}" if self.outcome in domain.GRANTED else ""
         if self.outcome not in domain.GRANTED:
             return f"{self.name} får nej{change_suffix}"
         if self.granted_ore <= 0:
@@ -63,7 +66,8 @@ def build_award(grant: open_data.PublicGrant) -> Award:
     granted, applied = grant.granted_ore or 0, grant.applied_ore or 0
     outcome = ApplicationOutcome.GRANTED_IN_PART if granted < applied else ApplicationOutcome.GRANTED
     change = grant.kind_word if is_change else ""
-    return Award(grant.name, grant.applicant, outcome, granted, applied, grant.summary, change)
+    award = Award(grant.name, grant.applicant, outcome, granted, applied, grant.summary, change)
+    return award._replace(is_board_initiated=grant.is_board_initiated)
 
 
 def filter_disclosed_awards(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:

@@ -17,6 +17,7 @@ from app.association.register.domain.wording import format_as_subclause
 from app.association.register.models import RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries.appeals import has_meeting_appeals
+from app.decisions.matters.queries.shared import holds_record
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import is_currently_published
@@ -57,6 +58,7 @@ class AwardRow(NamedTuple):
     kind: domain.ApplicationKind
     topic: str | None
     adds_time: bool
+    is_board_initiated: bool
     former_owner: str | None
     reasons: str | None
     corrected_at: datetime | None  # when the § last got a rättelse
@@ -70,11 +72,12 @@ class AwardRow(NamedTuple):
             sensitive.mask_personal_numbers(self.former_owner or self.organisation),
             self.outcome,
             self.granted_ore,
-            self.applied_ore,
+            0 if self.is_board_initiated else self.applied_ore,
             sensitive.mask_personal_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
             self.change,
             "" if self.outcome in domain.GRANTED else format_as_subclause(self.reasons or ""),
             is_corrected=self.corrected_at is not None,
+            is_board_initiated=self.is_board_initiated,
         )
 
     @property
@@ -121,11 +124,10 @@ def list_awards(
         .correlate(Application)
         .scalar_subquery()
     )
-    corrected = aliased(Paragraph)
     corrected_at = (
         select(func.max(Correction.made_at))
-        .join(corrected, corrected.id == Correction.paragraph_id)
-        .where(corrected.record_id == Application.decision_record_id)
+        .join(Paragraph, Paragraph.id == Correction.paragraph_id)
+        .where(holds_record(Application.decision_record_id))
         .correlate(Application)
         .scalar_subquery()
     )
@@ -148,6 +150,7 @@ def list_awards(
             Application.kind,
             TOPIC.label("topic"),
             ADDS_TIME.label("adds_time"),
+            Application.is_board_initiated,
             Application.own_form[("change", "owner")].as_string().label("former_owner"),
             ApplicationDecision.reasons,
             corrected_at.label("corrected_at"),

@@ -29,8 +29,10 @@ frågor, om inte sekretess hindrar det. Rätten består efter att insatsen har a
 
 CHANGES = """\
 Insatsägaren ansöker hos förbundet innan insatsens mål, målgrupp, tid eller belopp ändras, innan medel flyttas mellan \
-år och innan en annan organisation tar över. Ändringen gäller när förbundet har beviljat den och parterna har \
-undertecknat en ny överenskommelse. Ett beslut om lägre belopp begränsar utbetalningarna redan dessförinnan.
+år och innan en annan organisation tar över. Förbundet kan också besluta om en ändring på eget initiativ.
+En ändring som varken ger nya medel eller byter insatsägare gäller när förbundet har meddelat beslutet skriftligen, om \
+inte förbundet begär en ny överenskommelse. Andra ändringar gäller när parterna har undertecknat en ny \
+överenskommelse. Ett beslut om lägre belopp begränsar utbetalningarna redan dessförinnan.
 Om förbundets beslut rättas eller omprövas gäller de belopp och villkor som följer av rättelsen eller det nya \
 beslutet."""
 
@@ -39,7 +41,9 @@ Efter slutrapporten kan bara använda medel rekvireras. När rapporten är godk�
 kostnader som förbundet har godtagit. Medel som då inte är utbetalda stannar hos förbundet.
 Insatsägaren betalar tillbaka medel som inte har använts, som avser kostnader som inte godtas eller som har betalats \
 ut med för högt belopp. Förbundet anger belopp och sista betalningsdag i ett återkrav. Vid slutregleringen får \
-förbundet kvitta mot godtagna kostnader som inte är betalda."""
+förbundet kvitta mot godtagna kostnader som inte är betalda.
+Medel som är utbetalda men inte använda när ett år är färdigredovisat får förbundet räkna av från ett senare års \
+utbetalningar, i stället för att återkräva dem."""
 
 ENDING = """\
 Insatsägaren kan ansöka om att avsluta insatsen i förtid, eller om att ställa in den innan den har börjat.

@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-IMPORTED_GRANT_ADVICE = (
-    "Insatsen är importerad, så paragrafen har inga fält för beslutet. En ändring får verkan genom en ansökan om "
-    "ändring, som påbörjas på insatsens sida. Koppla då paragrafen till den ansökans ärende och ange beslutet där."
+GRANT_ADVICE = (
+    "Ändras insatsens tid eller belopp väljer kansliet Ändra enligt paragrafen när protokollet är justerat, och en "
+    "annan person bekräftar ändringen."
 )
 _DECIDING_VERB = re.compile(
     r"\b(bevilja|bifalla|avslå|återkalla|återkräva|upphäva|förlänga|avbryta|avsluta|utöka|minska|höja|sänka|anslå"
@@ -87,8 +87,7 @@ def list_affected_cases(
         for case in list_named_cases(cases, [heading, clause]):
             has_ended = not case.is_waiting and case.ends_on is not None and case.ends_on < day
             words = clause.replace(case.name, "insatsen")
-            is_about_terms = may_decide_on_money([words]) or _GRANT_TERMS.search(words)
-            if is_about_terms and not has_ended and not only_takes_note([clause], case.name):
+            if is_about_terms(words) and not has_ended and not only_takes_note([clause], case.name):
                 affected[case.name] = case
     return list(affected.values())
 
@@ -104,6 +103,11 @@ def omit_own_grant(
 def may_decide_on_money(clauses: Iterable[str]) -> bool:
     """Return whether any att-sats has a verb that grants, refuses or changes funding, so that it should be reviewed."""
     return any(_DECIDING_VERB.search(clause) for clause in clauses)
+
+
+def is_about_terms(clause: str) -> bool:
+    """Return whether an att-sats speaks of funding, or of a grant's money or period."""
+    return may_decide_on_money([clause]) or bool(_GRANT_TERMS.search(clause))
 
 
 def states_verdict(clause: str) -> bool:

@@ -1,6 +1,7 @@
 """The signed §§ about a matter, and their rulings."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
@@ -10,37 +11,48 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BY_DELEGATE
 from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.queries import shared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
-from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries.writing import find_day_of_paragraph
 
 
 def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
     """List the attested §§ that are registered in a case, in the order they were decided."""
-    charter, signed = settings_queries.get_charter(session), []
+    row = shared.find_shared(session, case_id)
+    signed = [describe_shared(session, row)] if row else []  # the case was opened from it, so it is the first
     for treatment in minutes.list_signed_treatments(session, case_id):
-        meeting, paragraph = treatment.meeting, treatment.paragraph
-        if paragraph is None or paragraph.record_id is None:
-            continue
-        year = meeting.held_on.year
-        pattern = charter.get_paragraph_pattern(meeting.body_id, year)
-        signed.append(
-            DecisionRecorded(
-                case_id=case_id,
-                record_id=paragraph.record_id,
-                meeting_on=find_day_of_paragraph(session, meeting, paragraph),
-                body_id=meeting.body_id,
-                body_name=meeting.body.name,
-                paragraph_label=format_label(pattern, paragraph.number or 0, year),
-                clauses=paragraph.texts,
-                paragraph_id=paragraph.id,
-                ruling=treatment.ruling,
-                text_only=paragraph.draft is None,
-            )
-        )
+        paragraph = treatment.paragraph
+        if paragraph and paragraph.record_id:
+            described = describe_paragraph(session, paragraph, case_id, paragraph.record_id)
+            signed.append(replace(described, ruling=treatment.ruling, text_only=paragraph.draft is None))
     return signed
+
+
+def describe_paragraph(session: Session, paragraph: Paragraph, case_id: int, record_id: int) -> DecisionRecorded:
+    """Describe a signed § as text, without the ruling that it may have."""
+    meeting = session.get_one(Meeting, paragraph.meeting_id)
+    year = meeting.held_on.year
+    pattern = settings_queries.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
+    return DecisionRecorded(
+        case_id=case_id,
+        record_id=record_id,
+        meeting_on=find_day_of_paragraph(session, meeting, paragraph),
+        body_id=meeting.body_id,
+        body_name=meeting.body.name,
+        paragraph_label=format_label(pattern, paragraph.number or 0, year),
+        clauses=paragraph.texts,
+        paragraph_id=paragraph.id,
+        text_only=True,
+    )
+
+
+def describe_shared(session: Session, row: SignedRuling) -> DecisionRecorded:
+    """Describe a shared § as one of its cases sees it: with only the att-satser that the case carries out."""
+    described = describe_paragraph(session, session.get_one(Paragraph, row.paragraph_id), row.case_id, row.record_id)
+    return replace(described, clauses=tuple(shared.list_carried_clauses(session, row)))
 
 
 def list_applied(session: Session, case_id: int, record_id: int | None = None) -> Sequence[SignedRuling]:

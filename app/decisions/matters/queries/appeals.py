@@ -16,9 +16,9 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.authority import Origin
 from app.association.register.models import RecordFile
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.domain import AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
+from app.decisions.matters.domain import QUORUM_INVARIANT, AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
-from app.decisions.matters.queries import findings, list_applied
+from app.decisions.matters.queries import findings, list_applied, shared
 from app.decisions.matters.queries.between import map_corrections
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db, memo
@@ -100,7 +100,16 @@ def list_meeting_appeals(session: Session, meeting_id: int) -> Sequence[Appeal]:
 
 
 def list_case_appeals(session: Session, case_id: int) -> Sequence[Appeal]:
-    return _list_appeals(session, Appeal.case_id == case_id)
+    return _list_appeals(session, _concerns(case_id))
+
+
+def _concerns(case_id: SQLColumnExpression[int | None] | int) -> ColumnElement[bool]:
+    return (Appeal.case_id == case_id) | shared.is_carried_out_in(Appeal.paragraph_id, case_id)
+
+
+def list_concerned_case_ids(session: Session, appeal: Appeal) -> list[int]:
+    """List the appealed decision's own case, and those that were opened from its §."""
+    return [*filter(None, [appeal.case_id]), *shared.list_case_ids(session, appeal.paragraph_id)]
 
 
 # A ``SignedRuling`` without content only says that its § does not decide the matter.
@@ -115,11 +124,26 @@ _IS_DECIDED_ANEW = exists().where(
     SignedRuling.record_id > Appeal.record_id,
     Appeal.paragraph_id.is_not(None) | SignedRuling.origin.not_in([Origin.DELEGATED, Origin.URGENT]),
 )
-_STANDS_ANNULLED = (Appeal.outcome == AppealOutcome.ANNULLED) & ~_IS_DECIDED_ANEW
+_IS_ANNULLED = Appeal.outcome == AppealOutcome.ANNULLED
+
+
+def _stands_annulled(case_id: int | None) -> ColumnElement[bool]:
+    """Build the condition that the decision is annulled, and that this one of its cases has had no ruling since."""
+    in_own_case = Appeal.case_id.is_not_distinct_from(case_id) & ~_IS_DECIDED_ANEW
+    # A case that was opened from the § began with it, so a ruling from anywhere else is a later one.
+    has_other_ruling = exists().where(
+        SignedRuling.case_id == case_id,
+        SignedRuling.content.is_not(None),
+        SignedRuling.applied_at.is_not(None),
+        ~shared.IS_SHARED,
+    )
+    return _IS_ANNULLED & (
+        in_own_case | (shared.is_carried_out_in(Appeal.paragraph_id, case_id or 0) & ~has_other_ruling)
+    )
 
 
 def has_appeals(case_id: SQLColumnExpression[int | None]) -> ColumnElement[bool]:
-    return exists().where(Appeal.case_id == case_id)
+    return exists().where(_concerns(case_id))
 
 
 def has_meeting_appeals(meeting_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
@@ -130,7 +154,12 @@ def has_meeting_appeals(meeting_id: SQLColumnExpression[int]) -> ColumnElement[b
 
 def is_record_annulled(session: Session, record_id: int) -> bool:
     """Tell whether a court has annulled this very decision, whatever has been decided since."""
-    return bool(_list_appeals(session, Appeal.record_id == record_id, Appeal.outcome == AppealOutcome.ANNULLED))
+    return bool(_list_appeals(session, _is_against(record_id), _IS_ANNULLED))
+
+
+def _is_against(record_id: int) -> ColumnElement[bool]:
+    paragraph_ids = select(Paragraph.id).where(shared.holds_record(record_id))
+    return (Appeal.record_id == record_id) | Appeal.paragraph_id.in_(paragraph_ids)
 
 
 def list_court_doubts(session: Session, case_id: int, record_id: int) -> list[Doubt]:
@@ -138,9 +167,10 @@ def list_court_doubts(session: Session, case_id: int, record_id: int) -> list[Do
 
     An appeal against an earlier ruling in the case counts too, while it is open or its annulment still stands.
     """
-    still_counts = (Appeal.outcome != AppealOutcome.ANNULLED) | _STANDS_ANNULLED
-    is_inherited = (Appeal.case_id == case_id) & _IS_AGAINST_RULING & still_counts
-    return _describe_appeals(_list_appeals(session, (Appeal.record_id == record_id) | is_inherited))
+    is_against_own = (Appeal.case_id == case_id) & _IS_AGAINST_RULING
+    is_against_ruling = is_against_own | shared.is_carried_out_in(Appeal.paragraph_id, case_id)
+    is_inherited = is_against_ruling & (~_IS_ANNULLED | _stands_annulled(case_id))
+    return _describe_appeals(_list_appeals(session, _is_against(record_id) | is_inherited))
 
 
 def is_ruling_annulled(session: Session, case_id: int, record_id: int) -> bool:
@@ -149,7 +179,7 @@ def is_ruling_annulled(session: Session, case_id: int, record_id: int) -> bool:
 
 def has_annulled_decision(session: Session, case_id: int) -> bool:
     """Tell whether a decision in the case is annulled, and the matter has had no ruling since."""
-    return bool(_list_appeals(session, Appeal.case_id == case_id, _STANDS_ANNULLED))
+    return bool(_list_appeals(session, _stands_annulled(case_id)))
 
 
 def has_decision_between_meetings(session: Session, case_id: int) -> bool:
@@ -161,8 +191,26 @@ def has_decision_between_meetings(session: Session, case_id: int) -> bool:
 
 def list_awaiting_remedy(session: Session) -> list[Appeal]:
     """List the final annulments that the office has yet to bring to the board (13 kap. 15 § kommunallagen)."""
-    appeals = _list_appeals(session, _STANDS_ANNULLED, Appeal.final_on.is_not(None), Appeal.remedied_on.is_(None))
-    return [appeal for appeal in appeals if not _is_before_board(session, appeal)]
+    appeals = _list_appeals(session, _IS_ANNULLED, Appeal.final_on.is_not(None), Appeal.remedied_on.is_(None))
+    return [appeal for appeal in appeals if list_cases_to_remedy(session, appeal)]
+
+
+def list_cases_to_remedy(session: Session, appeal: Appeal) -> list[int | None]:
+    """List the cases of an annulled decision that are not back before the board. None stands for a § without any."""
+    case_ids: list[int | None] = [*list_concerned_case_ids(session, appeal)] or [None]
+    return [
+        case_id
+        for case_id in case_ids
+        if _list_appeals(session, Appeal.id == appeal.id, _stands_annulled(case_id))
+        and not (_is_before_board(session, appeal) if case_id == appeal.case_id else _is_taken_up(session, case_id))
+    ]
+
+
+def list_shared_remedies(session: Session, appeal: Appeal) -> list[WaitingMatter]:
+    """List the remedies that wait in the cases which were opened from the annulled §."""
+    in_shared_case = WaitingMatter.case_id.in_(shared.list_case_ids(session, appeal.paragraph_id))
+    statement = select(WaitingMatter).where(in_shared_case, WaitingMatter.paragraph_id == appeal.paragraph_id)
+    return [matter for matter in session.scalars(statement) if matter.waits]
 
 
 def find_open_remedy(session: Session, appeal: Appeal) -> WaitingMatter | None:
@@ -186,11 +234,15 @@ def _is_before_board(session: Session, appeal: Appeal) -> bool:
     )
     if remedy and (remedy.waits or (remedy.dropped_at is None and not has_ruling)):
         return True
-    if appeal.case_id is None:
+    return _is_taken_up(session, appeal.case_id)
+
+
+def _is_taken_up(session: Session, case_id: int | None) -> bool:
+    if case_id is None:
         return False
-    in_case = select(WaitingMatter).filter_by(case_id=appeal.case_id, kind=ItemKind.DECISION)
+    in_case = select(WaitingMatter).filter_by(case_id=case_id, kind=ItemKind.DECISION)
     is_waiting = any(matter.waits for matter in session.scalars(in_case))
-    return is_waiting or bool(minutes.list_open_treatments(session, appeal.case_id))
+    return is_waiting or bool(minutes.list_open_treatments(session, case_id))
 
 
 def may_have_doubts(session: Session) -> bool:
@@ -237,10 +289,14 @@ def _sort_by_gravity(doubts: Iterable[Doubt]) -> list[Doubt]:
 
 
 def _find_open_findings(session: Session, case_id: int) -> Iterator[Doubt]:
-    """Yield a doubt for the case's first open audit finding. Findings about an uppdrag do not count."""
-    statement = select(DecisionFinding.key).where(
-        findings.IS_OPEN, DecisionFinding.case_id == case_id, DecisionFinding.kind != FindingKind.ASSIGNMENT
-    )
+    """Yield a doubt for the case's first open audit finding. Findings about an uppdrag do not count.
+
+    Of the findings about a § that the case was opened from, only a missing quorum concerns all of its att-satser.
+    """
+    is_about_case = (DecisionFinding.case_id == case_id) & (DecisionFinding.kind != FindingKind.ASSIGNMENT)
+    is_about_paragraph = shared.is_carried_out_in(DecisionFinding.paragraph_id, case_id)
+    lacks_quorum = is_about_paragraph & (DecisionFinding.invariant == QUORUM_INVARIANT)
+    statement = select(DecisionFinding.key).where(findings.IS_OPEN, is_about_case | lacks_quorum)
     if key := session.scalar(statement.order_by(DecisionFinding.id).limit(1)):
         yield Doubt(DoubtKind.FINDING, "", "findings.review", {"key": key})
 
@@ -250,7 +306,7 @@ def _find_waiting_corrections(session: Session, record_id: int, reference: str) 
         select(Meeting.day, Paragraph.number)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
         .join(CorrectionProposal, CorrectionProposal.paragraph_id == Paragraph.id)
-        .where(Paragraph.record_id == record_id, CorrectionProposal.closed_at.is_(None))
+        .where(shared.holds_record(record_id), CorrectionProposal.closed_at.is_(None))
         .where(CorrectionProposal.first_page.is_(None))  # not a rättelse of attendance, place or time
     )
     for day, number in session.execute(statement):

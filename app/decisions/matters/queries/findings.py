@@ -53,7 +53,8 @@ def list_related(session: Session, key: str, *, locked: bool = False) -> Sequenc
 
 def list_statements_resting_on(session: Session, finding: DecisionFinding) -> Sequence[SignedRuling]:
     """List the unconfirmed rulings on a § that takes one only while it has an open finding."""
-    rows = session.scalars(select(SignedRuling).filter_by(paragraph_id=finding.paragraph_id or 0)).all()
+    statement = select(SignedRuling).filter_by(paragraph_id=finding.paragraph_id or 0, case_id=finding.case_id)
+    rows = session.scalars(statement).all()
     waiting = [row for row in rows if not row.applied_at]
     paragraph = find_paragraph(session, finding)
     return waiting if len(waiting) < len(rows) and paragraph and paragraph.ruling else []

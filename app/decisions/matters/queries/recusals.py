@@ -8,7 +8,8 @@ from sqlalchemy import and_, false, null, or_, select, type_coerce
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
-from app.decisions.matters.models import RecusalRelease
+from app.decisions.matters.models import RecusalRelease, SignedRuling
+from app.decisions.matters.queries.shared import IS_SHARED
 from app.decisions.per_capsulam.domain import FormAnswer
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.core import clock
@@ -110,23 +111,29 @@ def _select_entries(*, case_ids: Sequence[int]) -> Statement:
     first = aliased(Paragraph)  # the recusal's first §
     last = aliased(Paragraph)  # its last §; without one it lasts for the rest of the meeting
     covers = and_(first.position <= Paragraph.position, or_(last.id.is_(None), Paragraph.position <= last.position))
+    own = select(Paragraph.id, Paragraph.case_id).where(Paragraph.case_id.in_(case_ids))
+    shared = select(SignedRuling.paragraph_id, SignedRuling.case_id).where(
+        IS_SHARED, SignedRuling.case_id.in_(case_ids)
+    )
+    treated = own.union(shared).subquery()
     minuted = (
         select(
-            Paragraph.case_id,
+            treated.c.case_id,
             Attendance.person_id,
             Person.name.label("name"),
             Meeting.held_on,
             type_coerce(null(), PerCapsulamAnswer.answered_at.type).label("answered_at"),
             (AttendanceChange.ruling == Ruling.NOT_RECUSED).label("is_dismissed"),
         )
-        .select_from(Paragraph)
+        .select_from(treated)
+        .join(Paragraph, Paragraph.id == treated.c.id)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Attendance, Attendance.meeting_id == Paragraph.meeting_id)
         .join(Person, Person.id == Attendance.person_id)
         .join(AttendanceChange, AttendanceChange.attendance_id == Attendance.id)
         .join(first, first.id == AttendanceChange.from_paragraph_id)
         .outerjoin(last, last.id == AttendanceChange.to_paragraph_id)
-        .where(Paragraph.case_id.in_(case_ids), AttendanceChange.kind == ChangeKind.RECUSED, covers)
+        .where(AttendanceChange.kind == ChangeKind.RECUSED, covers)
     )
     answered = (
         select(

@@ -94,6 +94,8 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         "decisions/matters/ruling.html",
         matter=matter,
         signed=signed,
+        # Of a shared §, the reader also needs the att-satser that the case does not carry out.
+        clauses=minutes.get_paragraph(session, signed.paragraph_id).texts if signed.paragraph_id else signed.clauses,
         frozen=find_frozen_row(session, signed.paragraph_id),
         signed_url=_build_signed_url(session, signed),
         corrections=corrections.list_paragraph_notes(session, [signed.paragraph_id or 0]),
@@ -130,7 +132,7 @@ def _state_ruling_from_form(session: Session, form: StateRulingForm, signed: Dec
 @requires(CONFIRM_RULING)
 def confirm(case_id: int, record_id: int) -> ViewResponse:
     """Confirm the stated ruling that the page showed."""
-    _load_signed_matter(case_id, record_id)
+    matter, signed = _load_signed_matter(case_id, record_id)
     ids = {"case_id": case_id, "record_id": record_id}
     try:
         with db.transaction() as session:
@@ -140,7 +142,14 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
         flash(format_error(error), "error")
     else:
         audit.recheck_case(case_id)
-        flash("Beslutet är bekräftat och gäller nu.", "success")
+        flash(f"Beslutet om {matter.title} är bekräftat.", "success")
+        for row in queries.list_unconfirmed(db.session()):  # go on to the next one from the same §
+            if (
+                row.paragraph_id == signed.paragraph_id
+                and row.clause_positions
+                and stating.may_confirm(db.session(), require_actor(), row)
+            ):
+                return redirect_to("matters.ruling", case_id=row.case_id, record_id=row.record_id)
     return redirect_to("matters.ruling", **ids)
 
 

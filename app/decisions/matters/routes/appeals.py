@@ -92,7 +92,8 @@ def show(appeal_id: int) -> ViewResponse:
         return flash_and_redirect("Uppgifterna om överklagandet är sparade.", "appeals.show", appeal_id=appeal.id)
     paragraph = minutes.get_paragraph(session, appeal.paragraph_id) if appeal.paragraph_id else None
     # The names of the people who are e-mailed if the court stays or annuls the decision.
-    recipients = services.hold_recipients(session, appeal.case_id) if appeal.case_id else []
+    case_ids = queries.list_concerned_case_ids(session, appeal)
+    recipients = [name for case_id in case_ids for name in services.hold_recipients(session, case_id)]
     return form.render(
         "decisions/matters/appeal.html",
         appeal=appeal,

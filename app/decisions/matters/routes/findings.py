@@ -96,6 +96,7 @@ def review(key: str) -> ViewResponse:
         effect=next(iter(paragraph_effects or effects), None),
         obstacle=stating.describe_obstacle(matter, signed) if matter and signed else "",
         funding_case=first.case_id and find_funding_case(session, first.case_id),
+        waiting=stating.find_waiting_change(session, first),
         linkable=next((row for row in open_rows if unruled.can_link(session, row)), None),
         may_unlink=unruled.can_unlink(session, first),
         assignments=assignments.list_for_paragraph(session, paragraph.id) if paragraph else [],

@@ -65,7 +65,7 @@ def update_appeal(session: Session, *, actor: Actor, appeal_id: int, course: App
     check_appeal_course(course, decided_on=appeal.decided_on, today=clock.today())
     if course == appeal.course:
         return
-    with _notifying_if_hold_changes(session, appeal.case_id):
+    with _notifying_if_hold_changes(session, appeal):
         for name, value in asdict(course).items():
             setattr(appeal, name, value)
     if not course.is_finally_annulled:
@@ -78,54 +78,58 @@ def remove_appeal(session: Session, *, actor: Actor, appeal_id: int) -> None:
     appeal = queries.get_appeal(session, appeal_id)
     _log(session, actor, appeal, "removed", "tog bort ett felaktigt registrerat överklagande av")
     _drop_remedy(session, actor, appeal)
-    with _notifying_if_hold_changes(session, appeal.case_id):
+    with _notifying_if_hold_changes(session, appeal):
         session.delete(appeal)
 
 
 @contextmanager
-def _notifying_if_hold_changes(session: Session, case_id: int | None) -> Iterator[None]:
-    """Call ``hold_changed`` if the block adds, changes or removes a stay or an annulment of the case's decision."""
-    before = queries.find_court_hold(session, case_id)
+def _notifying_if_hold_changes(session: Session, appeal: Appeal) -> Iterator[None]:
+    """Call ``hold_changed`` for each case in which the block adds, changes or removes a stay or an annulment."""
+    holds = {key: queries.find_court_hold(session, key) for key in queries.list_concerned_case_ids(session, appeal)}
     yield
     session.flush()
-    after = queries.find_court_hold(session, case_id)
-    kind_before = before.kind if before else None
-    kind_after = after.kind if after else None
-    if case_id and kind_before != kind_after:
-        hold_changed(session, case_id, after)
+    for case_id, before in holds.items():
+        after = queries.find_court_hold(session, case_id)
+        if (before and before.kind) != (after and after.kind):
+            hold_changed(session, case_id, after)
 
 
 def _drop_remedy(session: Session, actor: Actor, appeal: Appeal) -> None:
-    """Drop the annulment's remedy if it is still waiting. If it is on an agenda, the office must remove it."""
-    matter = queries.find_open_remedy(session, appeal)
-    if matter and matter.waits:
-        reason = "Uppgiften om att beslutet är slutligt upphävt har tagits tillbaka."
-        agenda_services.drop_matter(session, actor=actor, waiting_id=matter.id, reason=reason)
+    """Drop the annulment's remedies if they are still waiting. If one is on an agenda, the office must remove it."""
+    for matter in (queries.find_open_remedy(session, appeal), *queries.list_shared_remedies(session, appeal)):
+        if matter and matter.waits:
+            reason = "Uppgiften om att beslutet är slutligt upphävt har tagits tillbaka."
+            agenda_services.drop_matter(session, actor=actor, waiting_id=matter.id, reason=reason)
 
 
 def bring_back_to_board(session: Session, *, actor: Actor, appeal_id: int) -> None:
-    """Queue the rättelse of an annulled decision for the body that made it (13 kap. 15 § kommunallagen)."""
+    """Queue the rättelse of an annulled decision, once in each of its cases (13 kap. 15 § kommunallagen)."""
     appeal = queries.get_appeal(session, appeal_id)
     if appeal not in queries.list_awaiting_remedy(session):
         raise DomainError("appeal.no_remedy_due")
     final_day = format_day(db.require(appeal.final_on))
-    waiting_matter = agenda_services.enqueue_matter(
-        session,
-        actor=actor,
-        body_id=appeal.body_id,
-        reason=WaitingReason.WISHED,
-        kind=ItemKind.DECISION,
-        heading=f"Rättelse efter upphävt beslut, {appeal.reference}",
-        background=(
-            f"Domstolen har upphävt beslutet. Avgörandet fick laga kraft den {final_day}. "
-            "Det som har verkställts ska rättas så långt det är möjligt (13 kap. 15 § kommunallagen)."
-        ),
-        case_id=appeal.case_id,
-        source_label=appeal.reference,
-        origin=_find_unused_origin(session, appeal.paragraph_id) if appeal.paragraph_id else None,
-    )
-    session.flush()
-    appeal.waiting_matter_id = waiting_matter.id
+    for case_id in queries.list_cases_to_remedy(session, appeal):
+        heading = f"Rättelse efter upphävt beslut, {appeal.reference}"
+        if case_id and case_id != appeal.case_id:
+            heading += f": {register.get_case(session, case_id).heading}"
+        waiting_matter = agenda_services.enqueue_matter(
+            session,
+            actor=actor,
+            body_id=appeal.body_id,
+            reason=WaitingReason.WISHED,
+            kind=ItemKind.DECISION,
+            heading=heading,
+            background=(
+                f"Domstolen har upphävt beslutet. Avgörandet fick laga kraft den {final_day}. "
+                "Det som har verkställts ska rättas så långt det är möjligt (13 kap. 15 § kommunallagen)."
+            ),
+            case_id=case_id,
+            source_label=appeal.reference,
+            origin=_find_unused_origin(session, appeal.paragraph_id) if appeal.paragraph_id else None,
+        )
+        session.flush()
+        if case_id == appeal.case_id:
+            appeal.waiting_matter_id = waiting_matter.id
 
 
 def _find_unused_origin(session: Session, paragraph_id: int) -> Origin:

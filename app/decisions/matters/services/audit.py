@@ -14,6 +14,7 @@ from app.config import COMMAND
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
+from app.decisions.matters.queries.recusals import map_related_cases
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import FindingCandidate, list_legacy_candidates
@@ -173,9 +174,10 @@ def check_after_upgrade() -> str | None:
 
 
 def recheck_case(case_id: int) -> None:
-    """Rerun the audit at once if a case that has just got a ruling has open findings."""
+    """Rerun the audit at once if a case that has just got a ruling, or the grant that it changes, has open findings."""
     with db.new_session(read_only=True) as session:
-        is_listed = any(row.case_id == case_id for row in queries.list_open(session))
+        case_ids = map_related_cases(session, [case_id])[case_id]
+        is_listed = any(row.case_id in case_ids for row in queries.list_open(session))
     if is_listed:
         run_check()
 

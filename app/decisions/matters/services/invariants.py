@@ -14,6 +14,7 @@ from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
+from app.decisions.matters.domain import QUORUM_INVARIANT
 from app.decisions.matters.queries import evidence
 from app.decisions.matters.services import lifecycle, quorum
 from app.decisions.matters.services.matter import Matter, find_matter, list_matters
@@ -47,7 +48,7 @@ def list_violations(session: Session) -> list[Violation]:
     for meeting_id in queries.list_locked_meetings(session):
         violations += check_minutes(session, minutes.load_minutes(session, meeting_id))
     without_quorum = quorum.list_per_capsulam_without_quorum(session)
-    return violations + [Violation(quorum.INVARIANT, sentence, case_id) for sentence, case_id in without_quorum]
+    return violations + [Violation(QUORUM_INVARIANT, sentence, case_id) for sentence, case_id in without_quorum]
 
 
 def check_matter(matter: Matter) -> Iterator[Violation]:
@@ -182,7 +183,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
             continue
         where = (paragraph.case_id, paragraph.id)
         if lack := quorum.describe_missing_quorum(session, corrected, paragraph, seats):
-            yield Violation(quorum.INVARIANT, lack, *where)
+            yield Violation(QUORUM_INVARIANT, lack, *where)
         rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:
             if row.clause not in paragraph.clauses and not row.correction_id:

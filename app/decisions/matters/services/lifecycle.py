@@ -119,6 +119,8 @@ def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
     treatments = minutes.list_signed_treatments(matter.session, matter.case_id)
     ids = [treatment.paragraph.id for treatment in treatments if treatment.paragraph]
     later = treatments[ids.index(signed.paragraph_id) + 1 :] if signed.paragraph_id in ids else []
+    if signed.paragraph_id and signed.paragraph_id not in ids:  # the case was opened from it
+        later = treatments
     if later and matter.find_ruling_in_effect(signed.record_id):  # a rejected revision leaves it standing
         later = [each for each in later if not is_overtaken_rejection(matter, each.ruling, each.meeting.held_on)]
     return any(

@@ -19,7 +19,6 @@ from app.meetings.minutes.domain import unseated
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.wall import needs_quorum
 
-INVARIANT = "I20"
 # Added to a sentence when the number of seats is only estimated from the register, and the office has not confirmed it.
 ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är inte bekräftat för den dagen."
 

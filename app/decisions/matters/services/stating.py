@@ -1,21 +1,29 @@
 """A ruling for a § that was signed without one: one person states it and another confirms it."""
 
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register_queries
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import Origin, Statement
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.services import records as register_records
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING
-from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.queries.recusals import list_recusals
+from app.decisions.matters.models import DecisionFinding, SignedRuling
+from app.decisions.matters.queries import evidence, shared
+from app.decisions.matters.queries.recusals import list_recusals, map_related_cases
 from app.decisions.matters.services import gate, lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recusals import require_impartial
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import Paragraph
 
 
 def load_signed(session: Session, case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
@@ -74,6 +82,9 @@ def state_ruling(
     earlier = queries.list_unconfirmed(session, record_id)
     row = gate.build_row(signed, Origin.STATED, ruling, clauses)
     row.stated_by_id, row.stated_by = actor.person_id, actor.name
+    if (link := shared.find_shared(session, case_id)) and link.record_id == record_id:
+        row.clause_positions = link.clause_positions
+        row.correction_count = len(shared.list_corrections(session, db.require(link.paragraph_id)))
     session.add(row)
     session.flush()  # before the others leave, so that its id is a new one
     for replaced in earlier:
@@ -82,6 +93,39 @@ def state_ruling(
     case = register_queries.get_case(session, case_id)
     lifecycle.record_audit(session, actor, case, "stated", sentence, ruling=row.content)
     return row
+
+
+def share_paragraph(session: Session, *, actor: Actor, case_id: int, paragraph: Paragraph, positions: list[int]) -> int:
+    """Link a case to some att-satser of a signed §, and return the id of the §'s record in the case.
+
+    The link is an empty statement, which the caller replaces through :func:`state_ruling`.
+    """
+    link = shared.find_shared(session, case_id)
+    if link is None:
+        signed = queries.describe_paragraph(session, paragraph, case_id, record_id=0)
+        record = register_records.register_decision(
+            session,
+            actor=actor,
+            case_id=case_id,
+            meeting_on=signed.meeting_on,
+            body_name=signed.body_name,
+            paragraph_label=signed.paragraph_label,
+            file_version_id=db.require(evidence.find_holding_version(session, paragraph.id)).file_version_id,
+        )
+        link = gate.build_row(replace(signed, record_id=record.id), Origin.STATED, None, ())
+        session.add(link)
+    link.clause_positions = positions
+    session.flush()
+    return link.record_id
+
+
+def find_waiting_change(session: Session, finding: DecisionFinding) -> SignedRuling | None:
+    """Return the unconfirmed ruling that would carry out a finding's § on the finding's grant."""
+    if finding.case_id is None:
+        return None
+    case_ids = map_related_cases(session, [finding.case_id])[finding.case_id]
+    rows = shared.list_shared(session, SignedRuling.paragraph_id == finding.paragraph_id)
+    return next((row for row in rows if row.case_id in case_ids and not row.applied_at), None)
 
 
 def may_confirm(session: Session, actor: Actor, row: SignedRuling) -> bool:
@@ -104,6 +148,8 @@ def confirm_ruling(session: Session, *, actor: Actor, case_id: int, record_id: i
     )
     if row is None:
         raise DomainError("matter.changed")
+    if row.clause_positions and shared.is_outdated(session, row):
+        raise DomainError("matter.corrected_since")
     ruling, authority = MatterRuling.from_json(row.content), Statement(row.stated_by_id, actor.person_id)
     _check_stated_ruling(matter, signed, ruling, actor)
     row.confirmed_by_id, row.confirmed_by = actor.person_id, actor.name

@@ -2,13 +2,14 @@
 
 Only a ruling, the structured form of a decision, changes an application. A § that decides in free text has no effect,
 so the office is asked to review it. If the § lacks a case, the office can link it to one and then enter its ruling.
+If it changes a grant, the office opens a change from it (``queries.shared``).
 
 The check has two parts: the §§ in each application's case, and the board's §§ that name an application outside
 their case. Each hit is a ``FindingCandidate``, which the audit stores as a ``DecisionFinding``. A ``Matter`` is the
 thing that a case's rulings decide, here the application.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -21,9 +22,9 @@ from app.association.register.domain.funding_cases import FundingCase
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries
-from app.decisions.matters.domain import FindingKind
-from app.decisions.matters.models import DecisionFinding
-from app.decisions.matters.queries import evidence, findings, unruled
+from app.decisions.matters.domain import FindingKind, apply_corrections
+from app.decisions.matters.models import DecisionFinding, SignedRuling
+from app.decisions.matters.queries import evidence, findings, shared, unruled
 from app.decisions.matters.queries.recusals import map_related_cases
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.legacy import FindingCandidate
@@ -32,6 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
+from app.meetings.corrections.queries import map_corrections_by_paragraph
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.queries.frozen import find_frozen_row
 
@@ -51,20 +53,38 @@ def list_unruled(session: Session) -> list[FindingCandidate]:
     for case in cases:
         candidates += _check_case(session, case, board_id)
     candidates += _check_named(session, cases, board_id)
-    return candidates
+    return _allow_for_shared(session, candidates)
 
 
 def list_named_at_meeting(session: Session, meeting_id: int) -> list[FindingCandidate]:
     """Run the check on one meeting only, and only on the grants that its §§ name outside their cases."""
     cases = register_hooks.list_funding_cases(session)
-    return list(_check_named(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
+    if not cases:
+        return []
+    return _allow_for_shared(session, _check_named(session, cases, organisation.get_board(session).id, meeting_id))
 
 
-def _build_candidate(case: FundingCase, paragraph_id: int, sentence: str) -> FindingCandidate:
-    """Use the same identity for §§ with and without a case, so that linking a § does not create a second finding."""
-    return FindingCandidate(
-        FindingKind.LATER_PARAGRAPH, _INVARIANT, sentence, case.case_id, paragraph_id, source="unruled"
-    )
+def _build_candidate(case_id: int, paragraph_id: int, sentence: str, corrected: Sequence[str] = ()) -> FindingCandidate:
+    """Use the same identity for §§ with and without a case, so that linking a § does not create a second finding.
+
+    The att-satser that a rättelse has ``corrected`` are part of it, so that a closed finding is then raised again.
+    """
+    source = " ".join(["unruled", *corrected])
+    return FindingCandidate(FindingKind.LATER_PARAGRAPH, _INVARIANT, sentence, case_id, paragraph_id, source=source)
+
+
+def _allow_for_shared(session: Session, candidates: Iterable[FindingCandidate]) -> list[FindingCandidate]:
+    """Leave out what a confirmed change has carried out, and add the changes whose att-satser were corrected later."""
+    rows = shared.list_shared(session, SignedRuling.applied_at.is_not(None))
+    related = map_related_cases(session, [row.case_id for row in rows])
+    latest = {(case_id, row.paragraph_id): row for row in rows for case_id in related[row.case_id]}
+    remaining = [each for each in candidates if (each.case_id, each.paragraph_id) not in latest]
+    for row in dict.fromkeys(latest.values()):
+        if shared.is_outdated(session, row):
+            sentence = "Paragrafen har rättats sedan beslutet registrerades. Kontrollera om beslutet behöver ändras."
+            clauses = shared.list_carried_clauses(session, row)
+            remaining.append(_build_candidate(row.case_id, db.require(row.paragraph_id), sentence, clauses))
+    return remaining
 
 
 def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[FindingCandidate]:
@@ -81,7 +101,7 @@ def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[
                 f"Paragrafen hör till ärendet om {case.title}, men beslutet finns bara som text och har inte fått "
                 "verkan. Kontrollera om den avgör eller ändrar något."
             )
-            yield _build_candidate(case, signed.paragraph_id, sentence)
+            yield _build_candidate(case.case_id, signed.paragraph_id, sentence)
 
 
 def _is_handled_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
@@ -105,17 +125,29 @@ def _check_named(
     session: Session, cases: Sequence[FundingCase], board_id: int, meeting_id: int | None = None
 ) -> Iterator[FindingCandidate]:
     """Yield a candidate for each application or grant that a § may decide on outside its own case."""
-    for paragraph, meeting in unruled.list_paragraphs(session, board_id, meeting_id):
-        for case in _list_other_cases(session, cases, paragraph, meeting.held_on):
+    paragraphs = unruled.list_paragraphs(session, board_id, meeting_id)
+    corrections = map_corrections_by_paragraph(session, (paragraph.id for paragraph, _ in paragraphs))
+    opened_from = {row.case_id: row.paragraph_id for row in shared.list_shared(session)}
+    meeting_ids = {paragraph.id: meeting.id for paragraph, meeting in paragraphs}
+    for paragraph, meeting in paragraphs:
+        # A case that was opened from these very minutes did not exist when the board met.
+        earlier = [case for case in cases if meeting_ids.get(opened_from.get(case.case_id) or 0) != meeting.id]
+        words = [(row.was, row.should_be) for row in corrections.get(paragraph.id, ())]
+        corrected = [
+            text for text in shared.map_typed_clauses(paragraph, words).values() if text not in paragraph.texts
+        ]
+        for case in _list_other_cases(session, earlier, paragraph, meeting.held_on, words):
             sentence = (
                 f"Paragrafen nämner {case.title}, men hör inte till det ärendet och har inte fått verkan där. "
                 "Kontrollera om den avgör eller ändrar något."
             )
-            yield _build_candidate(case, paragraph.id, sentence)
+            yield _build_candidate(
+                case.case_id, paragraph.id, sentence, [each for each in corrected if case.name in each]
+            )
 
 
 def _list_other_cases(
-    session: Session, cases: Sequence[FundingCase], paragraph: Paragraph, day: date
+    session: Session, cases: Sequence[FundingCase], paragraph: Paragraph, day: date, corrections: list[tuple[str, str]]
 ) -> list[FundingCase]:
     """List what a § may decide on, except the grant of its own case.
 
@@ -123,11 +155,12 @@ def _list_other_cases(
     afterwards must not change what is asked about the others.
     """
     open_cases = [case for case in cases if case.was_open_on(day)]
-    named = funding_cases.list_named_cases(open_cases, [paragraph.heading, *paragraph.texts])
+    texts = [apply_corrections(text, corrections) for text in (paragraph.heading, *paragraph.texts)]
+    named = funding_cases.list_named_cases(open_cases, texts)
     others = funding_cases.omit_own_grant(named, cases, [paragraph.case_id])
     if not others or not paragraph.texts:
         return []
-    clauses = unruled.list_typed_clauses(session, paragraph)
+    clauses = [apply_corrections(text, corrections) for text in unruled.list_typed_clauses(session, paragraph)]
     if paragraph.case_id is None or _was_signed_without_case(session, paragraph):
         others = [case for case in others if not funding_cases.only_takes_note(clauses, case.name)]
     else:

@@ -37,6 +37,7 @@ class AgreementEvent(StrEnum):
     RECALL = "recall"
     SIGN = "sign"
     GIVE_UP = "give_up"
+    APPLY_BY_LETTER = "apply_by_letter"
 
 
 AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMachine(
@@ -46,6 +47,7 @@ AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMac
         Transition(AgreementState.DRAFT, AgreementEvent.OFFER, AgreementState.OFFERED),
         Transition(AgreementState.OFFERED, AgreementEvent.RECALL, AgreementState.DRAFT),
         Transition(AgreementState.OFFERED, AgreementEvent.SIGN, AgreementState.SIGNED),
+        Transition(AgreementState.DRAFT, AgreementEvent.APPLY_BY_LETTER, AgreementState.SIGNED),
         Transition(AgreementState.DRAFT, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
         Transition(AgreementState.OFFERED, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
     ],
@@ -81,6 +83,11 @@ CANCELLING_TERMS = (
 
 SENTENCES = {
     "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel och paragrafen är justerad.",
+    "agreement.by_letter": "Ändringen gäller genom beslutsmeddelandet, så ingen ny överenskommelse skrivs.",
+    "agreement.not_by_letter": (
+        "Valet går att göra bara för en ändring utan nya medel eller ny insatsägare, och bara innan "
+        "beslutsmeddelandet eller överenskommelsen har skickats."
+    ),
     "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
     "agreement.not_draft": ("Överenskommelsen är redan skickad för underskrift. Återkalla den om den ska ändras."),
     "agreement.budget_year": (

@@ -19,6 +19,7 @@ class Undertaking:
     restates: bool = False  # the agreement replaces the initiative's earlier ones
     continues: bool = False  # the agreement adds to an earlier one
     cancels: bool = False  # the initiative will not be carried out
+    has_application: bool = True  # False if the board has decided on its own initiative
 
     @property
     def blocks(self) -> list[Block]:
@@ -40,4 +41,5 @@ class Undertaking:
         period = ""
         if self.starts_on and self.ends_on:
             period = f" från den {format_day(self.starts_on)} till och med den {format_day(self.ends_on)},"
-        return f"Insatsägaren åtar sig att genomföra insatsen{period} enligt ansökan och på de villkor som följer."
+        basis = "ansökan" if self.has_application else "förbundets beslut"
+        return f"Insatsägaren åtar sig att genomföra insatsen{period} enligt {basis} och på de villkor som följer."

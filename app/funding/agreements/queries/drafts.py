@@ -43,7 +43,7 @@ class Readiness:
 def find_readiness(session: Session, application: Application) -> Readiness | None:
     """Return whether the agreement can be offered as it reads, or None if the ruling calls for none."""
     agreement = queries.find_agreement(session, application.id)
-    if agreement and agreement.state is not AgreementState.DRAFT:
+    if agreement and agreement.state is not AgreementState.DRAFT and not application.letter_suffices:
         return Readiness(agreement.state)
     if check_agreement_is_due(application):
         return None
@@ -57,6 +57,8 @@ def check_agreement_is_due(application: Application) -> DomainError | None:
     """Return why the application gets no agreement, or None."""
     if application.outcome not in GRANTED:
         return DomainError("agreement.not_granted")
+    if application.letter_suffices:
+        return DomainError("agreement.by_letter")
     return DomainError("change.declined") if application.declined_on else None
 
 

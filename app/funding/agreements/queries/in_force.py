@@ -218,7 +218,7 @@ def find_replacing_change(session: Session, application: Application) -> Applica
     """Return the latest change whose agreement has replaced this application's."""
     current = find_in_force_in_chain(session, application)
     later = [other for other in (current.applications if current else ()) if other.id > application.id]
-    return next((other for other in reversed(later) if other.topic), None)
+    return next((other for other in reversed(later) if other.topic and not other.letter_suffices), None)
 
 
 def check_change_allowed(session: Session, earlier: Application, current: InForce | None) -> DomainError | None:

@@ -31,11 +31,11 @@ from app.funding.agreements.forms import (
     find_part,
 )
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import drafts, in_force, signatory
+from app.funding.agreements.queries import by_letter, drafts, in_force, signatory
 from app.funding.agreements.routes import notes
 from app.funding.agreements.routes.with_letter import find_unsent_letter
 from app.funding.agreements.services import welcome_owner
-from app.funding.applications import documents, domain, notifications, routes
+from app.funding.applications import documents, notifications, routes
 from app.funding.applications.domain import Access, tailoring
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION, SUBMIT_APPLICATION
@@ -49,7 +49,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db, editing
 from app.kernel.http.authz import authorize, require_actor
-from app.kernel.http.forms import VersionForm
+from app.kernel.http.forms import VersionForm, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.kernel.mail import outbox
 from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
@@ -112,11 +112,25 @@ def letter(application: Application, _: Access) -> ViewResponse:
         recipients=recipients,
         by_post=by_post,
         is_secret=is_secret,
-        granting=application.outcome in domain.GRANTED,
+        granting=application.awaits_agreement,
+        change_clause=by_letter.can_choose(session, application) and by_letter.describe_clause(session, application),
         agreement=queries.find_agreement(session, application.id),
         inside=unapproved_findings,
         approval_form=ApproveFindingsForm(formdata=None),
     )
+
+
+@routes.application_view(f"{routes.ONE}/beslutsmeddelande/val", HANDLE_APPLICATION, routes.POST)
+def choose_letter(application: Application, _: Access) -> ViewResponse:
+    """Store whether a change needs a new agreement, and return to the letter or to the page after the meeting."""
+    suffices = "overenskommelse" not in request.args
+    with db.transaction() as session:
+        services.choose_letter(session, actor=require_actor(), application_id=application.id, suffices=suffices)
+    when = "beslutsmeddelandet har skickats" if suffices else "en ny överenskommelse är undertecknad"
+    message = f"Ändringen av {application.name} gäller när {when}."
+    if meeting_id := coerce_id(request.args.get("sammantrade")):
+        return flash_and_redirect(message, "after.index", day=get_meeting(db.session(), meeting_id).day)
+    return routes.redirect_to_page("applications.letter", application.id, message)
 
 
 def _list_recipients(application: Application) -> list[notifications.Recipient]:
@@ -191,12 +205,15 @@ def _download_preview(access: Access, kind: kinds.DocumentKind, context: documen
 
 
 def _get_agreement_or_404(application: Application) -> Agreement:
-    return db.or_404(queries.find_agreement(db.session(), application.id))
+    """Return the application's agreement. A change that applies by its letter has none to show."""
+    return db.or_404(None if application.letter_suffices else queries.find_agreement(db.session(), application.id))
 
 
 @routes.application_view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
 def agreement(application: Application, _: Access) -> ViewResponse:
     """Show the agreement as a document. In a draft, the open points and the part asked for have fields."""
+    if application.letter_suffices:
+        return routes.redirect_to_page("applications.letter", application.id)
     session = db.session()
     row = queries.find_agreement(session, application.id)
     if row and row.state is not AgreementState.DRAFT:
@@ -245,6 +262,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         payment_undo=notes.find_undo(session, application) if only_names_are_left or not form.parts else None,
         offer_form=VersionForm(formdata=None, version=shown_version),
         letter=find_unsent_letter(session, application),
+        change_clause=by_letter.can_choose(session, application) and by_letter.describe_clause(session, application),
         is_saved=row is not None,
         notes=margin_notes,
         subject=notes.get_subject(application),
@@ -410,7 +428,7 @@ def _answer_payment_question(rhythm: PaymentRhythm, *, is_undo: bool) -> str:
 
 def _get_context_or_404(application: Application) -> documents.Context:
     agreement = queries.find_agreement(db.session(), application.id)
-    if agreement is None and _find_obstacle(application):
+    if application.letter_suffices or (agreement is None and _find_obstacle(application)):
         raise NotFound
     return get_agreement_context(db.session(), application, agreement)
 
@@ -564,7 +582,9 @@ def signed_document(application: Application, _: Access) -> ViewResponse:
 @routes.application_view(f"{_AGREEMENT}/las", READ_APPLICATION)
 def offered_agreement(application: Application, access: Access) -> ViewResponse:
     """Show the agreement as it was offered; a draft is private to the office."""
-    agreement = db.or_404(queries.find_agreement(db.session(), application.id))
+    if application.letter_suffices:
+        return routes.redirect_to_page("applications.sent_letter", application.id)
+    agreement = _get_agreement_or_404(application)
     return _render_offered(application, access, agreement, HandInForm(version=agreement.version_id))
 
 

@@ -72,5 +72,5 @@ def correct_arrival_day(session: Session, actor: Actor | None, application: Appl
 def on_record_corrected(session: Session, actor: Actor | None, record: Record, former: RecordFacts) -> None:
     """Treat a new date on a case's first record as a correction of its application's day of arrival."""
     application = queries.find_application_for_case(session, record.case_id)
-    if application and record.serial == 1 and record.dated != former.dated:
+    if application and not application.is_board_initiated and record.serial == 1 and record.dated != former.dated:
         correct_arrival_day(session, actor, application, record.dated, "dated")

@@ -122,6 +122,8 @@ class NextStepFacts:
     outcome: domain.ApplicationOutcome | None = None
     letter_sent: bool = False
     agreement: AgreementState | None = None
+    letter_suffices: bool = False
+    is_board_initiated: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -229,6 +231,8 @@ def list_next_steps(facts: NextStepFacts, viewpoint: Viewpoint) -> tuple[NextSte
     if facts.completion_open and facts.state in domain.PENDING:
         return (_WAIT,)
     office_steps = _list_office_steps(facts)
+    if facts.is_board_initiated:  # there is nobody to ask
+        office_steps = tuple(step for step in office_steps if step is not _ASK)
     has_unread_answer = facts.answer_unread and facts.state in domain.PENDING
     return (_READ_ANSWER, *office_steps) if has_unread_answer else office_steps
 
@@ -270,7 +274,7 @@ def _list_steps_after_decision(facts: NextStepFacts) -> tuple[NextStep, ...]:
     """List the step after a decision: the letter, with or before any agreement (rule AGR)."""
     if not facts.letter_sent:
         awaits_offer = facts.outcome in domain.GRANTED and facts.agreement in {None, AgreementState.DRAFT}
-        return (_SEND_BOTH, _LETTER) if awaits_offer else (_LETTER,)
+        return (_SEND_BOTH, _LETTER) if awaits_offer and not facts.letter_suffices else (_LETTER,)
     if facts.outcome is domain.ApplicationOutcome.REJECTED or facts.agreement is AgreementState.SIGNED:
         return ()
     return (_SIGNED if facts.agreement is AgreementState.OFFERED else _AGREE,)

@@ -9,10 +9,12 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, func, 
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.register.models import Record, RecordFile
+from app.decisions.matters.queries.shared import holds_record
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
 from app.funding.applications.models import Application
+from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
@@ -23,6 +25,11 @@ from app.meetings.minutes.models import Paragraph
 
 _RULING, _LETTER, _AGREEMENT = range(3)  # what an application waits for
 _IS_REVISION = ApplicationDecision.cause != ""
+# Tabling needs no letter, nor does anything but a grant if nobody has applied. What replaces another decision does.
+_NEEDS_LETTER = _IS_REVISION | case(
+    (Application.is_board_initiated, ApplicationDecision.kind.in_(sorted(GRANTING))),
+    else_=ApplicationDecision.kind != domain.DecisionKind.TABLE,
+)
 _IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
 _IS_OFFERED = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
 _IS_HANDED_IN = _IS_OFFERED.where(Agreement.signed_file_version_id.is_not(None))
@@ -32,7 +39,7 @@ def _select_meeting_day() -> ScalarSelect[Any]:
     return (
         select(Meeting.day)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
-        .where(Paragraph.case_id == RecordedDecision.case_id, Paragraph.record_id == RecordedDecision.record_id)
+        .where(holds_record(RecordedDecision.record_id))
         .correlate(RecordedDecision)
         .limit(1)
         .scalar_subquery()
@@ -114,7 +121,7 @@ def _select_awaiting_stated_decision() -> Select[*tuple[Any, ...]]:
 def list_awaiting_letter(session: Session) -> list[WaitingAfterRow]:
     """List the applications whose decision letter has not been sent.
 
-    Tabling needs no letter, unless it replaces another decision. Only the latest decision can get a letter.
+    Only the latest decision can get a letter.
     """
     return _fetch_waiting_rows(session, _LETTER)
 
@@ -127,10 +134,7 @@ def _select_awaiting_letter() -> Select[*tuple[Any, ...]]:
     )
     return _select_waiting_columns(
         _select_with_effective_decision().where(
-            (ApplicationDecision.kind != domain.DecisionKind.TABLE) | _IS_REVISION,
-            Application.declined_on.is_(None),
-            ~has_letter,
-            ~is_overtaken,
+            _NEEDS_LETTER, Application.declined_on.is_(None), ~has_letter, ~is_overtaken
         )
     )
 
@@ -147,6 +151,7 @@ def _select_awaiting_agreement() -> Select[*tuple[Any, ...]]:
             Application.outcome.in_((domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)),
             ApplicationDecision.record_id == Application.decision_record_id,
             ~_IS_OFFERED | _IS_HANDED_IN,
+            ~Application.letter_suffices,
         )
     )
 
@@ -155,7 +160,7 @@ def list_decisions_of_meeting(session: Session, meeting_id: int) -> Sequence[App
     """List the decisions on applications that the meeting's attested §§ carry, in the order of the minutes."""
     return session.scalars(
         select(ApplicationDecision)
-        .join(Paragraph, Paragraph.record_id == ApplicationDecision.record_id)
+        .join(Paragraph, holds_record(ApplicationDecision.record_id))
         .where(Paragraph.meeting_id == meeting_id)
         .options(joinedload(ApplicationDecision.application).joinedload(Application.case))
         .order_by(Paragraph.number, ApplicationDecision.id)

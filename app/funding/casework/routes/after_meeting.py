@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from flask import url_for
@@ -15,7 +16,7 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import build_agreement_context
 from app.funding.agreements.domain import AgreementState, Terms
-from app.funding.agreements.queries import drafts, signatory
+from app.funding.agreements.queries import by_letter, drafts, signatory
 from app.funding.agreements.routes import notes
 from app.funding.applications import domain, notifications
 from app.funding.applications import queries as application_queries
@@ -26,6 +27,7 @@ from app.funding.applications.queries.doubts import list_doubts
 from app.funding.casework.queries import after_decision
 from app.funding.casework.routes import deliveries
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import format_error
@@ -71,6 +73,8 @@ def _iter_rows(
         if ruling_queries.find_decision_in_effect(session, application.id) is not decision:
             continue  # a later meeting has decided
         letter = _build_letter_row(session, actor, decision)
+        if letter and by_letter.can_choose(session, application):
+            letter = _add_choice_of_document(session, letter, meeting, application)
         yield from filter(None, (letter, _build_agreement_row(session, meeting, actor, application, letter)))
 
 
@@ -80,8 +84,10 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     row = Row(f"letter-{application.id}", Topic.LETTER, f"Beslutsmeddelande om {application.title}")
     if sent := ruling_queries.find_letter(session, decision.id):
         return _describe_sent_letter(session, replace(row, actions=[Action("Läs beslutsmeddelandet", href)]), sent)
-    is_only_tabled = decision.kind is domain.DecisionKind.TABLE and not decision.cause
-    if is_only_tabled or application.declined_on:
+    is_news = (
+        decision.kind in GRANTING if application.is_board_initiated else decision.kind is not domain.DecisionKind.TABLE
+    )
+    if not (is_news or decision.cause) or application.declined_on:
         return None
     if held := _hold_for_doubts(session, replace(row, state="Inte skickat"), application):
         return held
@@ -105,6 +111,20 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         question=Question.OWN_LINES,
         # Without the last day to appeal, which a notice adds in an earlier turn of the same press.
         version=editing.content_version([{**context, "overklagande": get_charter(session).how_to_appeal}, note]),
+    )
+
+
+def _add_choice_of_document(session: Session, row: Row, meeting: Meeting, application: Application) -> Row:
+    """Let the office choose whether the letter is enough, beside the signed clause. Until then nothing is ticked."""
+    href = partial(url_for, "applications.choose_letter", application_id=application.id, sammantrade=meeting.id)
+    if application.letter_suffices:
+        note = "Ändringen gäller när brevet har skickats, utan ny överenskommelse."
+        action = Action("Skriv en ny överenskommelse ändå", href(overenskommelse=1), is_post=True)
+    else:
+        note = f"Ändringen ger inga nya medel, så brevet kan räcka. {by_letter.describe_clause(session, application)}"
+        action = Action("Låt beslutsmeddelandet räcka", href(), is_post=True)
+    return replace(
+        row, note=f"{row.note} {note}", actions=[action, *row.actions], is_ticked=application.letter_suffices
     )
 
 
@@ -199,7 +219,8 @@ def _build_agreement_row(
     row = replace(
         row, preview=preview, actions=[Action("Ändra överenskommelsen", href)], needs=letter.key if letter else ""
     )
-    return _add_offer(session, actor, row, application, terms, context)
+    row = _add_offer(session, actor, row, application, terms, context)
+    return replace(row, is_ticked=False) if letter and not letter.is_ticked else row
 
 
 def _add_offer(

@@ -32,7 +32,7 @@ from app.funding.casework.routes.home import build_application_home
 from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import OUTCOME_SENTENCES
+from app.funding.rulings.domain import BOARD_INITIATED_SENTENCE, OUTCOME_SENTENCES
 from app.funding.rulings.queries.cases import list_own_clauses
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -104,6 +104,9 @@ def render_applicant_page(session: Session, application: Application, access: do
     decision, paragraph = effect or (None, None)
     body_name = strip_abbreviation(paragraph.body_name) if paragraph else "Styrelsen"
     doubts = list_doubts(session, [application.id]) if application.outcome else []
+    outcome = application.outcome and OUTCOME_SENTENCES[application.outcome]
+    if application.is_board_initiated:
+        outcome = outcome and BOARD_INITIATED_SENTENCE
     return render_template(
         "funding/casework/applicant.html",
         doubts=[doubt for doubt in doubts if doubt.is_from_court],
@@ -111,9 +114,9 @@ def render_applicant_page(session: Session, application: Application, access: do
         requests=payment_routes.list_former_request_links(session, application.id, actor) if is_former else (),
         application=application,
         grant=build_application_home(application, access, for_applicant=True, last_decision=facts.last_decision),
-        steps=journey.build_applicant_steps(facts),
+        steps=() if application.is_board_initiated else journey.build_applicant_steps(facts),
         next=step or _build_next_step(session, application, action, facts, leads=can_submit),
-        outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name) if application.outcome else None,
+        outcome=outcome and outcome.format(body=body_name),
         body_name=body_name,
         body_in_text=format_mid_sentence(body_name),
         decision=decision,
@@ -256,7 +259,7 @@ def _list_decision_links(
     session: Session, application: Application, facts: ApplicantFacts, action: ApplicantAction
 ) -> list[tuple[str, str]]:
     """List (label, URL) of the readable decision documents, besides the next step."""
-    offered = facts.agreement not in {None, AgreementState.DRAFT}
+    offered = facts.agreement not in {None, AgreementState.DRAFT} and not application.letter_suffices
     prepared = application.outcome is not None and preparation_queries.list_rounds(session, application.id)
     links = (
         ("Läs beslutet", "sent_letter", facts.letter_sent and action is not ApplicantAction.READ_DECISION),

@@ -87,7 +87,7 @@ def _map_tabs(initiative: Initiative | None, application: Application | None, ca
     if initiative:
         tabs["Sammanfattning"] = url_for("followup.initiative", initiative_id=initiative.id)
     if application:
-        tabs["Ansökan"] = url_for("applications.workspace", application_id=application.id)
+        tabs[application.noun.capitalize()] = url_for("applications.workspace", application_id=application.id)
     if initiative and not initiative.is_own:
         tabs["Ekonomi"] = url_for("money.show", initiative_id=initiative.id)
     if initiative:

@@ -12,6 +12,7 @@ from http import HTTPStatus
 from typing import Any
 
 from flask import Blueprint, flash, make_response, redirect, request, url_for
+from sqlalchemy.orm import Session
 
 from app.association.inbox import documents as previews
 from app.association.personal_links.services.checking import read_uploads_ahead
@@ -78,7 +79,7 @@ def register() -> ViewResponse:
         return redirect_to_page("applications.workspace", amended.id)
     if origin and origin.is_taken:  # the item or § already has a case that cannot be replaced
         flash("Ärendet har redan ett diarienummer. Ta bort kopplingen om det ska gälla en ny ansökan.", "warning")
-        return make_response(redirect(_build_origin_url(origin), HTTPStatus.SEE_OTHER))
+        return make_response(redirect(build_origin_url(origin), HTTPStatus.SEE_OTHER))
     try:
         received = _find_received(origin)
     except DomainError as error:
@@ -237,16 +238,22 @@ def _build_form(received: Received, origin: Origin | None) -> RegistrationForm:
             *call_queries.list_recently_closed_calls(session, today),
         ]
     groups = {body.id: body.name for body in preparation.list_groups(session)}
-    meetings = {}
-    for meeting in sorted(list_board_meetings(session), key=lambda each: each.summoned):
-        note = ", kallelsen är skickad" if meeting.summoned else ""
-        meetings[meeting.meeting_id] = f"{meeting.body_name} den {format_day(meeting.held_on)}{note}"
+    meetings = map_meeting_choices(session)
     form.offer(received, calls={call.id: call.title for call in calls}, groups=groups, meetings=meetings)
     if not form.is_submitted():
         form.sends_receipt.data = not (origin and origin.paragraph_id)  # the board has already met
         if len(groups) == 1 and (coming := meeting_queries.list_meetings_since(session, list(groups), today)):
             form.meets_on.data = coming[0].held_on
     return form
+
+
+def map_meeting_choices(session: Session) -> dict[int, str]:
+    """Label the board's coming meetings by id, first those whose summons is not sent."""
+    meetings = {}
+    for meeting in sorted(list_board_meetings(session), key=lambda each: each.summoned):
+        note = ", kallelsen är skickad" if meeting.summoned else ""
+        meetings[meeting.meeting_id] = f"{meeting.body_name} den {format_day(meeting.held_on)}{note}"
+    return meetings
 
 
 def _render_form(
@@ -267,7 +274,7 @@ def _render_form(
         origin=origin,
         replaced=list_deciding_clauses(origin.clauses) if origin else [],
         own_url=_build_url,
-        back=_build_origin_url(origin) if origin else url_for("applications.index"),
+        back=build_origin_url(origin) if origin else url_for("applications.index"),
         previews=previews.list_previews(received.documents, _get_id("visa")),
         format_size=format_size,
         screening=message and screen_message(session, message, sha256=checksum, size=received.message_size),
@@ -281,7 +288,7 @@ def _render_form(
     )
 
 
-def _build_origin_url(origin: Origin) -> str:
+def build_origin_url(origin: Origin) -> str:
     if origin.paragraph_id:
         return url_for("minutes.edit", day=origin.meeting.day, oppen=origin.position, _anchor="ruling_verdict")
     return url_for("meetings.agenda", day=origin.meeting.day, _anchor=f"arende-{origin.item_id}")
@@ -291,7 +298,7 @@ def _build_next_url(application: Application, routing: Routing, origin: Origin |
     if routing.destination is Destination.AGENDA and not find_proposal(db.session(), application.id):
         return url_for("applications.proposal", application_id=application.id)
     if origin:
-        return _build_origin_url(origin)
+        return build_origin_url(origin)
     if routing.destination is Destination.DELEGATE:
         return url_for("delegation.new", arende=application.case_id)
     return url_for("applications.workspace", application_id=application.id)

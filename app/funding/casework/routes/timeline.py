@@ -105,14 +105,15 @@ def _iter_grants(initiative: Initiative) -> Iterator[Milestone]:
     for grant in grants:
         application = grant.application
         is_readable = application.id in readable_ids
-        if is_readable:
+        if is_readable and not application.is_board_initiated:
             yield from _iter_preparation(application)
         if not initiative.budgeted_from:  # for one that each year's budget decides, the page lists the budgets instead
             yield _build_decision(grant, decision_urls.get(application.decision_cited, ""))
         is_imported = grant.agreement.moved_in
         if not is_imported:
             href = url_for("applications.offered_agreement", application_id=application.id) if is_readable else ""
-            yield Milestone(grant.agreement.signed_on, "Överenskommelsen undertecknades", href)
+            text = "Ändringen började gälla" if application.letter_suffices else "Överenskommelsen undertecknades"
+            yield Milestone(grant.agreement.signed_on, text, href)
 
 
 def _iter_preparation(application: Application) -> Iterator[Milestone]:

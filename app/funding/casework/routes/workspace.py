@@ -14,6 +14,7 @@ from app.decisions.matters.routes import list_between_notes
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
 from app.funding.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
+from app.funding.applications.domain.changes import describe_applied_amount
 from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.tailoring import FILES, FormPreset
 from app.funding.applications.models import Application, CompletionRequest, Opinion, Preparation
@@ -111,6 +112,8 @@ def _build_next_step_links(
         outcome=application.outcome,
         letter_sent=progress.letter_sent,
         agreement=progress.agreement,
+        letter_suffices=application.letter_suffices,
+        is_board_initiated=application.is_board_initiated,
     )
     numbers = {
         "applications.completion": open_completion.number if open_completion else None,
@@ -246,7 +249,7 @@ def render_board_panel(
         waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application) if on_agenda else None,
         letter=ruling_queries.find_letter(session, in_effect.id) if in_effect else None,
         agreement=agreement_queries.find_agreement(session, application.id),
-        granting=application.outcome in GRANTED and not application.declined_on,
+        granting=application.outcome in GRANTED and not (application.declined_on or application.letter_suffices),
         earlier=queries.list_application_chain(session, application)[1:],
         otherwise=queries.list_requested_changes(session, application),
         frame=frame_queries.load_frame_years(session, application=application, ruling=ruling) if sees_money else (),
@@ -345,7 +348,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
         undecided=is_pending or is_on_agenda,
         grant=build_application_home(application, access),
-        steps=progress and _build_step_rows(application, access, progress),
+        steps=progress and not application.is_board_initiated and _build_step_rows(application, access, progress),
         next=progress and _build_next_step_links(application, access, progress, completion_requests, latest_round),
         missing=list(_iter_attention_items(application, access, content, completion_requests))
         if can_handle and is_pending
@@ -388,6 +391,8 @@ def _format_granted(application: Application, decision_url: str) -> str:
     amounts = f"{format_kronor(application.granted_ore or 0)} av sökta {format_kronor(application.applied_ore)}"
     if application.applied_ore <= 0:
         amounts = "Som sökt" if application.outcome in GRANTED else "Nej"
+    if application.is_board_initiated:
+        amounts = describe_applied_amount(application.granted_ore or 0) if application.outcome in GRANTED else "Nej"
     name = application.paragraph_label
     linked = Markup('<a href="{}">{}</a>').format(decision_url, name) if decision_url else escape(name)
     return Markup("{} ({}, {})").format(amounts, linked, ui.iso_date(application.decided_on))

@@ -32,7 +32,8 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
         DomainError: while a request for completion is open, or when it is registered already.
     """
     application = queries.get_application_for_update(session, application_id)
-    advance_application(session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan")
+    log_text = f"registrerade {application.noun}"
+    advance_application(session, actor, application, domain.ApplicationEvent.REGISTER, log_text)
     case = application.case
     if case is not None and case.responsible_id is None:
         register_cases.edit_case(
@@ -62,7 +63,7 @@ def dismiss_application(
     reason = _require_reason(reason)
     application = queries.get_application_for_update(session, application_id)
     check_typed_text(session, application, reason=reason)
-    log_text = f"avskrev ansökan: {reason}"
+    log_text = f"avskrev {application.noun}: {reason}"
     advance_application(session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason)
     if open_completion := queries.find_open_completion_request(session, application.id):
         log_text = "tog tillbaka begäran om komplettering"

@@ -43,7 +43,7 @@ def register_file(
         lock_versions_with(session, file.sha256)  # so that a double click registers it once
     for earlier in list_applications_with(session, (), [file.id for file in received.stored]):
         raise DomainError("registering.done", number=earlier.case_number)
-    application = _create_draft(session, actor, registration)
+    application = create_draft(session, actor, registration)
     save_answers(session, actor, application, registration)
     _open_case(session, actor, application, registration)
     attach_files(session, actor, application, received, registration, RECEIVED_TITLE)
@@ -65,7 +65,7 @@ def register_file(
     return application
 
 
-def _create_draft(session: Session, actor: Actor, registration: Registration) -> Application:
+def create_draft(session: Session, actor: Actor, registration: Registration) -> Application:
     """Create a new application or, with ``extends_id``, one that asks to extend or change an existing grant."""
     if registration.extends_id is None:
         return drafts.create_draft(session, actor=actor, call_id=registration.call_id, on_paper=True, as_file=True)

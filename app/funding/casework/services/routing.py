@@ -7,9 +7,10 @@ where the application goes: to a group, onto a board meeting's agenda, or into a
 from sqlalchemy.orm import Session
 
 from app.association.register.services import hooks as register_hooks
-from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain import ApplicationEvent, DecisionKind, Stance
 from app.funding.applications.models import Application
 from app.funding.applications.queries import get_case_id
+from app.funding.applications.services import advance_application
 from app.funding.casework.domain.registration import Destination, GivenPosition, Routing
 from app.funding.preparation.services import rounds
 from app.funding.rulings.domain import Ruling, get_full_amounts
@@ -41,7 +42,8 @@ def send_on(session: Session, actor: Actor, application: Application, routing: R
     meeting = get_meeting(session, routing.meeting_id)
     case_id = get_case_id(application)
     arrived_on = clock.local_date(db.require(application.submitted_at))
-    if routing.paragraph_id and arrived_on > meeting.held_on:  # the § cannot have dealt with it
+    is_too_late = arrived_on > meeting.held_on and not application.is_board_initiated
+    if routing.paragraph_id and is_too_late:  # the § cannot have dealt with it
         raise DomainError("registering.after_meeting", field="received_on", day=str(meeting.held_on))
     if routing.paragraph_id:
         set_case(session, actor=actor, meeting=meeting, paragraph_id=routing.paragraph_id, case_id=case_id)
@@ -90,6 +92,8 @@ def _ask_group(session: Session, actor: Actor, application: Application, routing
 def _end_preparation(session: Session, actor: Actor, application: Application, routing: Routing) -> None:
     if routing.position:
         rounds.close_round(session, actor=actor, application_id=application.id)
+    elif application.is_board_initiated:
+        advance_application(session, actor, application, ApplicationEvent.MAKE_READY, "lämnade ärendet till styrelsen")
     else:
         rounds.skip_preparation(session, actor=actor, application_id=application.id, reason="valt vid registreringen")
 
@@ -102,7 +106,7 @@ def _propose(session: Session, actor: Actor, application: Application, routing: 
         ruling = Ruling(given.kind, place_years(given.years, applied), given.conditions, given.reasons)
         if needs_division(ruling):
             raise DomainError("registering.part", field="proposal")
-    elif routing.item_id or routing.writes_proposal or is_opposed:
+    elif (routing.item_id and not application.is_board_initiated) or routing.writes_proposal or is_opposed:
         return False
     else:
         ruling = Ruling(DecisionKind.GRANT, applied)

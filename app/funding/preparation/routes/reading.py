@@ -72,7 +72,7 @@ def build_document(
     """Build the document from the answers that its reader may see; ``files`` come from :func:`list_file_rows`."""
     applied = dict(sorted(read_budget(content.get(BUDGET)).applied.items()))
     asked_for = ""
-    if application.kind in INHERITING:
+    if application.kind in INHERITING or application.is_board_initiated:
         asked_for = describe_application(ruling_queries.build_subject(application), application.applied_ore)
     people = (content.get("contacts") or {}).get("people") or ()
     return Document(

@@ -11,6 +11,7 @@ from app.decisions.matters import services as matters
 from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, changes
+from app.funding.applications.domain.in_short import end_sentence, get_one_sentence
 from app.funding.applications.domain.tailoring import FormPreset
 from app.funding.applications.models import Application
 from app.funding.preparation.queries import for_board as board_queries
@@ -141,9 +142,12 @@ def build_default_background(session: Session, application: Application) -> str:
     """Build the initial background text shown above the proposal on the agenda."""
     answers = application_queries.get_answers(session, application.id)
     table = build_comparison(session, application)
+    # A proposal without an application has no annex that could say why.
+    reason = read_value(answers.get(changes.CHANGE, {}), "reason") if table else get_one_sentence(answers)
     parts = (
         ruling_domain.describe_application(ruling_queries.build_subject(application), application.applied_ore),
-        f"Ansökan innebär följande.\n\n{changes.format_table_markup(table)}"
+        end_sentence(reason) if application.is_board_initiated else "",
+        f"{application.noun.capitalize()} innebär följande.\n\n{changes.format_table_markup(table)}"
         if table
         else read_value(answers.get("initiative", {}), "summary"),
         *load_history(session, application).summarize(),

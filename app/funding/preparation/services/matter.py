@@ -31,6 +31,7 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.domain.wording import list_wordings
+from app.decisions.matters.queries import describe_shared, shared
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
@@ -84,14 +85,14 @@ class ApplicationMatter(Matter):
         session, application = self.session, self.application
         item = find_item_about_case(session, meeting_id=meeting_id, case_id=application.case_id or 0)
         has_typed_background = item is not None and not item.ruling and bool(item.background.words)
-        brief = agenda.make_brief_paper(session, actor, application)
+        briefs = [] if application.is_board_initiated else [agenda.make_brief_paper(session, actor, application)]
         agenda.put_on_agenda(
             session,
             actor=actor,
             application_id=application.id,
             meeting_id=meeting_id,
             background="" if has_typed_background else agenda.build_default_background(session, application),
-            papers=(brief, *agenda.list_application_papers(session, application)),
+            papers=(*briefs, *agenda.list_application_papers(session, application)),
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
@@ -200,7 +201,7 @@ class ApplicationMatter(Matter):
 
     @property
     def title(self) -> str:
-        return f"ansökan {self.application.name}"
+        return f"{'insatsen' if self.application.is_board_initiated else 'ansökan'} {self.application.name}"
 
     @property
     def own_name(self) -> str:
@@ -403,7 +404,8 @@ class ApplicationMatter(Matter):
             return None
         paragraph = queries.find_paragraph_awaiting_ruling(self.session, self.application)
         if paragraph is None:
-            return None
+            link = shared.find_shared(self.session, self.case_id) if self.application.is_board_initiated else None
+            return describe_shared(self.session, link) if link and not link.applied_at else None
         body_id = self.application.delegated_body_id or organisation.get_board(self.session).id
         return DecisionRecorded(
             self.case_id,

@@ -325,6 +325,7 @@ class Subject:
     ends_on: date | None = None
     change: Change | None = None
     organisation_number: str = ""
+    is_board_initiated: bool = False  # nobody has applied, so no sentence may say so
 
     @property
     def applicant(self) -> str:
@@ -438,7 +439,7 @@ def _build_att_clauses(ruling: Ruling, subject: Subject, lines: Sequence[Applied
     if subject.change and ruling.kind in GRANTING:
         after = compute_grant_after(subject.change, subject, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
-        rejection = [PARTIAL_REJECTIONS[1]] if in_part else []
+        rejection = [PARTIAL_REJECTIONS[1]] if in_part and not subject.is_board_initiated else []
         return (*_iter_change_clauses(subject.change, after, subject.name), *rejection)
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
@@ -502,7 +503,7 @@ def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iter
 def _iter_grant_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> Iterable[str]:
     granted = _with_granted_end(subject, ruling)
     yield from _iter_extension_clauses(granted)
-    if ruling.kind is DecisionKind.GRANT_IN_PART:
+    if ruling.kind is DecisionKind.GRANT_IN_PART and not subject.is_board_initiated:
         yield (
             f"{PARTIAL_GRANT_LEAD}{subject.organisation} om medfinansiering av insatsen {subject.name}, med högst "
             f"{format_kronor(ruling.total)}{_format_period(granted)}{_format_yearly_split(ruling)}"
@@ -524,10 +525,10 @@ def _with_granted_end(subject: Subject, ruling: Ruling) -> Subject:
 
 def _iter_shortening_clauses(ruling: Ruling, subject: Subject) -> Iterable[str]:
     if ruling.ends_on and subject.ends_on and ruling.ends_on < subject.ends_on:
-        yield (
-            f"insatsen ska pågå till och med den {format_day(ruling.ends_on)}, "
-            f"i stället för till och med den {format_day(subject.ends_on)} som ansökan gäller"
-        )
+        clause = f"insatsen ska pågå till och med den {format_day(ruling.ends_on)}"
+        if not subject.is_board_initiated:
+            clause += f", i stället för till och med den {format_day(subject.ends_on)} som ansökan gäller"
+        yield clause
 
 
 def _format_only_year(ruling: Ruling, subject: Subject) -> str:
@@ -555,7 +556,10 @@ def _iter_allocation(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[s
 
 def _iter_reject_clauses(_ruling: Ruling, subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     subject_word = changes.get_subject_word(subject.change.topic if subject.change else None)
-    yield f"{REJECTION_LEAD} från {subject.applicant} om {subject_word} av insatsen {subject.name}"
+    if subject.is_board_initiated:
+        yield f"avslå förslaget om {subject_word} av insatsen {subject.name}"
+    else:
+        yield f"{REJECTION_LEAD} från {subject.applicant} om {subject_word} av insatsen {subject.name}"
 
 
 def _iter_refer_back_clauses(ruling: Ruling, _subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
@@ -578,8 +582,13 @@ def describe_application(subject: Subject, applied_ore: int) -> str:
     if subject.change:
         adds_time = bool(subject.ends_on and subject.ends_on > subject.change.before.ends_on)
         topic_text = changes.get_topic_words(subject.change.topic, adds_time=adds_time).lower()
+        if subject.is_board_initiated:
+            return f"Ärendet gäller {topic_text} för insatsen {subject.name}, som {subject.applicant} är huvudman för."
         return f"{subject.applicant}, huvudman för insatsen {subject.name}, ansöker om {topic_text}."
     amount = f"{format_kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
+    if subject.is_board_initiated:
+        period = _format_period(subject)
+        return f"Ärendet gäller {amount} till {subject.organisation} för insatsen {subject.name}{period}."
     if subject.kind is ApplicationKind.EXTENSION and subject.ends_on:
         amount_suffix = f" och om {amount}" if applied_ore else ""
         return (
@@ -610,6 +619,7 @@ OUTCOME_SENTENCES = {
     domain.ApplicationOutcome.GRANTED_IN_PART: ("{body} har beslutat att delvis bevilja er ansökan."),
     domain.ApplicationOutcome.REJECTED: "{body} har beslutat att avslå er ansökan.",
 }
+BOARD_INITIATED_SENTENCE = "{body} har på eget initiativ fattat beslut om insatsen."
 
 
 def summarize_ruling(ruling: Ruling) -> str:

@@ -54,6 +54,7 @@ class PublicGrant:
     cause: str = ""  # of the revision, when the decision has replaced another
     court_status: str = ""  # "appealed", "stayed" or "annulled"
     court_sentence: str = ""
+    is_board_initiated: bool = False  # nobody has applied, so ``applied_ore`` is None
 
     @property
     def purpose_words(self) -> tuple[str, ...]:

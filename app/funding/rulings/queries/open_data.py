@@ -13,6 +13,7 @@ from app.decisions.matters.queries.appeals import has_appeals, list_court_doubts
 from app.decisions.public_minutes.queries import map_masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
+from app.funding.applications.queries import get_answers
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.rulings.domain.open_data import PublicGrant, is_amount_in_text
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
@@ -57,9 +58,9 @@ def list_public_grants(
         .add_columns(cause.label("cause"), RecordedDecision.body_name)
         .add_columns(has_appeals(Application.case_id).label("has_appeals"))
         .join(Case, Case.id == Application.case_id)
-        .join(Submission, Submission.application_id == Application.id)
+        .outerjoin(Submission, (Submission.application_id == Application.id) & (Submission.number == last_number))
         .join(RecordedDecision, RecordedDecision.record_id == Application.decision_record_id)
-        .where(_GRANTED, Submission.number == last_number)
+        .where(_GRANTED)
         .order_by(Application.decided_on.desc(), Application.id.desc())
     )
     if year is not None:
@@ -71,7 +72,7 @@ def list_public_grants(
         _build_public_grant(
             row.Application,
             row.number,
-            row.content,
+            row.content or {"sections": get_answers(session, row.Application.id)},  # if nobody has applied
             is_open=not row.is_secret,
             masked_texts=masked_texts,
             body_name=row.body_name,
@@ -168,6 +169,7 @@ def _build_public_grant(
     day, granted_ore = application.decided_on, application.granted_ore
     if day is None or granted_ore is None:
         raise ValueError(application.id)  # the database does not let it happen
+    applied_ore = _get_publishable_amount(application.applied_ore, application, masked_texts)
     return PublicGrant(
         number=number,
         name=sensitive.mask_personal_numbers(application.name) if is_open else UNNAMED,
@@ -178,7 +180,8 @@ def _build_public_grant(
         summary=sensitive.mask_personal_numbers(summary) if _is_publishable(summary, application, masked_texts) else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(initiative.get("municipalities") or ()),
-        applied_ore=_get_publishable_amount(application.applied_ore, application, masked_texts),
+        applied_ore=None if application.is_board_initiated else applied_ore,
+        is_board_initiated=application.is_board_initiated,
         granted_ore=0 if application.declined_on else _get_publishable_amount(granted_ore, application, masked_texts),
         declined_on=application.declined_on,
         body_name=body_name,

@@ -64,9 +64,9 @@ def _put_in_effect(
     total = queries.read_ruling(decision).total
     event = ApplicationEvent.DECIDE if decision.kind in OUTCOMES else ApplicationEvent(decision.kind)
     verdict_text = {
-        DecisionKind.GRANT: f"bevilja {money.format_kronor(total) if total > 0 else 'ansökan'}",
-        DecisionKind.GRANT_IN_PART: f"bevilja ansökan delvis, {money.format_kronor(total)}",
-        DecisionKind.REJECT: "avslå ansökan",
+        DecisionKind.GRANT: f"bevilja {money.format_kronor(total) if total > 0 else application.noun}",
+        DecisionKind.GRANT_IN_PART: f"bevilja {application.noun} delvis, {money.format_kronor(total)}",
+        DecisionKind.REJECT: f"avslå {application.noun}",
         DecisionKind.REFER_BACK: "återremittera ärendet",
         DecisionKind.TABLE: "bordlägga ärendet",
     }[decision.kind]
@@ -80,6 +80,8 @@ def _put_in_effect(
             application.decided_on = paragraph.meeting_on
             application.decision_record_id = paragraph.record_id
         services.advance_application(session, actor, application, event, log_text, paragraph_attested=True)
+    if decision.kind is DecisionKind.REJECT and application.is_board_initiated:  # nobody waits for an answer
+        services.advance_application(session, actor, application, ApplicationEvent.CLOSE, "avslutade ärendet")
     if decision.kind is DecisionKind.TABLE:
         _propose_again(session, application, decision.round)
 

@@ -9,6 +9,7 @@ from app.association.register.domain import RecordDirection
 from app.decisions.notice_board import services as notice_board
 from app.documents import kinds
 from app.documents.files import services as files
+from app.funding.agreements.services import apply_by_letter
 from app.funding.applications import documents as application_documents
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
@@ -48,7 +49,7 @@ def get_decision_and_letter(session: Session, application: Application) -> tuple
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int, own_lines: str = "") -> DecisionLetter:
-    """Store, register and e-mail the decision letter; close a rejected application.
+    """Store, register and e-mail the decision letter; close a rejected application, or a change that needs no more.
 
     Those who could not read it through the e-mail get none: the office sends it to them by post.
 
@@ -115,4 +116,6 @@ def send_letter(session: Session, *, actor: Actor, application_id: int, own_line
     if decision.kind is DecisionKind.REJECT and application.state is ApplicationState.DECIDED:
         log_text = "avslutade ärendet sedan avslaget har meddelats"
         advance_application(session, actor, application, ApplicationEvent.CLOSE, log_text)
+    if application.letter_suffices and application.awaits_agreement:
+        apply_by_letter(session, actor, application)
     return decision_letter

@@ -13,6 +13,7 @@ from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
+from app.kernel.text.named_days import list_impossible_days
 from app.meetings.agenda import services as agenda_services
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import CONFIRM_FIELD, OPEN_PARTS
@@ -73,6 +74,8 @@ def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: Paragr
     typed_clauses = compute_decision(facts, paragraph).own_words
     if not typed_clauses:
         return
+    for words in list_impossible_days(typed_clauses):
+        yield replace(paragraph.warning("impossible_day", f"datumet {words} finns inte."), field="clauses")
     cases = register_hooks.list_funding_cases(session)
     linked_case = next((case for case in cases if case.case_id == paragraph.case_id), None)
     if linked_case and not paragraph.ruling:
@@ -93,10 +96,11 @@ def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: Paragr
         others = funding_cases.omit_own_grant(affected, cases, [paragraph.case_id])
     for case in others:
         which = "en egen paragraf" if linked_case or paragraph.ruling else "paragrafen"
-        sentence = (
-            f"paragrafen nämner {case.title}, men hör inte till det ärendet och får ingen verkan på det. "
-            f"Koppla {which} till ärende {case.number} om något beslutas där."
-        )
-        if facts.body_id == organisation.get_board(session).id:
-            sentence += " Annars stoppas brev och utbetalningar där tills kansliet har kontrollerat paragrafen."
+        is_board = facts.body_id == organisation.get_board(session).id
+        advice = f"Koppla {which} till ärende {case.number} om något beslutas där."
+        if is_board and case.is_granted:
+            advice = funding_cases.GRANT_ADVICE
+        sentence = f"paragrafen nämner {case.title}, men hör inte till det ärendet. {advice}"
+        if is_board:
+            sentence += " Brev och utbetalningar där väntar tills kansliet har kontrollerat paragrafen."
         yield replace(paragraph.warning("names_other_case", sentence), field=CASE_FIELD)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain.funding_cases import IMPORTED_GRANT_ADVICE
+from app.association.register.domain.funding_cases import GRANT_ADVICE
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
 from app.association.register.domain.wording import word_as_release_2
 from app.association.register.services import hooks as register_hooks
@@ -128,7 +128,7 @@ def _describe_subject(
     case = register_hooks.find_funding_case(session, paragraph.case_id)
     if case is None or facts.body_id != organisation.get_board(session).id:
         return "", ""
-    return case.title, IMPORTED_GRANT_ADVICE if case.is_imported else _ENDED_ADVICE
+    return case.title, GRANT_ADVICE if case.is_imported else _ENDED_ADVICE
 
 
 def keeps_earlier_decision(facts: MinutesFacts, paragraph: ParagraphFacts, matter: RuledMatter | None) -> bool:

@@ -239,6 +239,7 @@ PAGE_SECTIONS = {
     "record_requests": "allmanna-handlingar#lämna-ut-en-handling",
     "appeals": "anslag#registrera-ett-överklagande",
     "recusals": "delegation#jäv-i-ett-ärende",
+    "board_initiative": "overenskommelse#styrelsen-ändrar-en-insats-utan-ansökan",
     "registering": "ansokningar#registrera-en-ansökan",
     "registry": "diarium#hitta-ett-ärende",
     "registry.case": "diarium#diarieför-en-handling",

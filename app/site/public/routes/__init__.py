@@ -138,9 +138,10 @@ def show(day: date, place: str) -> ViewResponse:
     )
     if minutes is not None:
         return _render_published_decision(session, minutes, place, rows)
-    for row in filter_announced_grants(rows, map_appeal_periods(session, {row.meeting_id for row in rows})):
-        if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place):
-            return _render_decision_page(row, row.label, row.immediate, [row.award], corrected_at=row.corrected_at)
+    announced = filter_announced_grants(rows, map_appeal_periods(session, {row.meeting_id for row in rows}))
+    if own := [row for row in announced if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place)]:
+        row, awards = own[0], [each.award for each in own]  # a § may change several grants
+        return _render_decision_page(row, row.label, row.immediate, awards, corrected_at=row.corrected_at)
     # Unpublished: the minutes' own page says since when.
     if public_minutes.map_versions_on_day(session, day, clock.today()):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
