@@ -7,11 +7,12 @@ from types import MappingProxyType
 
 from sqlalchemy import select, text
 
+from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationEvent, DecisionKind
+from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.initiatives import services
@@ -24,11 +25,14 @@ from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock as time
 from app.kernel.core.actor import Role
 from tests.factories import board, cycle
+from tests.factories.grants import add_typed_item, find_last_application, hold_and_sign
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
+from tests.support.clicks import Visitor
 from tests.support.snapshots import snapshot
 
 KR = 100
+OWN_CHANGE = "/ansokningar/styrelsens-initiativ/andring"
 
 
 def collapse_whitespace(words: str) -> str:
@@ -136,6 +140,33 @@ class Story:
         self.meeting = decide_at_meeting(self.session, self.world, application, kind, **values)
         self.on(self.meeting.held_on)
         return list(map(collapse_whitespace, board.get_case_clauses(self.session, self.meeting, application.case_id)))
+
+    def propose(self, **terms) -> Application:
+        """Let the office propose a change that nobody has applied for."""
+        visitor = Visitor(self.office, f"{OWN_CHANGE}/{self.first.case_id}")
+        visitor.submit("Spara förslaget", reason="Styrelsen vill det.", meeting_id="0", **terms)
+        assert visitor.page.status_code == 200, visitor.page.words
+        return find_last_application(self.session)
+
+    def carry_out_words(self, **terms) -> Application:
+        """Sign a § that changes the grant in words, enter the terms, and let the chair confirm them."""
+        self.meeting = create_meeting(self.session, self.world, held_on=time.today() + timedelta(days=9))
+        add_typed_item(self.session, self.world, self.meeting, "Ändring", [f"ändra medlen till {self.first.name}"])
+        hold_and_sign(self.session, self.world, self.meeting)
+        self.on(self.meeting.held_on)
+        (finding,) = list_open(self.session)
+        visitor = Visitor(self.office, f"{OWN_CHANGE}/{finding.case_id}?paragraf={finding.paragraph_id}")
+        assert visitor.submit("Lämna för bekräftelse", **terms).page.status_code == 200, visitor.page.words
+        self.sign_in(self.office, self.world.chair)
+        Visitor(self.office, visitor.page.request.path).submit("Bekräfta att det stämmer")
+        self.on(self.meeting.held_on)
+        return find_last_application(self.session)
+
+    def apply_by_letter(self, application):
+        """Let the decision letter be the change's document, and send it."""
+        visitor = Visitor(self.office, f"/ansokningar/{application.id}/beslutsmeddelande")
+        visitor.submit("Låt beslutsmeddelandet räcka").submit("Skicka till")
+        assert application.state is ApplicationState.CLOSED, visitor.page.words
 
     def offer(self, application):
         """Write the application's agreement and offer it for signing."""

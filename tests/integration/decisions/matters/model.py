@@ -114,6 +114,7 @@ class Meeting:
     signers: list[int] = field(default_factory=list)  # chair, secretary and justerare, or who signs instead
     resumed_on: date | None = None  # the day of its cases, after an adjournment
     was_not_held: bool = False
+    words_id: int | None = None  # a § without a case that raises the grant in words
 
     @property
     def decided_on(self) -> date:

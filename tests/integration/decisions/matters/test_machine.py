@@ -253,3 +253,26 @@ def test_locked_ruling_blocks_conflicting_changes_until_it_is_signed(db_session,
 
     office.check()
     assert office.get_application(office.cases[0]).granted_ore == 0
+
+
+AGREED = ["offer_agreement", "sign_agreement"]
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        [*SIGNED, *AGREED, "propose_more", *SIGNED[1:], *AGREED],
+        [*HELD, "raise_in_words", "lock", "sign", *AGREED, "carry_out_words", *AGREED],
+    ],
+    ids=["proposed", "in words"],
+)
+def test_more_money_without_an_application_keeps_the_invariants(db_session, clock, new_client, script):
+    """A run of the machine seldom gets this far."""
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    snapshots.forget()
+
+    play(office, script)
+
+    office.check()
+    office.read_documents()
+    assert [case.is_agreed for case in office.cases] == [True, True]

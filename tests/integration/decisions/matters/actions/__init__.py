@@ -3,6 +3,7 @@
 from tests.integration.decisions.matters.actions import (  # noqa: F401
     authorities,
     bookkeeping,
+    changing,
     deciding,
     mishaps,
     paying,

@@ -70,11 +70,11 @@ def sign_agreement(office, case):
     case.is_agreed = True
 
 
-def _may_change(office, case):
+def may_change(office, case):
     return case.is_agreed and is_granted(office, case) and len(office.applications) == 1
 
 
-@action(5, cases(_may_change))
+@action(5, cases(may_change))
 def ask_for_more(office, case):
     """The owner applies for 50 000 kr more in the first year."""
     owner = office.get_browser(office.applicant)

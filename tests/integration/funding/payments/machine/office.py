@@ -258,7 +258,7 @@ class Office:
         return not (model.is_ended or model.is_final or is_overdrawn) and self.today < model.agreed_day
 
     def _change(self, topic, differences, **answers):
-        """Take a change through the application, the board and the agreement."""
+        """Take a change from an application, a proposal or signed words to its agreement or its letter."""
         model, story = self.model, self.story
         story.on(self.today)
         texts = find_in_force(self.session, self.initiative.application_id).grant.texts
@@ -266,9 +266,21 @@ class Office:
             f"ore_{year}_{texts.index(text) + 1}": str(model.compute_granted((text, year)) + kronor)
             for (text, year), kronor in differences.items()
         }
-        application = story.send(story.write(topic, amounts, **answers))
-        story.decide(application)
-        story.agree(application)
+        origin = self.random.choice(("application", "proposal", "words"))
+        if origin == "words":
+            application = story.carry_out_words(**amounts, **answers)
+        else:
+            is_applied_for = origin == "application"
+            application = (
+                story.send(story.write(topic, amounts, **answers))
+                if is_applied_for
+                else story.propose(**amounts, **answers)
+            )
+            story.decide(application)
+        if topic != "money" and self.random.random() < 0.5:
+            story.apply_by_letter(application)
+        else:
+            story.agree(application)
         self.session.expire_all()
         self.go_to(story.meeting.held_on)
         model.added.update(model.moved)
