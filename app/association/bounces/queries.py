@@ -1,6 +1,6 @@
 """Queries about undelivered e-mails, and about those that had a file."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -8,7 +8,7 @@ from sqlalchemy import Text, cast, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import normalize_email
-from app.association.accounts.models import Person, User
+from app.association.accounts.models import Invitation, Person, User
 from app.association.outgoing.queries import MAY_ARRIVE, find_word_original
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -121,6 +121,15 @@ def list_half_matches(session: Session, bounce: Message) -> list[Bounced]:
         for message in messages
         if message.sent_at
     ]
+
+
+def list_misaddressed_invitees(session: Session) -> Sequence[User]:
+    """List the unused logins whose latest invitation has recently gone to a former address."""
+    latest_id = select(func.max(Invitation.id)).where(Invitation.user_id == User.id).scalar_subquery()
+    is_latest = (OutboxMessage.subject_type == Invitation.__tablename__) & (OutboxMessage.subject_id == latest_id)
+    statement = select(User).join(OutboxMessage, is_latest).where(~User.is_activated, User.closed_at.is_(None))
+    is_recent = OutboxMessage.sent_at > clock.now() - outbox.UNDELIVERED_MAX_AGE
+    return session.scalars(statement.where(is_recent, OutboxMessage.recipient != User.email).order_by(User.id)).all()
 
 
 def lock_message(session: Session, message_id: int) -> OutboxMessage:

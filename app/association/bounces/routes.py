@@ -14,7 +14,8 @@ from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import ViewResponse, download, flash_and_redirect
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect
 from app.kernel.mail.outbox import get_status, has_become_secret
 from app.kernel.text.swedish import pluralize
 
@@ -24,11 +25,15 @@ MAX_LISTED = 50
 pages = Blueprint("letters", __name__, url_prefix="/brev")
 
 
-@pages.get("")
+@pages.route("", methods=GET_POST)
 @requires(SEND_AGAIN)
 def index() -> ViewResponse:
-    """List undelivered e-mails with the server's reply and where to correct the address."""
-    session = db.session()
+    """List undelivered e-mails with the server's reply, and what went to a wrong one."""
+    session, form = db.session(), Form()
+    misaddressed = services.map_misaddressed(session)
+    chosen = misaddressed.get(request.form.get("send", ""))
+    if chosen and form.run_on_submit(lambda _session, actor: chosen.send(actor=actor)):
+        return flash_and_redirect(f"Meddelandet skickas igen till {', '.join(chosen.addresses)}.", "letters.index")
     messages = queries.list_undelivered(session, limit=MAX_LISTED)
     people = queries.map_people_by_email(session, (message.recipient for message in messages))
     rows = []
@@ -48,7 +53,19 @@ def index() -> ViewResponse:
             }
         )
     total, _ = queries.count_undelivered(session)
-    return render_template("association/bounces/index.html", rows=rows, number=total)
+    return form.render("association/bounces/index.html", rows=rows, number=total, misaddressed=misaddressed)
+
+
+def offer_to_send_again(address: str) -> ViewResponse | None:
+    """After an address has been corrected, lead to what it has not got, if there is anything."""
+    session = db.session()
+    waiting = [message.recipient for message in queries.list_undelivered(session, limit=MAX_LISTED)]
+    waiting += [each for row in services.map_misaddressed(session).values() for each in row.addresses]
+    if address.lower() not in map(str.lower, waiting):
+        return None
+    return flash_and_redirect(
+        "Uppgifterna är sparade. Välj vad som ska skickas till den nya adressen.", "letters.index"
+    )
 
 
 @pages.post("/<int:message_id>/igen")

@@ -1,7 +1,12 @@
-"""Noting bounces, and resending and dismissing undelivered e-mails."""
+"""Noting bounces, and resending what was not delivered or went to a wrong address."""
+
+from collections.abc import Callable, Iterable
+from functools import partial
+from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import invite
 from app.association.bounces import queries
 from app.association.personal_links.services.renewing import renew_links
 from app.kernel.core.actor import Actor
@@ -10,6 +15,18 @@ from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 from app.kernel.text.emails import Message
+
+
+class Misaddressed(NamedTuple):
+    """Something that went to another address than its recipients have now. ``send`` writes it anew for them."""
+
+    heading: str
+    addresses: list[str]
+    send: Callable[..., object]  # takes ``actor``
+
+
+misaddressed: Hook[[Session], Iterable[Misaddressed]] = Hook()
+"""Answers with what still holds, and is worth sending again after an address has been corrected."""
 
 addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook()
 """Answers with the page where a letter's address is chosen, when that is not the register, or
@@ -73,6 +90,18 @@ def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> s
         sentence = f"skickade meddelandet ”{message.heading}” igen till {message.recipient}"
         _record_audit(session, actor, message, "sent_again", sentence)
     return message.recipient
+
+
+def map_misaddressed(session: Session) -> dict[str, Misaddressed]:
+    """Map a key to each thing that can be sent again. The key changes with the addresses."""
+    rows = [
+        Misaddressed(
+            "Inbjudan att logga in", [user.email], partial(invite, session, person_id=user.person_id, email=user.email)
+        )
+        for user in queries.list_misaddressed_invitees(session)
+    ]
+    rows += [row for answer in misaddressed(session) for row in answer]
+    return {" ".join([row.heading, *row.addresses]): row for row in rows}
 
 
 def dismiss_email(session: Session, *, actor: Actor | None, message_id: int) -> None:

@@ -63,7 +63,7 @@ def find_duplicate(session: Session, decision: DelegatedDecision) -> DelegatedDe
     """Return a registered decision by the same person on the same day in the same words, unless it is replaced."""
     columns = ["kind", "decided_on", "decided_by_id", "heading", "background_words"]
     if decision.replaces_id:  # a correction may change only these
-        columns += ["ground", "urgency"]
+        columns += ["ground", "urgency", "case_id"]
     statement = select(DelegatedDecision).filter_by(**{name: getattr(decision, name) for name in columns})
     statement = statement.where(~DelegatedDecision.replacement.has())
     return next((candidate for candidate in session.scalars(statement) if candidate.clauses == decision.clauses), None)

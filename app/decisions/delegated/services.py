@@ -131,6 +131,7 @@ def register_decision(
         kind=kind,
         year=decided_on.year,
         body_id=body.id,
+        case_id=case_id,
         decided_on=decided_on,
         decided_by_id=decided_by_id,
         heading=heading.strip(),

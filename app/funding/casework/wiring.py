@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.bounces.services import misaddressed
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services.readers import exposures
 from app.association.reminders import services as reminders
@@ -23,7 +24,7 @@ from app.funding.casework.routes import (
     timeline,
     workspace,
 )
-from app.funding.casework.services import court
+from app.funding.casework.services import court, resending
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
 from app.kernel.core import errors, todo
@@ -48,5 +49,6 @@ def init_app(app: Flask) -> None:
     after_meeting_rows.subscribe(after_meeting.list_rows)
     hold_changed.subscribe(court.on_hold_changed)
     hold_recipients.provide(court.list_recipient_names)
+    misaddressed.subscribe(resending.list_misaddressed)
     exposures.subscribe(list_exposures)
     reminders.awaited.subscribe(list_awaited)

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.bounces.services import outdated
+from app.association.bounces.services import misaddressed, outdated
 from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
@@ -35,6 +35,7 @@ from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.funding.preparation.services.refreshing import follow_names_after_unlocking
+from app.funding.preparation.services.summoning import list_misaddressed
 from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.kernel.mail.outbox import quotes_secret
@@ -80,6 +81,7 @@ def init_app(app: Flask) -> None:
     todo.tasks.subscribe(summoning.list_sending_tasks)
     feed_events.subscribe(invitations.list_feed_events)
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
+    misaddressed.subscribe(list_misaddressed)
     outdated.subscribe(summons_queries.is_email_outdated)
     worker.periodic_tasks.subscribe(notifications.send_receipts)
     quotes_secret.subscribe(summons_queries.names_confidential_application)

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.bounces.services import addressed_at, outdated, written_anew
+from app.association.bounces.services import addressed_at, misaddressed, outdated, written_anew
 from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.seats import seat_used
@@ -52,6 +52,7 @@ from app.meetings.agenda.services import (
     replies_by_mail,
     replying,
     reporting,
+    resending,
     returned_links,
     summoning,
 )
@@ -81,6 +82,7 @@ def init_app(app: Flask) -> None:
     register_hooks.case_panels.subscribe(workspace.build_case_panel)
     register_hooks.meeting_cases.subscribe(select_meeting_case_ids)
     addressed_at.subscribe(find_stopped_summons_url)
+    misaddressed.subscribe(resending.list_misaddressed)
     outdated.subscribe(is_email_outdated)
     written_anew.provide(is_summons)
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)

@@ -10,6 +10,7 @@ from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import pages, redirect_within_site
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import list_address_holders
+from app.association.bounces.routes import offer_to_send_again
 from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
@@ -87,15 +88,12 @@ def edit_person(person_id: int) -> ViewResponse:
     form = PersonForm(obj=person_row)
     if form.validate_on_submit():
         changes: dict[str, Any] = {"version": form.expected_version, "facts": form.to_dataclass(PersonFacts)}
-        has_failed_emails = form.run_for_result(
-            services.edit_person, actor=require_actor(), person_id=person_id, **changes
-        )
-        if has_failed_emails is not None:
-            if (form.email.data or "").lower() != person_row.email.lower():
-                _warn_of_shared_address(person_id, form.email.data or "")
-            resend_hint = " E-post som inte kom fram kan skickas igen från Översikt." if has_failed_emails else ""
-            message = f"Uppgifterna är sparade.{resend_hint}"
-            return flash_and_redirect(message, "accounts.person", person_id=person_id)
+        if form.run_service(services.edit_person, actor=require_actor(), person_id=person_id, **changes):
+            if (address := form.email.data or "").lower() != person_row.email.lower():
+                _warn_of_shared_address(person_id, address)
+                if offer := offer_to_send_again(address):
+                    return offer
+            return flash_and_redirect("Uppgifterna är sparade.", "accounts.person", person_id=person_id)
     return form.render("association/accounts/person_form.html", person=person_row)
 
 

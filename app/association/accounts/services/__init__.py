@@ -71,8 +71,8 @@ def create_person(
     return person
 
 
-def edit_person(session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts) -> bool:
-    """Update a person and their login's address; return whether failed e-mails were moved.
+def edit_person(session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts) -> None:
+    """Update a person and their login's address.
 
     Pending and undelivered e-mails get the new address, unless somebody else shares the old one.
     The user is notified of the change at the former address.
@@ -86,7 +86,7 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
     old_name = person.name
     changes = editing.save(session, person, asdict(facts), version=version, labels=_LABELS)
     if changes is None:
-        return False
+        return
     person.sort_key = domain.sort_key(facts.family_name, facts.given_name)
     old_email = changes["before"].get("email", "")
     has_new_email = old_email.lower() != facts.email.lower() and "" not in {old_email, facts.email}
@@ -105,7 +105,6 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
     record_audit(session, actor, person, "edit_person", sentence, **changes)
     if changes["before"].keys() & {"given_name", "family_name"}:
         person_renamed(session, actor, {person.id: old_name})
-    return any(message.failed_at for message in messages)
 
 
 def _require_family_name(facts: PersonFacts) -> None:

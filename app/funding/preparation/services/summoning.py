@@ -10,14 +10,16 @@ A *sending* is one registered version. A *consultation* is a meeting with the me
 
 import hashlib
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
+from functools import partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.bounces.services import Misaddressed
 from app.association.organisation import queries as organisation
 from app.association.outgoing.services import approve_reviewed_file, check_typed_text
 from app.association.personal_links.services import replace_token
@@ -110,6 +112,16 @@ def is_update_due(session: Session, meeting: GroupMeeting) -> bool:
     if not (is_summoned and is_coming) or summons_queries.find_sending(session, meeting.id, SendingKind.NOTES):
         return False
     return bool(draft_summons(session, meeting).newcomers)
+
+
+def list_misaddressed(session: Session) -> Iterator[Misaddressed]:
+    """Yield the unchanged summonses that went to an address which is no longer a recipient's."""
+    for meeting in summons_queries.list_summoned_meetings(session, clock.today()):
+        draft = draft_summons(session, meeting)
+        has_former = recipients.map_summoned(session, meeting).keys() - draft.names.keys()
+        if has_former and draft.is_sent and is_update_due(session, meeting):
+            send = partial(send_summons, session, meeting_id=meeting.id)
+            yield Misaddressed(f"Kallelse: {meeting.name} {meeting.held_on}", list(draft.newcomers), send)
 
 
 def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:

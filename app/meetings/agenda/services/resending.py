@@ -1,12 +1,17 @@
 """Resending the summons to people whose e-mail address has changed, or whose e-mail was stopped or has bounced."""
 
+from collections.abc import Iterator
 from dataclasses import replace
+from datetime import date
+from functools import partial
 
 from sqlalchemy.orm import Session
 
+from app.association.bounces.services import Misaddressed
 from app.association.outgoing import services as outgoing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
@@ -115,3 +120,16 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
             sentence = f"skickade kallelsen på nytt till {person.name}, sedan den kommit i retur"
         _record_audit(session, actor, meeting, "summons_resent", sentence, email=person.email)
     return people
+
+
+def list_misaddressed(session: Session) -> Iterator[Misaddressed]:
+    """Yield the summonses that went to somebody's former address. Stopped and bounced ones are listed already."""
+    for meeting in sending.list_summoned_meetings(session, first=clock.today(), last=date.max):
+        listed = map_stopped_emails(session, meeting) | map_bounced_emails(session, meeting)
+        people = list_unreached(session, meeting)
+        if any(person.person_id not in listed for person in people):
+            link = absolute_url(summoning.MEETING_PATH.format(day=meeting.day.slug))
+            send = partial(resend_summons, session, meeting=meeting, link=link)
+            yield Misaddressed(
+                f"Kallelse: {meeting.body.name} {meeting.day.text}", [each.email for each in people], send
+            )

@@ -53,7 +53,7 @@ def test_bounced_email_is_resent_to_the_corrected_address(office, db_session, bo
 
     form = office.get(f"/forbundet/personer/{siv.id}/andra").form()
     saved = office.post(f"/forbundet/personer/{siv.id}/andra", data={**form, "email": RIGHT}, follow_redirects=True)
-    assert "E-post som inte kom fram kan skickas igen från Översikt." in saved.words
+    assert saved.heading == "E-post som inte kom fram"
     assert message.failed_at  # Nothing is resent automatically.
     assert RIGHT in office.get("/brev").words
     resend_page = office.post(f"/brev/{message.id}/igen", follow_redirects=True)

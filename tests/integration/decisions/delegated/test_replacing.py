@@ -104,7 +104,7 @@ def test_a_decision_in_the_wrong_case_is_corrected_in_the_right_one(office, db_s
     case = cases.open_case(db_session, actor=director, heading="Lokaler")
     db_session.flush()
 
-    correct(office, old, case_id=case.id, heading="Ny rubrik")
+    correct(office, old, case_id=case.id)
 
     db_session.expire_all()
     assert (old.replacement.case, case.heading, old.case.heading) == (case, "Lokaler", "Hyra av lokal")
