@@ -619,7 +619,7 @@ OUTCOME_SENTENCES = {
     domain.ApplicationOutcome.GRANTED_IN_PART: ("{body} har beslutat att delvis bevilja er ansökan."),
     domain.ApplicationOutcome.REJECTED: "{body} har beslutat att avslå er ansökan.",
 }
-BOARD_INITIATED_SENTENCE = "{body} har på eget initiativ fattat beslut om insatsen."
+BOARD_INITIATED_SENTENCE = "{body} har fattat beslut om insatsen."
 
 
 def summarize_ruling(ruling: Ruling) -> str:
