@@ -124,6 +124,7 @@ class NextStepFacts:
     agreement: AgreementState | None = None
     letter_suffices: bool = False
     is_board_initiated: bool = False
+    awaits_confirmation: bool = False  # it carries out a signed §, and waits for the second person
 
 
 @dataclass(frozen=True, slots=True)
@@ -253,6 +254,8 @@ def _list_office_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
 
 
 def _choose_step_on_agenda(facts: NextStepFacts) -> NextStep:
+    if facts.awaits_confirmation:
+        return NextStep("Visa det angivna beslutet", "applications.decision", "En annan person ska bekräfta det.")
     if facts.paragraph_without_ruling:  # what was stated before the signing never takes effect
         return NextStep(
             f"Ange beslutet i {facts.paragraph_without_ruling}",

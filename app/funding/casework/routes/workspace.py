@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel, compute_registration_deadline
 from app.association.register.services.hooks import map_decision_urls
+from app.decisions.matters.queries.shared import find_shared
 from app.decisions.matters.routes import list_between_notes
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
@@ -114,6 +115,7 @@ def _build_next_step_links(
         agreement=progress.agreement,
         letter_suffices=application.letter_suffices,
         is_board_initiated=application.is_board_initiated,
+        awaits_confirmation=_awaits_confirmation(application),
     )
     numbers = {
         "applications.completion": open_completion.number if open_completion else None,
@@ -127,6 +129,11 @@ def _build_next_step_links(
             href = f"#{step.anchor}" if step.anchor else href
             links.append({"label": step.label, "href": href, "text": step.text, "post": step.post})
     return links
+
+
+def _awaits_confirmation(application: Application) -> bool:
+    link = application.is_board_initiated and find_shared(db.session(), queries.get_case_id(application))
+    return bool(link and not link.applied_at)
 
 
 def _get_viewpoint(actor: Actor, access: Access) -> Viewpoint:
@@ -220,6 +227,8 @@ def render_board_panel(
     """Render the panel with proposal, agenda, decision, letter and agreement."""
     visible_states = {*proposals.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
     if application.state not in visible_states or not actor.may(policies.READ_PREPARATION, access):
+        return None
+    if _awaits_confirmation(application):  # its § is signed, so there is no proposal to change
         return None
     proposal = ruling_queries.find_proposal(session, application.id)
     in_effect, paragraph = ruling_queries.find_decision_with_paragraph(session, application.id) or (None, None)
@@ -342,7 +351,8 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         next_groups=list_next_groups(session, latest_round) if can_handle else (),
         extends_url=_find_extended_url(session, application, actor),
         early_opinions=latest_round.describe_early_opinions(completion_requests) if latest_round else "",
-        reads_preparation=actor.may(policies.READ_PREPARATION, access),
+        reads_preparation=actor.may(policies.READ_PREPARATION, access)
+        and (rounds or not application.is_board_initiated),
         office=can_handle,
         pending=is_pending,
         is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
