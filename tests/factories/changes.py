@@ -114,6 +114,8 @@ class Story:
         """Draft a change application as the owner, through the form pages."""
         self.owner.post(f"/ansokningar/{self.first.id}/andra", data={"topic": topic})
         application = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
+        if topic == "owner":
+            change_answers.setdefault("owner_from", str(self.initiative.starts_on))
         parts = {"change": {"reason": "Rekryteringen tog tid.", **change_answers}, "amounts": amounts}
         for key, new_values in parts.items():
             if new_values:

@@ -55,6 +55,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
         continues=application.extends_id is not None and application.topic is None,
         cancels=is_cancellation,
         has_application=not application.is_board_initiated,
+        owner_from=application.owner_from,
     )
     return facts | {
         "kontakter": _build_contacts(session, application, facts["forbund"]),
@@ -67,7 +68,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
 def _build_contacts(session: Session, application: Application, association: Mapping[str, str]) -> dict[str, str]:
     """Name each party's contact in lines."""
     ours = get_office_signatory(session, application)
-    theirs = find_contact(session, application.id)
+    theirs = find_contact(session, application)
     return {
         "forbund": _format_contact(ours["namn"], ours["roll"], association["epost"], association["telefon"]),
         "huvudman": _format_contact(*(theirs.get(key) or "" for key in ("name", "title", "email", "telephone"))),

@@ -428,7 +428,7 @@ def sign_agreement(
         services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
     _put_in_force(session, actor, agreement, "överenskommelsen är undertecknad")
     if application.topic is Topic.OWNER:
-        _release_old_owner(session, application)
+        _release_old_owner(session, actor, application)
     return agreement
 
 
@@ -503,12 +503,14 @@ def correct_signing(
         services.record_audit(session, actor, application, "agreement_corrected", f"rättade {' och '.join(changes)}")
 
 
-def _release_old_owner(session: Session, application: Application) -> None:
-    """E-mail the old owner that the handover is done, and mark its writers as former."""
+def _release_old_owner(session: Session, actor: Actor, application: Application) -> None:
+    """E-mail the old owner of the handover, and note its people as former. The change now holds the new owner's."""
     email = render_email("funding/agreements/email/owner_changed.txt", application=application)
     notifications.queue_emails(session, application, email)
-    for collaborator in application_queries.list_collaborators(session, application.id):
-        collaborator.part = application_domain.WriterPart.FORMER
+    leaving_ids = application_queries.get_collaborator_ids(session, application.id)
+    application.people_from_id = None
+    for person_id in sorted(leaving_ids):
+        services.create_collaborator(session, actor, application, person_id, WriterPart.FORMER)
     session.flush()
 
 

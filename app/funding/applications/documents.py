@@ -12,6 +12,7 @@ from app.association.organisation.queries.departures import may_email
 from app.documents.files.domain import clean_filename_part
 from app.funding.applications import queries
 from app.funding.applications.domain import WriterPart
+from app.funding.applications.models import Application
 from app.kernel.core import clock
 
 Context = dict[str, Any]
@@ -31,26 +32,23 @@ def build_header(
     }
 
 
-def find_contact(session: Session, application_id: int) -> Context:
+def find_contact(session: Session, application: Application) -> Context:
     """Return the answers about the first contact person who has not left, or {}.
 
     If she has no part in the application, somebody who was made its submitter after it was sent takes her place.
-    In a short change, the initiative's contact otherwise does.
     """
-    people = queries.get_answers(session, application_id).get("contacts", {}).get("people") or ()
+    people = queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
     contacts = (person for person in people if person.get("role") == "contact" and person.get("name"))
     named: Context = next(
         (person for person in contacts if not person.get("email") or may_email(session, person["email"])), {}
     )
-    writers = queries.recall_remaining_collaborators(session, application_id)
-    if any(row.person.email.lower() == (named.get("email") or "").lower() for row in writers):
+    writers = queries.recall_remaining_collaborators(session, application.id)
+    is_named_writing = any(row.person.email.lower() == (named.get("email") or "").lower() for row in writers)
+    if is_named_writing or application.names_successor:
         return named
-    sent = queries.find_last_submission(session, application_id)
+    sent = queries.find_last_submission(session, application.people_id if application.topic else application.id)
     successors = [row for row in writers if row.part is WriterPart.SUBMIT and sent and row.added_at > sent.submitted_at]
-    if successors:
-        return {"name": successors[-1].person.name, "email": successors[-1].person.email}
-    source = queries.get_people_source(session, queries.get_application(session, application_id))
-    return named if source.id == application_id else find_contact(session, source.id) or named
+    return {"name": successors[-1].person.name, "email": successors[-1].person.email} if successors else named
 
 
 def build_labelled_rows(rows: Iterable[tuple[str, str]]) -> list[dict[str, str]]:

@@ -129,6 +129,11 @@ class Application(Base):
     call_id: Mapped[int | None] = mapped_column(ForeignKey("application_call.id"), index=True)
     # The application that an extension or a change continues.
     extends_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
+    # The application that holds the grant's collaborators and contacts, which an extension or a change does not copy.
+    people_from_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
+    # A new owner's first day, and whether the change is signed but that day has not come. Earlier releases had no day.
+    owner_from: Mapped[date | None]
+    awaits_takeover: Mapped[bool] = mapped_column(default=False, server_default=false())
     form_version: Mapped[int]
     # the call's, as it was when this was begun
     own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Utlysningens frågor i en ansökan"))
@@ -179,7 +184,7 @@ class Application(Base):
 
     case: Mapped[Case | None] = relationship()
     call: Mapped[Call | None] = relationship()
-    extends: Mapped[Application | None] = relationship(remote_side="Application.id")
+    extends: Mapped[Application | None] = relationship(remote_side="Application.id", foreign_keys=extends_id)
     submissions: Mapped[list[Submission]] = relationship(order_by="Submission.number", viewonly=True)
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -307,9 +312,19 @@ class Application(Base):
         return DecisionCited(self.decision_record_id or 0, self.paragraph_label, earlier_on)
 
     @property
-    def borrows_people(self) -> bool:
-        """Whether it is a short change, whose contacts and collaborators are copies of the initiative's."""
+    def people_id(self) -> int:
+        """The application that its collaborators are stored with. ``queries.PEOPLE_ID`` is the same in SQL."""
+        return self.people_from_id or self.id
+
+    @property
+    def borrows_contacts(self) -> bool:
+        """Whether it is a short change, whose form has no pages about the owner and its contacts."""
         return self.topic not in {None, changes.Topic.OWNER}
+
+    @property
+    def names_successor(self) -> bool:
+        """Whether it is an unsigned change of owner: it names the new owner, and has the old one's people."""
+        return self.topic is changes.Topic.OWNER and self.people_from_id is not None
 
     @property
     def awaits_agreement(self) -> bool:

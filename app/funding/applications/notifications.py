@@ -11,7 +11,6 @@ from app.association.organisation.queries.departures import may_email
 from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
 from app.funding.applications import queries
-from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core import settings
 from app.kernel.database import memo, secrecy
@@ -36,21 +35,28 @@ class Recipient:
     named_only: bool = False  # named in the answers, which gives no access to the application
 
 
+def get_addressee(session: Session, application: Application) -> Application:
+    """Return the application whose organisation and contacts a letter names, and is sent to.
+
+    The answer to a short change goes to the grant's owner, also when another is to take over.
+    """
+    return session.get_one(Application, application.people_id) if application.topic else application
+
+
 def list_recipients(session: Session, application: Application) -> list[Recipient]:
-    """List the collaborators; for paper or a granted owner change, also the contacts.
+    """List the addressee's collaborators, and on paper also its contacts. A granted new owner's contacts come last.
 
     If that gives nobody, as an idea may, the organisation's e-mail address is used. Those who have left are not listed.
     """
     rows = queries.recall_remaining_collaborators(session, application.id)
-    collaborators = _drop_leavers(session, [Recipient(row.person.name, row.person.email) for row in rows])
-    if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
-        include_contacts = application.awaits_agreement
-    else:  # the contacts that a change has inherited may have left since
-        include_contacts = application.on_paper and not (application.topic and collaborators)
-    if not include_contacts:
-        return collaborators
-    people = collaborators + _drop_leavers(session, list_contacts(session, application))
-    return people or _drop_leavers(session, _list_organisation_address(session, application))
+    people = _drop_leavers(session, [Recipient(row.person.name, row.person.email) for row in rows])
+    if application.on_paper and not (application.topic and people):
+        addressee = get_addressee(session, application)
+        people += _drop_leavers(session, list_contacts(session, addressee))
+        people = people or _drop_leavers(session, _list_organisation_address(session, addressee))
+    if application.names_successor and application.awaits_agreement:
+        people += _drop_leavers(session, list_contacts(session, application))
+    return people
 
 
 def _drop_leavers(session: Session, people: list[Recipient]) -> list[Recipient]:
@@ -65,8 +71,7 @@ def _list_organisation_address(session: Session, application: Application) -> li
 
 def list_contacts(session: Session, application: Application) -> list[Recipient]:
     """List the contact persons that the answers name."""
-    section = queries.find_section_row(session, application.id, "contacts")
-    people = (section.content.get("people") or ()) if section else ()
+    people = queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
     return [
         Recipient(person.get("name") or "", person.get("email") or "", named_only=True)
         for person in people

@@ -68,7 +68,7 @@ def create_collaborator(
     session: Session, actor: Actor | None, application: Application, person_id: int, part: WriterPart
 ) -> Collaborator:
     """Add a collaborator row to an application, without logging."""
-    collaborator = Collaborator(application_id=application.id, person_id=person_id, part=part)
+    collaborator = Collaborator(application_id=application.people_id, person_id=person_id, part=part)
     collaborator.added_at, collaborator.added_by = (clock.now(), actor.name if actor else audit_log.SYSTEM_NAME)
     session.add(collaborator)
     return collaborator
@@ -290,7 +290,7 @@ def add_collaborator(
     session: Session, actor: Actor | None, application: Application, person: Person, part: WriterPart
 ) -> Collaborator:
     """Add a person as a collaborator on an application, and log it."""
-    former_filter = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
+    former_filter = {"application_id": application.people_id, "person_id": person.id, "part": WriterPart.FORMER}
     # A former collaborator may continue with the new owner.
     session.execute(delete(Collaborator).filter_by(**former_filter))
     collaborator = create_collaborator(session, actor, application, person.id, part)

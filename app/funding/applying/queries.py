@@ -22,6 +22,7 @@ from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Topic
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.funding.applications.queries import (
     HAS_LEFT,
+    WORKS_ON,
     list_attachments,
     list_completion_requests,
     list_requested_changes,
@@ -47,7 +48,7 @@ def _select_written_by(actor: Actor) -> Select[Application]:
     )
     return (
         select(Application)
-        .join(models.Collaborator)
+        .join(models.Collaborator, WORKS_ON)
         .where(models.Collaborator.person_id == actor.person_id, is_writer, ~HAS_LEFT)
     )
 
@@ -232,7 +233,8 @@ def _is_open_invitation() -> ColumnElement[bool]:
     """
     sender_id = ColleagueInvitation.invited_by_id
     is_submitter = exists().where(
-        Collaborator.application_id == ColleagueInvitation.application_id,
+        Application.id == ColleagueInvitation.application_id,
+        WORKS_ON,
         Collaborator.person_id == sender_id,
         ~HAS_LEFT,
         Collaborator.part == WriterPart.SUBMIT,

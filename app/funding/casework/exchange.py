@@ -246,7 +246,9 @@ APPLICATION = exchange.Format(
             "id",
             omitted=_OMITTED_COLUMNS
             | {"declined_on": exchange.Omitted("history of this association's ledger")}
-            | dict.fromkeys(("organisation", "starts_on"), exchange.Omitted("the application has taken them over")),
+            | dict.fromkeys(
+                ("organisation", "starts_on", "applied"), exchange.Omitted("the application has taken them over")
+            ),
             parts={
                 "lines": exchange.FilePart(model=GrantLine, parent="decision_id", order=("year", "position")),
                 "letters": exchange.FilePart(model=DecisionLetter, parent="decision_id"),
@@ -286,6 +288,9 @@ APPLICATION = exchange.Format(
         "application.declined_on": 2,
         "application.is_board_initiated": 6,
         "application.letter_suffices": 6,
+        "application.people_from_id": 6,
+        "application.owner_from": 6,
+        "application.awaits_takeover": 6,
         "application.delegated_body_id": 3,
         "application_decision.ends_on": 2,
         "completion_request.answer_text": 2,

@@ -108,7 +108,7 @@ def _get_goals(session: Session, application: Application) -> list[Any]:
 def _extend_initiative(session: Session, actor: Actor, application: Application, signed: SignedAgreement) -> None:
     """Apply a signed extension or change to its initiative, which it may cancel.
 
-    The initiative is locked, and gets the new period, goals and, for a short change, owner. Another
+    The initiative is locked, and gets the new period, goals and, from its first day, owner. Another
     direction or an amount below what is paid is refused.
     """
     initiative = _get_extended_initiative(session, application)
@@ -120,9 +120,13 @@ def _extend_initiative(session: Session, actor: Actor, application: Application,
         raise error
     ends_on = max(filter(None, (initiative.ends_on, application.ends_on)))
     if application.topic:  # A short change restates everything; the full form only adds.
-        initiative.owner = application.organisation
         initiative.starts_on = application.starts_on or initiative.starts_on
         ends_on = application.ends_on or ends_on
+    else:
+        _adopt_contacts(session, actor, application)
+    if application.topic is Topic.OWNER:
+        application.awaits_takeover = True
+        _hand_over_if_due(session, actor, initiative, application)
     granted = application.granted_ore or 0
     session.add(
         InitiativeExtension(
@@ -143,6 +147,26 @@ def _extend_initiative(session: Session, actor: Actor, application: Application,
         _apply_event(session, actor, initiative.id, InitiativeEvent.CANCEL, "ställde in insatsen")
     session.flush()
     session.expire(initiative, ["extensions"])
+
+
+def _adopt_contacts(session: Session, actor: Actor, application: Application) -> None:
+    """Make the address and the contacts that a signed full form states the grant's own."""
+    holder = applications.get_application(session, application.people_id)
+    for key, answers in applications.get_owner_answers(session, application.id).items():
+        stated = {name: answer for name, answer in answers.items() if name != "name"}
+        agreement_exchange.merge_answers(session, actor.name, holder, key, stated)
+
+
+def _hand_over_if_due(session: Session, actor: Actor | None, initiative: Initiative, change: Application) -> None:
+    if change.owner_from is None or change.owner_from <= clock.today():
+        initiative.owner, change.awaits_takeover = change.organisation, False
+        _record_audit(session, actor, initiative, "handed_over", f"gjorde {change.organisation} till insatsägare")
+
+
+def hand_over_grants(session: Session) -> None:
+    """Let each new owner take over on its first day: its people, its requests and its reports."""
+    for change in applications.list_awaiting_takeover(session):
+        _hand_over_if_due(session, None, _get_extended_initiative(session, change), change)
 
 
 def _get_extended_initiative(session: Session, application: Application) -> Initiative:

@@ -11,6 +11,7 @@ from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
 from app.funding.initiatives.queries import names as name_queries
 from app.kernel.core import errors
+from app.kernel.jobs import worker
 
 
 def init_app(app: Flask) -> None:
@@ -18,6 +19,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(routes.public)
     agreement_signed.subscribe(services.on_agreement_signed)
+    worker.periodic_tasks.subscribe(services.hand_over_grants)
     case_names.provide(name_queries.list_case_names)
     initiative_names.provide(name_queries.list_names_with_case_ids)
     files_naming.provide(name_queries.list_files_naming)

@@ -268,7 +268,7 @@ class Payment(Base):
 
     initiative: Mapped[Initiative] = relationship()
     doubted_by: Mapped[Person | None] = relationship()
-    replaces: Mapped[Payment | None] = relationship(remote_side=id)
+    replaces: Mapped[Payment | None] = relationship(remote_side="Payment.id")
     request: Mapped[PaymentRequest | None] = relationship(back_populates="payment")
     listed: Mapped[PaymentList | None] = relationship(back_populates="payments")
     parts: Mapped[list[PaymentPart]] = relationship(order_by="PaymentPart.id", lazy="selectin")

@@ -16,10 +16,11 @@ from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.changes import Topic, format_table_markup
+from app.funding.applications.domain.changes import format_table_markup
 from app.funding.applications.domain.form import DisplayTable
 from app.funding.applications.domain.sentences import format_years, stress_amount
 from app.funding.applications.models import Application
+from app.funding.applications.notifications import get_addressee
 from app.funding.rulings import models, queries
 from app.funding.rulings.domain import BOARD_INITIATED_SENTENCE, GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
 from app.funding.rulings.queries.cases import list_own_clauses
@@ -109,10 +110,9 @@ def build_letter_context(
     """Build the BESLUTSMEDDELANDE template data for a decision in effect."""
     ruling = queries.read_ruling(row)
     charter = settings_queries.get_charter(session)
-    # The answer to a change goes to the owner that asked for it, also when another takes over.
-    addressed_application = (application.extends if application.topic else None) or application
-    organisation = application_queries.get_answers(session, addressed_application.id).get("organisation", {})
-    contact = find_contact(session, (addressed_application if application.topic is Topic.OWNER else application).id)
+    addressee = get_addressee(session, application)
+    organisation = application_queries.get_answers(session, addressee.id).get("organisation", {})
+    contact = find_contact(session, addressee)
     table = queries.build_comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.NBSP)
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
@@ -123,7 +123,7 @@ def build_letter_context(
     return {
         **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),
         "mottagare": {
-            "namn": addressed_application.organisation,
+            "namn": addressee.organisation,
             "kontaktperson": contact.get("name", ""),
             "adress": _format_address_lines(organisation.get("postal_address") or ""),
         },

@@ -99,13 +99,14 @@ class ApplicationDecision(Base):
     )
     table_to: Mapped[date | None]  # the meeting that it is tabled to
     ends_on: Mapped[date | None]  # when the board gives another than was asked
-    # Only a revision that names the applicant or the first day anew has these. The application takes them over.
+    # Only a revision that corrects the applicant, the start or the sum applied for has these. The application follows.
     organisation: Mapped[str] = mapped_column(
         default="",
         server_default=EMPTY_TEXT,
         info=holds.typed("Sökande i ett ändrat beslut", stays=Stays.DECISION, once="application_decision.record_id"),
     )
     starts_on: Mapped[date | None]
+    applied: Mapped[dict[str, Any] | None] = mapped_column(info=holds.NO_TEXT)  # öre by year
     meeting_on: Mapped[date | None]  # the meeting whose agenda it is on
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     written_at: Mapped[datetime]

@@ -39,6 +39,8 @@ class MatterRuling:
     terms: Terms = field(default_factory=dict)
     clauses: tuple[str, ...] = ()
     version: str = ""
+    # Of a motion to change a decision, in a § without a proposal: that decision, "beslutet i § 5 den 3 mars 2027".
+    replaces: str = field(default="", compare=False)
 
     def has_same_effect(self, other: MatterRuling | None) -> bool:
         """Return whether verdict, terms and version are equal; the wording is ignored."""
@@ -64,6 +66,7 @@ class MatterRuling:
             "terms": dict(self.terms),
             "clauses": list(self.clauses),
             "version": self.version,
+            **({"replaces": self.replaces} if self.replaces else {}),
         }
 
     @classmethod
@@ -71,7 +74,7 @@ class MatterRuling:
         if stored is None:
             return None
         verdict, clauses = Verdict(stored["verdict"]), tuple(map(str, stored["clauses"]))
-        return cls(verdict, dict(stored["terms"]), clauses, str(stored["version"]))
+        return cls(verdict, dict(stored["terms"]), clauses, str(stored["version"]), stored.get("replaces", ""))
 
 
 def ruling_to_json(ruling: MatterRuling | None) -> dict[str, Any] | None:

@@ -20,12 +20,16 @@ class Undertaking:
     continues: bool = False  # the agreement adds to an earlier one
     cancels: bool = False  # the initiative will not be carried out
     has_application: bool = True  # False if the board has decided on its own initiative
+    owner_from: date | None = None  # the first day of an owner that takes over
 
     @property
     def blocks(self) -> list[Block]:
         if self.cancels:
             return [{"stycke": f"Parterna är överens om att insatsen {self.initiative} inte ska genomföras."}]
-        return [self._describe_financing(), {"stycke": self._describe_work()}]
+        blocks = [self._describe_financing(), {"stycke": self._describe_work()}]
+        if self.owner_from:
+            blocks.append({"stycke": "I beloppet ingår det som den tidigare insatsägaren har rätt till för sin tid."})
+        return blocks
 
     def _describe_financing(self) -> Block:
         if not self.ore:
@@ -40,6 +44,7 @@ class Undertaking:
     def _describe_work(self) -> str:
         period = ""
         if self.starts_on and self.ends_on:
-            period = f" från den {format_day(self.starts_on)} till och med den {format_day(self.ends_on)},"
+            first_day = self.owner_from or self.starts_on
+            period = f" från den {format_day(first_day)} till och med den {format_day(self.ends_on)},"
         basis = "ansökan" if self.has_application else "förbundets beslut"
         return f"Insatsägaren åtar sig att genomföra insatsen{period} enligt {basis} och på de villkor som följer."

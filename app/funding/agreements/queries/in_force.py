@@ -5,7 +5,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import domain
@@ -193,27 +192,6 @@ def describe_change_leaving_money(session: Session, current: InForce, change: Ch
     return describe_money_left_behind(session, current, after, change.carries_from)
 
 
-def list_sharing_contacts(session: Session, application: Application) -> list[Application]:
-    """List the other applications in which a replacement of this one's contact is also made.
-
-    The initiative's people are those of the current owner's signed applications and of a short change under way. A
-    replacement in one of them holds for all that owner's applications for the initiative, also the unsigned ones.
-    """
-    current = find_in_force_in_chain(session, application)
-    if current is None:
-        return []
-    initiative = db.require(initiatives.find_initiative_for_application(session, current.applications[0].id))
-    since_id = initiatives.get_current_owner_application(initiative).id
-    signed = [other for other in current.applications if other.id >= since_id]
-    signed_ids = [other.id for other in signed]
-    borrowing = [change for change in list_changes_under_way(session, signed_ids) if change.borrows_people]
-    if application not in (*signed, *borrowing):
-        return []
-    is_owners = Application.id.in_(signed_ids) | Application.extends_id.in_(signed_ids)
-    statement = select(Application).where(is_owners, Application.id != application.id)
-    return list(session.scalars(statement.order_by(Application.id)))
-
-
 def find_replacing_change(session: Session, application: Application) -> Application | None:
     """Return the latest change whose agreement has replaced this application's."""
     current = find_in_force_in_chain(session, application)
@@ -230,6 +208,8 @@ def check_change_allowed(session: Session, earlier: Application, current: InForc
         return DomainError("change.over")
     if current and current.is_standing:
         return DomainError("initiative.standing")
+    if current and (last := current.applications[-1]).awaits_takeover:
+        return DomainError("change.awaits_takeover", day=last.owner_from)
     ends_on = current.grant.ends_on if current else earlier.ends_on
     if ends_on and ends_on < clock.today() - CHANGE_GRACE_PERIOD:
         return DomainError("change.too_late", day=ends_on.isoformat())

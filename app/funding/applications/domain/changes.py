@@ -15,10 +15,12 @@ from app.funding.applications.domain import ApplicationKind
 from app.funding.applications.domain.form import Answers, Column, Content, DisplayTable, Field, FieldType, Section
 from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.text.json_notation import parse_iso_date
 
 CHANGE, AMOUNTS = "change", "amounts"
 TITLES = {CHANGE: "Ändringen", AMOUNTS: "Medlen"}
-NEW_OWNERS_PAGES = {"organisation": "Ny insatsägare", "contacts": "Kontakter hos ny insatsägare"}
+# The pages about the owner and its contacts, with the titles that they have in a change of owner.
+OWNER_PAGES = {"organisation": "Ny insatsägare", "contacts": "Kontakter hos ny insatsägare"}
 
 CHANGE_GRACE_PERIOD = timedelta(days=183)
 """So long after its end an initiative can be changed, when the application comes late."""
@@ -75,6 +77,7 @@ SENTENCES = {
     "change.awaits_signatures": (
         "Ett nytt beslut om insatsen väntar på justering. Ändringen kan skickas in när det är justerat."
     ),
+    "change.awaits_takeover": "Insatsen byter insatsägare {day}, och kan ändras igen från den dagen.",
     "change.under_way": (
         "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller återta den."
     ),
@@ -136,6 +139,7 @@ class Grant:
     starts_on: date
     ends_on: date
     lines: tuple[tuple[Line, int], ...]
+    owner_from: date | None = None  # only after a change of owner: the new one's first day
 
     @property
     def amounts(self) -> dict[Line, int]:
@@ -285,8 +289,8 @@ def build_change_pages(change: Change, full_form: tuple[Section, ...]) -> tuple[
         sections.append(Section(AMOUNTS, TITLES[AMOUNTS], lead, tuple(_iter_amount_fields(change))))
     if change.topic is Topic.OWNER:
         lead = "Uppgifterna gäller den organisation som tar över insatsen."
-        owner_pages = (page for page in full_form if page.key in NEW_OWNERS_PAGES)
-        sections += [replace(page, title=NEW_OWNERS_PAGES[page.key], lead=lead) for page in owner_pages]
+        owner_pages = (page for page in full_form if page.key in OWNER_PAGES)
+        sections += [replace(page, title=OWNER_PAGES[page.key], lead=lead) for page in owner_pages]
     return tuple(sections)
 
 
@@ -298,6 +302,9 @@ def _iter_change_fields(change: Change) -> Iterator[Field]:
     if topic in EXTENDING_TOPICS or topic is Topic.END:
         current_note, is_required = f"Nu gäller {before.ends_on}.", topic in {Topic.TIME, Topic.END}
         yield Field("ends_on", "Nytt slutdatum", FieldType.DAY, current_note, required=is_required)
+    if topic is Topic.OWNER:
+        note = "Från den dagen rapporterar och rekvirerar den nya insatsägaren."
+        yield Field("owner_from", "Den nya insatsägarens första dag", FieldType.DAY, note)
     help_text = "Vad har hänt, och vad betyder det för målen? Skriv inget om enskilda personer."
     yield Field("reason", "Skäl för ändringen", help=help_text, limit=4_000)
 
@@ -341,6 +348,7 @@ def compute_requested_grant(change: Change, content: Content) -> Grant:
     if change.topic is Topic.OWNER:
         owner = content.get("organisation") or {}
         name, number = owner.get("name") or after.owner, owner.get("organisation_number") or ""
+        after = replace(after, owner_from=parse_iso_date(change_answers.get("owner_from")))
         return replace(after, owner=name, owner_number=number) if owner else after
     after = replace(
         after,
@@ -362,7 +370,11 @@ def check_change(change: Change, content: Content, paid: Mapping[Line, int]) -> 
     after = compute_requested_grant(change, content)
     if content.get(CHANGE, {}).keys() & {"starts_on", "ends_on"} and (text := _describe_date_error(change, after)):
         yield build_error(CHANGE, "ends_on", "change.days", text)
-    if content.get("organisation") and change.topic is Topic.OWNER and after == change.before:
+    if after.owner_from and not after.starts_on <= after.owner_from <= after.ends_on:
+        yield build_error(
+            CHANGE, "owner_from", "change.days", f"Ange en dag inom insatsens tid, {_format_period(after)}."
+        )
+    if content.get("organisation") and change.topic is Topic.OWNER and after.owner_words == change.before.owner_words:
         text = f"{after.owner} är redan insatsägare. Fyll i den organisation som tar över."
         yield build_error("organisation", "name", "change.same_owner", text)
     if change.has_amounts:
@@ -381,7 +393,7 @@ def list_change_warnings(change: Change, content: Content, used: Mapping[Line, i
             yield build_warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
     if change.topic is Topic.OWNER:
         text = (
-            "När bytet är undertecknat kommer den nuvarande insatsägaren inte åt insatsen och kan "
+            "När den nya insatsägaren har tagit över kommer den nuvarande inte åt insatsen och kan "
             "inte rekvirera. Rapporter och rekvisitioner bör vara klara dessförinnan."
         )
         yield build_warning(CHANGE, "", "change.handing_over", text)
@@ -524,7 +536,11 @@ def build_comparison_table(change: Change, after: Grant) -> DisplayTable:
     old, new = before.amounts, after.amounts
     period_text = "Genomförs inte" if change.topic is Topic.CANCEL else _format_period(after)
     rows = [
-        ("Insatsägare", before.owner_words, after.owner_words),
+        (
+            "Insatsägare",
+            before.owner_words,
+            after.owner_words + (f" från {after.owner_from}" if after.owner_from else ""),
+        ),
         ("Tid", _format_period(before), period_text),
         *(
             (f"{line[0] or 'Ny kostnad'}, {line[1]}", *(format_kronor(amounts.get(line, 0)) for amounts in (old, new)))

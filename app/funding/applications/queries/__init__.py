@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, String, and_, cast, false, null, or_, select, union_all
+from sqlalchemy import ColumnElement, String, and_, case, cast, false, func, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
@@ -21,6 +21,10 @@ from app.kernel.database.prepared import Statement, execute, prepared
 TOPIC = Application.own_form[("change", "topic")].as_string()
 ADDS_TIME = cast(Application.ends_on, String) > Application.own_form[("change", "ends_on")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
+
+PEOPLE_ID = func.coalesce(Application.people_from_id, Application.id)
+WORKS_ON = Collaborator.application_id == PEOPLE_ID
+"""Joins an application to its collaborators. Those of an extension or a change are the grant's."""
 
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
 """A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
@@ -61,7 +65,7 @@ def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
     people = select(Collaborator.person_id, Collaborator.part)
-    people = people.where(Collaborator.application_id == application.id, ~HAS_LEFT)
+    people = people.where(Collaborator.application_id == application.people_id, ~HAS_LEFT)
     groups = select(models.Preparation.body_id, null()).where(ADMITS_GROUP)
     groups = groups.where(models.Preparation.application_id == application.id)
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
@@ -86,7 +90,7 @@ def map_section_rows_by_key(session: Session, application_id: int) -> dict[str, 
 
 
 def get_answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
-    """Return all of an application's answers, by section key."""
+    """Return all of an application's answers, by section key. A short change has the grant's owner and contacts."""
     key = f"answers of {application_id}"
     return dict(
         memo.memoize(session, key, lambda: map_answers_by_application(session, [application_id])[application_id])
@@ -103,8 +107,16 @@ def map_answers_by_application(
     """Return :func:`get_answers` for several applications, by application id."""
     section = models.ApplicationSection
     by_id: dict[int, dict[str, dict[str, Any]]] = {key: {} for key in application_ids}
-    for row in session.scalars(select(section).where(section.application_id.in_(by_id))):
-        by_id[row.application_id][row.key] = row.content
+    is_borrowed = section.key.in_(changes.OWNER_PAGES) & (changes.Topic.OWNER.value != TOPIC)
+    statement = (
+        select(Application.id, section)
+        .join(section, section.application_id.in_([Application.id, PEOPLE_ID]))
+        .where(
+            Application.id.in_(by_id), section.application_id == case((is_borrowed, PEOPLE_ID), else_=Application.id)
+        )
+    )
+    for application_id, row in session.execute(statement):
+        by_id[application_id][row.key] = row.content
     return by_id
 
 
@@ -117,7 +129,8 @@ def list_collaborators(session: Session, application_id: int) -> Sequence[Collab
     """List the applicant's current collaborators, in the order they were added."""
     return session.scalars(
         select(Collaborator)
-        .where(Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER)
+        .join(Application, WORKS_ON)
+        .where(Application.id == application_id, Collaborator.part != WriterPart.FORMER)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     ).all()
@@ -138,7 +151,8 @@ def recall_remaining_collaborators(session: Session, application_id: int) -> Seq
 def _select_remaining_collaborators(*, application_id: int) -> Statement:
     return (
         select(Collaborator)
-        .where(Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
+        .join(Application, WORKS_ON)
+        .where(Application.id == application_id, Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     )
@@ -152,16 +166,15 @@ def get_collaborator_ids(session: Session, application_id: int) -> frozenset[int
 def map_collaborator_ids(session: Session, application_ids: Collection[int]) -> dict[int, set[int]]:
     """Return :func:`get_collaborator_ids` for several applications, by application id."""
     person_ids: dict[int, set[int]] = {application_id: set() for application_id in application_ids}
-    query = select(Collaborator.application_id, Collaborator.person_id).where(
-        Collaborator.application_id.in_(application_ids), Collaborator.part != WriterPart.FORMER
-    )
+    query = select(Application.id, Collaborator.person_id).join(Collaborator, WORKS_ON)
+    query = query.where(Application.id.in_(application_ids), Collaborator.part != WriterPart.FORMER)
     for application_id, person_id in session.execute(query):
         person_ids[application_id].add(person_id)
     return person_ids
 
 
 def was_collaborator_removed(session: Session, application: Application, person_id: int) -> bool:
-    return session.get(FormerCollaborator, (application.id, person_id)) is not None
+    return session.get(FormerCollaborator, (application.people_id, person_id)) is not None
 
 
 def list_asked_body_ids(session: Session, application_id: int) -> Sequence[int]:
@@ -289,7 +302,7 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = (models.Collaborator.person_id == actor.person_id) & ~HAS_LEFT
-        conditions.append(Application.id.in_(select(models.Collaborator.application_id).where(is_own)))
+        conditions.append(PEOPLE_ID.in_(select(models.Collaborator.application_id).where(is_own)))
     return and_(~Application.moved_in, or_(*conditions))
 
 
@@ -297,6 +310,10 @@ def filter_readable_ids(session: Session, actor: Actor, application_ids: Collect
     """Return those of the application ids that the actor may open."""
     query = select(Application.id).where(Application.id.in_(application_ids), build_visibility_filter(actor))
     return set(session.scalars(query))
+
+
+def list_awaiting_takeover(session: Session) -> Sequence[Application]:
+    return session.scalars(select(Application).where(Application.awaits_takeover).order_by(Application.id)).all()
 
 
 def get_case_id(application: Application) -> int:
@@ -312,17 +329,15 @@ def list_application_chain(session: Session, application: Application) -> list[A
     return applications
 
 
-def get_people_source(session: Session, application: Application) -> Application:
-    """Return the application itself or, for a short change, the earlier one that its people are copied from."""
-    return next(each for each in list_application_chain(session, application) if not each.borrows_people)
+def get_owner_answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
+    """Return the pages about the organisation and its contacts."""
+    return {key: page for key, page in get_answers(session, application_id).items() if key in changes.OWNER_PAGES}
 
 
 def get_inherited_answers(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
     """Return the answers inherited from a granted application, with its granted period and the present contacts."""
     earlier_answers = get_answers(session, earlier.id)
-    contacts = get_answers(session, get_people_source(session, earlier).id).get("contacts", {})
-    if contacts.get("people"):
-        earlier_answers["contacts"] = contacts
+    earlier_answers |= get_owner_answers(session, earlier.people_id)
     if earlier.topic:
         period = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
         earlier_answers["initiative"] = earlier_answers["initiative"] | period

@@ -6,7 +6,7 @@ from typing import Any
 
 from wtforms import FieldList, FormField
 
-from app.funding.applications.domain.answers import parse_answers
+from app.funding.applications.domain.answers import MAX_PERIODS, parse_answers
 from app.funding.applications.domain.budget import (
     FINANCING_FORMS,
     ApplicationBudget,
@@ -143,15 +143,12 @@ def _keep_field_order(field: Any, replacement: Any) -> Any:
 
 
 def _list_default_years(initiative: Answers) -> list[str]:
-    """List the initiative's first six years at most; one blank if dates are missing."""
+    """List the initiative's years, as many as a budget can have; one blank if dates are missing."""
     starts_on, ends_on = initiative.get("starts_on"), initiative.get("ends_on")
     if not starts_on or not ends_on:
         return [""]
     years = range(int(starts_on[:4]), int(ends_on[:4]) + 1)
-    return [str(year) for year in years][:_MAX_DEFAULT_YEARS]
-
-
-_MAX_DEFAULT_YEARS = 6
+    return [str(year) for year in years][:MAX_PERIODS]
 
 
 def _to_form_data(answers: Answers, years: Sequence[str]) -> dict[str, Any]:

@@ -5,7 +5,7 @@ from typing import Any
 from flask import flash, request
 
 from app.funding.agreements.queries import list_changes_under_way
-from app.funding.agreements.queries.in_force import list_sharing_contacts
+from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import policies
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
@@ -123,8 +123,10 @@ def change_contact(application_id: int) -> ViewResponse:
     session = db.session()
     application = application_queries.get_application(session, application_id)
     names = {row.person_id: row.person.name for row in application_queries.list_collaborators(session, application_id)}
-    sharing = list_sharing_contacts(session, application)
-    is_changing = sharing and list_changes_under_way(session, [each.id for each in (application, *sharing)])
+    current = find_in_force_in_chain(session, application)
+    if application.names_successor:  # the page is about the new owner, and these are the old one's people
+        names, current = {}, None
+    is_changing = current and list_changes_under_way(session, [each.id for each in current.applications])
     has_no_login = application.on_paper and not (application.moved_in or names or is_changing)
     is_readable = application.on_paper or application.submitted_at
     named = services.find_named_contact(session, application) if is_readable else None
@@ -135,12 +137,12 @@ def change_contact(application_id: int) -> ViewResponse:
         given_name, _, family_name = named.name.rpartition(" ")
         initial |= {"given_name": given_name, "family_name": family_name, "email": named.email}
     form = ContactForm.with_choices(names, **({} if request.method == "POST" else initial))
-    without_login = application.on_paper and form.without_login.data
+    without_login = application.names_successor or (application.on_paper and form.without_login.data)
     kwargs = _build_invitation_kwargs(application.id)
     if form.run_on_submit(replace_contact, leaving_id=form.leaving.data or None, without_login=without_login, **kwargs):
         message = "Kontakten är ändrad." if without_login else form.mailed
         return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, message)
-    return form.render("funding/applying/contact.html", application=application, sharing=sharing)
+    return form.render("funding/applying/contact.html", application=application, is_grant=bool(current))
 
 
 def load_comments_context(application_id: int, key: str) -> dict[str, object]:

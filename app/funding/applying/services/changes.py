@@ -3,7 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.funding.agreements.queries import in_force
-from app.funding.applications import queries, services
+from app.funding.applications import queries
 from app.funding.applications.domain.changes import Change, Topic
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
@@ -15,8 +15,6 @@ def begin_change(
     session: Session, *, actor: Actor, application_id: int, topic: Topic, on_paper: bool = False, as_file: bool = False
 ) -> Application:
     """Create a draft change of an application's initiative, based on its current terms.
-
-    Everybody on the owner's side becomes a collaborator.
 
     Raises:
         DomainError: ``agreement.no_initiative``, ``change.begun``; see
@@ -35,7 +33,7 @@ def begin_change(
         carried=tuple(current.carried.items()),
         carries_from=current.carries_from,
     )
-    draft = drafts.create_draft(
+    return drafts.create_draft(
         session,
         actor=actor,
         kind=change.kind,
@@ -44,12 +42,3 @@ def begin_change(
         as_file=as_file,
         change=change,
     )
-    collaborator_by_person = {
-        collaborator.person_id: collaborator for collaborator in queries.list_collaborators(session, draft.id)
-    }
-    for collaborator in current.people:
-        if collaborator.person_id in collaborator_by_person:  # beginning a change gives nobody the right to send it
-            collaborator_by_person[collaborator.person_id].part = collaborator.part
-        else:
-            services.add_collaborator(session, actor, draft, collaborator.person, collaborator.part)
-    return draft

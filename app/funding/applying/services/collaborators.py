@@ -3,15 +3,14 @@
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
 from app.funding.agreements.exchange import merge_answers
-from app.funding.agreements.queries.in_force import list_sharing_contacts
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PART_WORDS, WriterPart
-from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application, Collaborator, FormerCollaborator
 from app.funding.applications.notifications import Recipient
 from app.funding.applications.services import (
@@ -25,7 +24,6 @@ from app.funding.applications.services import (
 from app.funding.applying import queries
 from app.funding.applying.domain import completions, limits
 from app.funding.applying.models import SectionComment
-from app.funding.initiatives.queries import find_initiative_for_application
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -80,7 +78,7 @@ def change_part(session: Session, *, actor: Actor, application_id: int, person_i
 
 
 def remove_collaborator(session: Session, *, actor: Actor, application_id: int, person_id: int) -> None:
-    """Remove a collaborator, also from the short changes that have copied her. What they wrote stays.
+    """Remove a collaborator. What they wrote stays.
 
     Raises:
         DomainError: ``application.last_to_submit``.
@@ -90,23 +88,9 @@ def remove_collaborator(session: Session, *, actor: Actor, application_id: int, 
     collaborator = _get_collaborator_to_change(session, application_id, person_id, loses_submit=True)
     is_self = person_id == actor.person_id
     log_text = "lämnade ansökan" if is_self else f"tog bort {collaborator.person.name} från ansökan"
-    _remove(session, actor, application, collaborator, log_text)
-    if application.borrows_people:
-        return
-    staying = application_queries.list_remaining_collaborators(session, application.id)
-    for change in list_sharing_contacts(session, application):
-        copies = {row.person_id: row for row in application_queries.list_collaborators(session, change.id)}
-        if change.borrows_people and person_id in copies:
-            _remove(session, actor, change, copies[person_id], log_text)
-            for row in staying:  # one who came after the change was begun may have to take it over
-                if row.person_id not in copies:
-                    add_collaborator(session, actor, change, row.person, row.part)
-
-
-def _remove(session: Session, actor: Actor, application: Application, row: Collaborator, log_text: str) -> None:
-    session.delete(row)
-    session.merge(FormerCollaborator(application_id=application.id, person_id=row.person_id, removed_at=clock.now()))
-    record_audit(session, actor, application, "remove_collaborator", log_text, person_id=row.person_id)
+    session.delete(collaborator)
+    session.merge(FormerCollaborator(application_id=application.people_id, person_id=person_id, removed_at=clock.now()))
+    record_audit(session, actor, application, "remove_collaborator", log_text, person_id=person_id)
 
 
 def _get_collaborator_to_change(
@@ -137,12 +121,20 @@ def find_named_contact(session: Session, application: Application) -> Recipient 
     return next((contact for contact in contacts if contact.email.lower() not in taken), None)
 
 
+def _list_naming_contacts(session: Session, application: Application) -> list[Application]:
+    """List the applications that name the grant's contacts: the one that holds them, and those on the full form."""
+    if application.names_successor:
+        return [application]
+    sharing = session.scalars(select(Application).where(application_queries.PEOPLE_ID.in_([application.people_id])))
+    return [each for each in sharing if not (each.topic and each.people_from_id)]
+
+
 def retire_contact(
     session: Session, actor: Actor, application: Application, email: str | None, successor: Recipient | None
 ) -> None:
     """Put a successor in the place of the contact with this address, who loses her access. None replaces nobody."""
     is_same_address = successor is not None and successor.email.lower() == (email or "").lower()
-    for each in (application, *list_sharing_contacts(session, application)):
+    for each in _list_naming_contacts(session, application):
         people = application_queries.get_answers(session, each.id).get("contacts", {}).get("people") or ()
         contacts = [person for person in people if person.get("role") == "contact"]
         leaving = [
@@ -152,15 +144,14 @@ def retire_contact(
         is_listed = any(
             successor and person.get("email") == successor.email for person in contacts if person in staying
         )
-        if successor and not is_listed and (leaving or each.on_paper):
-            named = {"role": "contact", "name": successor.name, "email": successor.email}
-            staying.insert(0 if leaving else len(staying), leaving[0] | named if leaving and is_same_address else named)
-        is_new_owners = each.topic is Topic.OWNER and find_initiative_for_application(session, each.id) is None
-        if staying != list(people) and (each is application or not is_new_owners):
+        if successor and not is_listed and (leaving or each.on_paper or application.on_paper):
+            entry = {"role": "contact", "name": successor.name, "email": successor.email}
+            staying.insert(0 if leaving else len(staying), leaving[0] | entry if leaving and is_same_address else entry)
+        if staying != list(people):
             merge_answers(session, actor.name, each, "contacts", {"people": staying})
-        for row in application_queries.list_collaborators(session, each.id):
-            if email and row.person.email.lower() == email.lower() and not is_same_address:
-                session.delete(row)
+    for row in application_queries.list_collaborators(session, application.id):
+        if email and row.person.email.lower() == email.lower() and not (is_same_address or application.names_successor):
+            session.delete(row)
     session.flush()
 
 
@@ -177,8 +168,8 @@ def replace_contact(
 ) -> None:
     """Make a person the contact, in the answers and as a submitter who is invited if needed; optionally remove another.
 
-    An initiative and its changes get the same replacement. The collaborators are notified, including one who
-    leaves. ``without_login`` only names the contact of an application on paper, and sends nothing.
+    The collaborators are notified, including one who leaves. ``without_login`` only names the contact of an
+    application on paper, and sends nothing. So does a change of owner, whose contacts get logins when it is signed.
 
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
@@ -186,7 +177,7 @@ def replace_contact(
     application = application_queries.get_application_for_update(session, application_id)
     leaving = _find_leaving(session, application, leaving_id)
     successor = Recipient(f"{colleague.given_name} {colleague.family_name}", colleague.email)
-    if without_login and application.on_paper:
+    if application.names_successor or (without_login and application.on_paper):
         require_no_personal_numbers(
             session, notifications.get_screening_place(application), IN_ANSWERS, family_name=successor.name
         )
@@ -194,16 +185,12 @@ def replace_contact(
         log_text = f"gjorde {successor.name} till kontakt" + (f" i stället för {leaving.name}" if leaving else "")
         record_audit(session, actor, application, "replace_contact", log_text)
         return
-    sharing, named = list_sharing_contacts(session, application), find_named_contact(session, application)
+    named = find_named_contact(session, application)
     earlier_recipients = notifications.list_recipients(session, application)
-    for other in sharing:
-        earlier_recipients += [row for row in notifications.list_recipients(session, other) if not row.named_only]
     person = ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
     log_text = _set_contact(session, actor, application, person, leaving_id)
-    for other in sharing:
-        _set_contact(session, actor, other, person, leaving_id)
     if leaving:
         retire_contact(session, actor, application, leaving.email, Recipient(person.name, person.email))
     if leaving and named and named.name == leaving.name:  # the answers have her at another address than her login
@@ -228,7 +215,7 @@ def _find_leaving(session: Session, application: Application, leaving_id: int | 
 def _set_contact(
     session: Session, actor: Actor, application: Application, person: Person, leaving_id: int | None
 ) -> str:
-    """Make the replacement among one application's collaborators, and return the log's text."""
+    """Make the replacement among the collaborators, and return the log's text."""
     collaborator_by_person = {
         collaborator.person_id: collaborator
         for collaborator in application_queries.list_collaborators(session, application.id)

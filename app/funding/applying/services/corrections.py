@@ -1,6 +1,6 @@
-"""Correct an application's name, applicant and day of arrival, and the copies of them outside its agenda items."""
+"""Correct an application's name, applicant, amounts and day of arrival, and their copies outside its agenda items."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from datetime import date, datetime, time
 from typing import TYPE_CHECKING
@@ -10,10 +10,12 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import RecordFacts
 from app.association.register.services import cases, records
 from app.funding.applications import queries
+from app.funding.applications.domain.form import BUDGET
 from app.funding.applications.models import Application
 from app.funding.applications.services import record_audit
 from app.funding.applying.queries import list_received_records
-from app.funding.applying.services.submissions import check_arrival_day
+from app.funding.applying.services.drafts import sync_summary_columns
+from app.funding.applying.services.submissions import check_arrival_day, create_submission
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.preparation.queries import list_rounds
 from app.kernel.core import clock
@@ -45,6 +47,20 @@ def following_names(session: Session, actor: Actor | None, application: Applicat
             initiative.name, initiative.former_names = application.name, [*initiative.former_names, old_name]
         if initiative.owner == old_applicant:
             initiative.owner = application.organisation
+
+
+def correct_applied_amounts(
+    session: Session, actor: Actor | None, application: Application, ore_by_year: Mapping[str, int]
+) -> None:
+    """Store the amounts that a revised decision says were applied for, as a corrected version of the application."""
+    page = db.require(queries.find_section_row(session, application.id, BUDGET))
+    if (applied := page.content["applied"] | ore_by_year) != page.content["applied"]:
+        page.content = page.content | {"applied": applied}
+        sync_summary_columns(session, application, BUDGET, page.content)
+        version = create_submission(
+            session, actor=actor, application=application, correction={"is_known_to_groups": True}
+        )
+        record_audit(session, actor, application, "corrected", f"rättade det sökta beloppet, version {version.number}")
 
 
 def correct_arrival_day(session: Session, actor: Actor | None, application: Application, day: date, field: str) -> None:

@@ -18,9 +18,8 @@ from app.funding.applications.domain.answers import list_personal_numbers, parse
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import (
     AMOUNTS,
-    NEW_OWNERS_PAGES,
+    OWNER_PAGES,
     Change,
-    Topic,
     build_initial_amounts,
     compute_requested_grant,
     sum_applied_by_year,
@@ -81,7 +80,7 @@ def create_draft(
     organisation and contacts from the last application that the actor's side has sent.
 
     ``collaborator_id`` is the person who may write and submit it: the actor when left out, nobody
-    when the office writes for one that came on paper.
+    when the office writes for one that came on paper. An extension or a change has the grant's collaborators.
 
     Raises:
         DomainError: ``application.cannot_extend`` when the earlier one has not been granted;
@@ -98,6 +97,7 @@ def create_draft(
     draft = Application(
         call_id=call_id,
         extends_id=earlier.id if earlier else None,
+        people_from_id=earlier.people_id if earlier else None,
         form_version=LATEST_FORM,
         own_form=serialize_form(_to_file_form(form) if as_file else form),
         kind=kind,
@@ -108,7 +108,7 @@ def create_draft(
     session.add(draft)
     session.flush()
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
-    if person_id is not None:
+    if person_id is not None and earlier is None:
         create_collaborator(session, actor, draft, person_id, domain.WriterPart.SUBMIT)
         if is_preparatory_member(actor, None):
             ensure_applicant_seat(session, actor, person_id)
@@ -155,7 +155,7 @@ def _copy_organisation_and_contacts(
     two organisations has to look at the page.
     """
     answers = application_queries.get_answers(session, last_submitted.id)
-    for key in NEW_OWNERS_PAGES:
+    for key in OWNER_PAGES:
         old_page, new_page = find_section(last_submitted.form, key), find_section(draft.form, key)
         earlier_questions = {(field.name, field.label) for field in (old_page.fields if old_page else ())}
         shared_names = {
@@ -187,7 +187,7 @@ def _inherit_answers(session: Session, actor: Actor, earlier: Application, draft
     if change and change.has_amounts:
         _add_section_row(session, actor, draft, AMOUNTS, build_initial_amounts(change))
     for key, answers in sorted(application_queries.get_inherited_answers(session, earlier).items()):
-        if draft.topic is Topic.OWNER and key in NEW_OWNERS_PAGES:
+        if change and key in OWNER_PAGES:
             continue
         content = deepcopy(answers)
         if key == "initiative":
@@ -339,6 +339,7 @@ def _write_change(session: Session, application: Application, change: Change) ->
     answers = application_queries.get_answers(session, application.id)
     after = compute_requested_grant(change, answers)
     application.organisation, application.organisation_number = after.owner, after.owner_number
+    application.owner_from = after.owner_from
     period = after if after.starts_on <= after.ends_on else change.before  # the check points it out
     application.starts_on, application.ends_on = period.starts_on, period.ends_on
     _write_applied(session, application, sum_applied_by_year(change, answers))

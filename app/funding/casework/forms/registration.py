@@ -29,7 +29,7 @@ from app.kernel.database import db
 from app.kernel.http import forms
 from app.kernel.http.forms import DateField, MoneyField, TextField, ValidationError, coerce_id
 
-_YEARS_BACK, _YEARS_AHEAD = 2, 6
+_YEARS_BACK, _YEARS_AHEAD = 2, 12
 _YEARS_SHOWN = 2  # before the period is typed
 
 
@@ -137,6 +137,12 @@ class RegistrationForm(NumbersForm):
     def validate_main_file(self, field: Field) -> None:
         if not field.data:
             raise ValidationError("Välj vilken fil som är ansökan.")
+
+    def validate_ends_on(self, field: Field) -> None:
+        if field.data and field.data.year > self.years[-1]:
+            raise ValidationError(
+                f"Belopp kan anges till och med {self.years[-1]}. Ange ett slutdatum senast det året."
+            )
 
     def validate_body_id(self, field: Field) -> None:
         if self.destination is Destination.GROUP and not field.data:

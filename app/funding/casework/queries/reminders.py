@@ -10,7 +10,7 @@ from app.funding.agreements.domain import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Call, Collaborator, CompletionRequest
-from app.funding.applications.queries import HAS_LEFT
+from app.funding.applications.queries import HAS_LEFT, WORKS_ON
 from app.kernel.core import clock
 from app.kernel.database.audit_log import StateChange
 
@@ -68,6 +68,6 @@ def list_unsigned_agreements(session: Session, submitter_id: int | None = None) 
             Collaborator.part == domain.WriterPart.SUBMIT,
             ~HAS_LEFT,
         )
-        query = query.where(Agreement.application_id.in_(select(Collaborator.application_id).where(*is_submitter)))
+        query = query.where(Agreement.application_id.in_(select(Application.id).where(WORKS_ON, *is_submitter)))
     sent = [(agreement, clock.local_date(offered_at)) for agreement, offered_at in session.execute(query)]
     return [(agreement, sent_on, sent_on + _TIME_TO_SIGN) for agreement, sent_on in sent]

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Collaborator, CompletionRequest
-from app.funding.applications.queries import HAS_LEFT
+from app.funding.applications.queries import HAS_LEFT, WORKS_ON
 from app.funding.applying.models import Question
 from app.funding.initiatives.models import Initiative
 from app.kernel.database import db
@@ -109,7 +109,7 @@ def _select_waiting() -> Statement:
 
 def list_own_open_completions(session: Session, person_id: int) -> list[WaitingRow]:
     """List the open completion requests of applications that a person collaborates on."""
-    joined = _select_waiting_rows().join(Collaborator, Collaborator.application_id == Application.id)
+    joined = _select_waiting_rows().join(Collaborator, WORKS_ON)
     query = joined.where(
         Collaborator.person_id == person_id, ~HAS_LEFT, CompletionRequest.state == domain.CompletionState.OPEN
     )

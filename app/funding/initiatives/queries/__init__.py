@@ -8,7 +8,7 @@ what they may do with an application; FORMER marks the previous owner's people. 
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import date
+from datetime import date, timedelta
 from typing import Any
 
 from sqlalchemy import ColumnElement, Select, Subquery, func, select, union
@@ -30,6 +30,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, memo, secrecy
 from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.text.swedish import format_day
 
 projects_with_money: Hook[[Session, int], Sequence[int]] = Hook()
 """Subscribers return the ``activity_id`` of the own projects that are budgeted or booked in a year or later."""
@@ -123,31 +124,20 @@ def select_signed_applications() -> Subquery:
 
 
 def _select_owner_side_applications() -> Subquery:
-    """Build a subquery of the signed applications whose collaborators make up each initiative's owner's side.
-
-    They are the last change of owner, if any, and the full applications after it. Other changes (those with a
-    ``TOPIC``) only reuse these people. They are left out, so that a person who leaves need be removed only once.
-    """
-    signed = select_signed_applications()
+    """Build a subquery with :func:`get_current_owner_application` of each grant."""
     taken_over = (
-        select(InitiativeExtension.initiative_id, func.max(models.Application.id).label("since"))
-        .join(models.Application, models.Application.id == InitiativeExtension.application_id)
-        .where(TOPIC.in_([Topic.OWNER.value]))
-        .group_by(InitiativeExtension.initiative_id)
-        .subquery()
+        select(func.max(models.Application.id))
+        .join(InitiativeExtension, models.Application.id == InitiativeExtension.application_id)
+        .where(InitiativeExtension.initiative_id == Initiative.id)
+        .where(TOPIC.in_([Topic.OWNER.value]), ~models.Application.awaits_takeover)
+        .scalar_subquery()
     )
-    since = func.coalesce(taken_over.c.since, 0)
-    return (
-        select(signed)
-        .join(models.Application, models.Application.id == signed.c.application_id)
-        .outerjoin(taken_over, taken_over.c.initiative_id == signed.c.initiative_id)
-        .where((models.Application.id == since) | ((models.Application.id > since) & TOPIC.is_(None)))
-        .subquery()
-    )
+    application_id = func.coalesce(taken_over, Initiative.application_id).label("application_id")
+    return select(application_id, Initiative.id.label("initiative_id")).subquery()
 
 
 def list_owner_side(session: Session, initiative: Initiative) -> list[models.Collaborator]:
-    """List each person on the owner's side once, with their most recent part."""
+    """List the people on the owner's side."""
     return memo.memoize(
         session, f"owner side {initiative.id}", lambda: list_owner_sides(session, [initiative])[initiative.id]
     )
@@ -155,10 +145,10 @@ def list_owner_side(session: Session, initiative: Initiative) -> list[models.Col
 
 def list_owner_sides(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[models.Collaborator]]:
     """Return :func:`list_owner_side` for several initiatives, by id."""
-    sides: dict[int, dict[int, models.Collaborator]] = {row.id: {} for row in initiatives}
+    sides: dict[int, list[models.Collaborator]] = {row.id: [] for row in initiatives}
     for collaborator, initiative_id in execute(session, _select_owner_sides(ids=list(sides))):
-        sides[initiative_id][collaborator.person_id] = collaborator
-    return {initiative_id: list(side.values()) for initiative_id, side in sides.items()}
+        sides[initiative_id].append(collaborator)
+    return sides
 
 
 @prepared
@@ -215,10 +205,27 @@ def list_events(session: Session, actor: Actor, initiative: Initiative) -> Seque
 
 def get_current_owner_application(initiative: Initiative) -> models.Application:
     """Return the application in which the current owner named its people and account."""
-    handovers = [
-        extension.application for extension in initiative.extensions if extension.application.topic is Topic.OWNER
-    ]
+    handovers = [change for change in _list_owner_changes(initiative) if not change.awaits_takeover]
     return handovers[-1] if handovers else initiative.first_application
+
+
+def _list_owner_changes(initiative: Initiative) -> list[models.Application]:
+    return [row.application for row in initiative.extensions if row.application.topic is Topic.OWNER]
+
+
+def describe_owners(initiative: Initiative, first_day: date, last_day: date) -> str:
+    """Name a period's owner, or each one with its days. A change that states no day applies from its signing."""
+    signed_on = {row.application_id: row.agreement_signed_on for row in initiative.extensions}
+    owners, last_owner = [], initiative.owner
+    for change in _list_owner_changes(initiative):
+        day = change.owner_from or signed_on[change.id]
+        if day > last_day:
+            last_owner = change.applicant
+            break
+        if day > max(first_day, initiative.starts_on):
+            owners.append(f"{change.applicant} till och med den {format_day(day - timedelta(days=1))}")
+        last_owner = change.organisation
+    return ", därefter ".join([*owners, last_owner])
 
 
 def find_initiative_for_application(session: Session, application_id: int) -> Initiative | None:

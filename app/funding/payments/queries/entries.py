@@ -147,7 +147,7 @@ def _select_claims() -> Statement:
 
 
 def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple[str, int], models.VoidableEntry]:
-    """Map (the kind's name in URLs, id) to each entry that the office has made by hand and can still void, or wants to move."""
+    """Map (the kind's name in URLs, id) to each entry that the office can still void, or has asked to move."""
     entries: dict[tuple[str, int], models.VoidableEntry] = {}
     last_signed_day = grant_queries.get_last_signed_move_day(initiative)
     changes = list_line_changes(session, initiative)

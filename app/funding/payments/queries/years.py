@@ -4,11 +4,14 @@ The granted, returned and paid totals come from the ledger, where a grant is an 
 amounts come from the initiative's account, which exists once an agreement is signed.
 """
 
+from datetime import date
+
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import describe_owners
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_grants, read_initiative
 from app.funding.payments.domain.account import Account
@@ -35,7 +38,9 @@ def list_accounts_for_year(session: Session, year: int) -> list[tuple[Applicatio
         application = session.get_one(Application, activity.application_id)
         initiative = session.get(Initiative, activity.initiative_id or 0)  # None until the agreement is signed
         lines = get_account(session, initiative).list_year_lines(year) if initiative else []
-        owner = initiative.owner if initiative else application.organisation
+        owner = application.organisation
+        if initiative:
+            owner = describe_owners(initiative, date(year, 1, 1), date(year, 12, 31))
         if lines or ledger.total(Measure.GRANTED, year, activity):
             rows.append((application, owner, summarize_year(ledger, activity, year, lines)))
     return rows

@@ -144,6 +144,9 @@ def write(initiative_id: int) -> ViewResponse:
     if not has_plan:  # only the unpaid costs of closed years are known
         unpaid = 0 if account.unknown or is_other_party else sum(expected_account.unpaid_by_closed_year.values())
         proposed = spread_over_lines(expected_account, unpaid - debt.unclaimed)
+    if owner_from := initiatives.get_current_owner_application(initiative).owner_from:
+        proposed = {key: ore for key, ore in proposed.items() if key.year >= owner_from.year}  # not the old owner's
+        due = due._replace(ore=sum(proposed.values())) if has_plan else due
     form = _build_request_form(open_request, unreserved, due_by_line, payee, proposed=proposed)
     form.file.flags.optional = not (is_other_party or actor.may(domain.HANDLE_MONEY))
     entry_form = forms.OfficeEntryForm(prefix="entry", project_code=_get_last_project_code(session, initiative))

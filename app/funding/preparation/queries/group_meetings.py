@@ -7,7 +7,8 @@ from typing import NamedTuple
 from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.funding.applications.models import Collaborator, GroupMeeting, Preparation
+from app.funding.applications.models import Application, Collaborator, GroupMeeting, Preparation
+from app.funding.applications.queries import WORKS_ON
 from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupSending, ReportMatter
 from app.funding.preparation.queries import list_groups
@@ -87,10 +88,14 @@ def list_meetings_since(session: Session, body_ids: Collection[int], day: date) 
 
 def map_writer_names(session: Session, application_ids: Collection[int]) -> dict[int, list[str]]:
     """Map each application's id to the names of the people who write it for the applicant."""
-    statement = select(Collaborator).where(Collaborator.application_id.in_(application_ids)).order_by(Collaborator.id)
+    statement = (
+        select(Application.id, Collaborator).join(Collaborator, WORKS_ON).where(Application.id.in_(application_ids))
+    )
     names: dict[int, list[str]] = {application_id: [] for application_id in application_ids}
-    for row in session.scalars(statement.options(joinedload(Collaborator.person))):
-        names[row.application_id].append(row.person.name)
+    for application_id, row in session.execute(
+        statement.order_by(Collaborator.id).options(joinedload(Collaborator.person))
+    ):
+        names[application_id].append(row.person.name)
     return names
 
 

@@ -286,24 +286,27 @@ class ApplicationMatter(Matter):
 
     @property
     def _revision_fields(self) -> tuple[TermField, ...]:
-        """The applicant and the start. Once the application is decided, only a new ruling can correct them.
+        """The applicant, the start and a file's amounts. Once it is decided, only a new ruling can correct them.
 
-        An extension or a change has neither field, since it inherits both from its initiative.
+        An extension or a change has no such field, since it inherits from its initiative.
         """
         is_revisable = self.stage is MatterStage.DECIDED and self.application.extends_id is None
-        return ruling_terms.list_revision_fields(self._subject) if is_revisable else ()
+        if not is_revisable:
+            return ()
+        line, *others = queries.list_applied_lines(self.session, self.application.id)
+        is_typed = self.application.is_received_file and not (others or self.application.is_board_initiated)
+        return ruling_terms.list_revision_fields(self._subject, line.years if is_typed else {})
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
         """Build a ruling, with its att-satser, from the values of ``fields``.
 
-        The applicant and the start are left out if they are unchanged, unless the decision in effect states them.
+        The corrected facts are left out if they are unchanged, unless the decision in effect states them.
         """
         in_effect = queries.find_decision_in_effect(self.session, self.application.id)
+        corrected = self._to_matter_ruling(queries.read_ruling(in_effect)).terms if in_effect else {}
         stated = dict(terms)
         for field in self._revision_fields:
-            is_as_applied_for = terms.get(field.name) == field.default
-            was_corrected_earlier = bool(getattr(in_effect, field.name))
-            if is_as_applied_for and not was_corrected_earlier:
+            if terms.get(field.name) in {None, field.default} and field.name not in corrected:
                 stated.pop(field.name, None)
         return self._reword(MatterRuling(verdict, stated))
 

@@ -289,22 +289,7 @@ def map_stated_costs(session: Session, version: ReportVersion) -> dict[tuple[str
 def _list_writers(session: Session, initiative_rows: Sequence[Initiative]) -> dict[int, list[Collaborator]]:
     """Map initiative ids to the owner's collaborator rows that may write or submit."""
     sides = initiatives.list_owner_sides(session, initiative_rows)
-    people = {key: {row.person_id for row in side} for key, side in sides.items()}
-    initiative_ids = {key: row.id for row in initiative_rows for key in row.application_ids}
-    by_initiative: dict[int, list[Collaborator]] = {row.id: [] for row in initiative_rows}
-    for row in session.scalars(
-        select(Collaborator)
-        .where(
-            Collaborator.application_id.in_(initiative_ids),
-            Collaborator.part.in_([WriterPart.WRITE, WriterPart.SUBMIT]),
-        )
-        .order_by(Collaborator.id)
-        .options(joinedload(Collaborator.person))
-    ):
-        initiative_id = initiative_ids[row.application_id]
-        if row.person_id in people[initiative_id]:
-            by_initiative[initiative_id].append(row)
-    return by_initiative
+    return {key: [row for row in side if row.part is not WriterPart.COMMENT] for key, side in sides.items()}
 
 
 def load_writer_access(session: Session, initiative: Initiative) -> InitiativeAccess:
@@ -325,7 +310,8 @@ def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> 
         key: {row.person.email: row.person.name for row in rows}
         for key, rows in _list_writers(session, initiative_rows).items()
     }
-    latest = {key: row.id for row in initiative_rows if not people[row.id] for key in row.application_ids[-1:]}
+    without_writers = [row for row in initiative_rows if not (people[row.id] or row.is_own)]
+    latest = {initiatives.get_current_owner_application(row).id: row.id for row in without_writers}
     answers = applications.map_answers_by_application(session, list(latest)) if latest else {}
     for application_id, sections in answers.items():
         contacts = sections.get("contacts", {}).get("people") or ()

@@ -55,6 +55,7 @@ Cell = tuple[int, int]
 Amounts = Mapping[Cell, int]
 
 WHOLE_AMOUNT = "Medfinansiering"
+APPLIED_PREFIX = "applied_"  # of the field that corrects what was applied for in a year
 SHARED_COSTS = "Del av övriga kostnader"
 SHARED = 1000
 """The position of the part of the costs that are paid together: after the costs of its own."""
@@ -99,6 +100,7 @@ SENTENCES = {
         "Insatsen har ändrats efter det här beslutet. Ansök om en ny ändring från insatsens sida."
     ),
     "grant.above_applied": ("Beloppet är större än vad som har sökts för raden det året. Skriv högst {applied}."),
+    "grant.nothing_applied": "Skriv ett sökt belopp över noll.",
     "grant.negative": "Beloppet kan inte vara mindre än noll.",
     "grant.no_such_cell": "Sökanden har inte sökt något för den raden det året.",
     "grant.nothing": "Skriv minst ett belopp, eller välj att avslå ansökan.",
@@ -161,6 +163,7 @@ class Ruling:
     ends_on: date | None = None  # when it is another than was asked
     organisation: str = ""  # this and the first day only when a rättelse or a new decision changes them
     starts_on: date | None = None
+    applied: Mapping[int, int] = field(default_factory=dict)  # likewise: corrected öre applied for, by year
 
     @property
     def total(self) -> int:
@@ -229,6 +232,11 @@ def build_change_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
     return tuple(AppliedLine(position, *line) for position, line in enumerate(years.items(), start=1))
 
 
+def correct_lines(lines: Sequence[AppliedLine], applied: Mapping[int, int]) -> tuple[AppliedLine, ...]:
+    """Return the lines with a ruling's corrected amounts. Only an application with one line has any."""
+    return tuple(replace(line, years={**line.years, **applied}) for line in lines)
+
+
 def can_be_granted_in_part(lines: Iterable[AppliedLine]) -> bool:
     """Return whether every amount is positive; part of a move or of nothing is meaningless."""
     return min(get_full_amounts(lines).values(), default=0) > 0
@@ -273,6 +281,8 @@ def validate_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
     Raises:
         DomainError: on the field that is wrong, the first amount first.
     """
+    for year in (year for year, ore in ruling.applied.items() if ore <= 0):
+        raise DomainError("grant.nothing_applied", field=f"{APPLIED_PREFIX}{year}")
     if ruling.kind is DecisionKind.GRANT_IN_PART:
         _validate_partial_grant(ruling, lines)
     if ruling.kind is DecisionKind.REJECT and not ruling.reasons:
@@ -311,6 +321,7 @@ def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
         ends_on=ruling.ends_on if kind in GRANTING else None,
         organisation=ruling.organisation,
         starts_on=ruling.starts_on if kind in GRANTING else None,
+        applied=ruling.applied,
     )
 
 
@@ -326,6 +337,7 @@ class Subject:
     change: Change | None = None
     organisation_number: str = ""
     is_board_initiated: bool = False  # nobody has applied, so no sentence may say so
+    owner_from: date | None = None
 
     @property
     def applicant(self) -> str:
@@ -353,6 +365,7 @@ def compute_grant_after(change: Change, subject: Subject, ruling: Ruling, lines:
         change.before.plus(moved),
         owner=subject.organisation,
         owner_number=subject.organisation_number,
+        owner_from=subject.owner_from,
         starts_on=subject.starts_on or change.before.starts_on,
         ends_on=ruling.ends_on or subject.ends_on or change.before.ends_on,
     )
@@ -458,7 +471,8 @@ def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[st
         first = format_day(before.starts_on)
         yield f"godkänna att {subject}, som skulle ha börjat den {first}, ställs in"
     if after.owner_words != before.owner_words:
-        yield (f"godkänna {after.owner_words} som huvudman för {subject} i stället för {before.owner_words}")
+        since = f" från och med den {format_day(after.owner_from)}" if after.owner_from else ""
+        yield f"godkänna {after.owner_words} som huvudman för {subject}{since} i stället för {before.owner_words}"
     yield from _iter_date_change_clauses(before, after, subject)
     increase = after.total - before.total
     if increase > 0:

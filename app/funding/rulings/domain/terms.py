@@ -1,6 +1,6 @@
 """A ruling on an application as the fields and terms that a § holds. Pure."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 
 from app.association.register.domain.amounts import list_named_amounts
@@ -8,7 +8,7 @@ from app.association.register.domain.rulings import MatterRuling, TermField, Ter
 from app.association.register.domain.wording import states_reasons, word_as_release_3
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings import domain
-from app.funding.rulings.domain import AppliedLine, Ruling, Subject
+from app.funding.rulings.domain import APPLIED_PREFIX, AppliedLine, Ruling, Subject
 from app.kernel.core.money import format_kronor
 
 _VERDICTS = {
@@ -61,12 +61,20 @@ def list_fields(subject: Subject, lines: Sequence[AppliedLine]) -> tuple[TermFie
     )
 
 
-def list_revision_fields(subject: Subject) -> tuple[TermField, ...]:
-    """List the fields that only a rättelse or a new decision has. Before that, the application is corrected."""
+def list_revision_fields(subject: Subject, typed_amounts: Mapping[int, int]) -> tuple[TermField, ...]:
+    """List the fields that only a rättelse or a new decision has. Before that, the application is corrected.
+
+    ``typed_amounts`` are the öre applied for by year, if it was the office that typed them.
+    """
     verdicts, first_day = (Verdict.ADOPT, Verdict.REJECT), _format_day(subject.starts_on)
+    hint = "Ändra bara om beloppet är fel avskrivet från ansökan."
     return (
         TermField("organisation", "Sökande", TermType.TEXT, verdicts, default=subject.organisation, is_change=True),
         TermField("starts_on", "Startdatum", TermType.DATE, _GRANTS, default=first_day, is_change=True),
+        *(
+            TermField(f"{APPLIED_PREFIX}{year}", f"Sökt belopp {year}", TermType.MONEY, _GRANTS, hint, ore, row=-1)
+            for year, ore in typed_amounts.items()
+        ),
     )
 
 
@@ -76,6 +84,12 @@ def from_terms(verdict: Verdict, terms: Terms, subject: Subject, lines: Sequence
         return Ruling(DecisionKind.TABLE, table_to=_parse_day(terms.get("until")))
     if verdict is Verdict.REFER_BACK:
         return Ruling(DecisionKind.REFER_BACK, refer_to=str(terms.get("reason") or ""))
+    corrected = {
+        int(name.removeprefix(APPLIED_PREFIX)): int(ore or 0)
+        for name, ore in terms.items()
+        if name.startswith(APPLIED_PREFIX)
+    }
+    lines = domain.correct_lines(lines, corrected)
     applied = _get_partial_grant_cells(lines)
     amounts = {cell: int(terms.get(domain.get_cell_field_name(*cell)) or 0) for cell in applied}
     granted = DecisionKind.GRANT if amounts == applied else DecisionKind.GRANT_IN_PART
@@ -88,6 +102,7 @@ def from_terms(verdict: Verdict, terms: Terms, subject: Subject, lines: Sequence
         ends_on=None if ends_on == subject.asked_end else ends_on,
         organisation=" ".join(str(terms.get("organisation") or "").split()),
         starts_on=_parse_day(terms.get("starts_on")),
+        applied=corrected,
     )
     return domain.normalise_ruling(ruling, tuple(lines))
 
@@ -105,6 +120,7 @@ def to_matter_ruling(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLi
         terms |= {"ends_on": _format_day(ruling.ends_on or subject.new_end)}
     revised = {"organisation": ruling.organisation, "starts_on": _format_day(ruling.starts_on)}
     terms |= {name: value for name, value in revised.items() if value}
+    terms |= {f"{APPLIED_PREFIX}{year}": ore for year, ore in ruling.applied.items()}
     return MatterRuling(verdict, terms, domain.build_clauses(ruling, subject, lines))
 
 
@@ -123,7 +139,8 @@ def read_amounts(placed: MatterRuling) -> dict[domain.Cell, int] | None:
     """Return what a ruling grants; None for all that is applied for, when that cannot be granted in part."""
     if placed.verdict is not Verdict.ADOPT:
         return {}
-    cells = {domain.parse_cell_field_name(name): ore for name, ore in placed.terms.items() if isinstance(ore, int)}
+    granted = {name: ore for name, ore in placed.terms.items() if not name.startswith(APPLIED_PREFIX)}
+    cells = {domain.parse_cell_field_name(name): ore for name, ore in granted.items() if isinstance(ore, int)}
     return {cell: ore for cell, ore in cells.items() if ore} if cells else None
 
 
@@ -146,7 +163,7 @@ def shows_amounts(stored: MatterRuling, effect: MatterRuling) -> bool:
 
 def summarize(ruling: Ruling, lines: Sequence[AppliedLine]) -> str:
     """Return "Sammanlagt 500 000 kr, 100 000 kr mindre än sökt"; "" where nothing is summed."""
-    applied = sum(_get_partial_grant_cells(lines).values())
+    applied = sum(_get_partial_grant_cells(domain.correct_lines(lines, ruling.applied)).values())
     if ruling.kind not in domain.GRANTING or not applied:
         return ""
     shortfall = applied - ruling.total

@@ -220,6 +220,7 @@ def read_ruling(row: ApplicationDecision) -> domain.Ruling:
         ends_on=row.ends_on,
         organisation=row.organisation,
         starts_on=row.starts_on,
+        applied={int(year): ore for year, ore in (row.applied or {}).items()},
     )
 
 

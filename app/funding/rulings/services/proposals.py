@@ -79,7 +79,7 @@ def validate_proposed_ruling(session: Session, application: Application, propose
     Raises:
         DomainError: on the field that is wrong (rules PART, A5, F3, F4).
     """
-    lines = queries.list_applied_lines(session, application.id)
+    lines = domain.correct_lines(queries.list_applied_lines(session, application.id), proposed.applied)
     ruling = domain.normalise_ruling(proposed, lines)
     domain.validate_ruling(ruling, lines)
     if ruling.table_to:

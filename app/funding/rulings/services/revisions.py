@@ -19,7 +19,7 @@ from app.funding.applications import services as application_services
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, changes
 from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application
-from app.funding.applying.services.corrections import following_names
+from app.funding.applying.services.corrections import correct_applied_amounts, following_names
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.queries import granted as grant_queries
@@ -30,7 +30,15 @@ from app.funding.payments.services import revising as payment_revising
 from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.funding.reports.queries import has_begun_reporting
 from app.funding.rulings import queries
-from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, summarize_ruling
+from app.funding.rulings.domain import (
+    GRANTING,
+    OUTCOMES,
+    Ruling,
+    Stage,
+    correct_lines,
+    get_full_amounts,
+    summarize_ruling,
+)
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.services.proposals import build_grant_lines
 from app.kernel.core import clock
@@ -121,6 +129,8 @@ def revise_decision(
         )
         _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
         _update_applicant_and_start(session, actor, decision, initiative)
+        if decision.applied:
+            correct_applied_amounts(session, actor, application, decision.applied)
     _update_next_round(session, decision)
     if initiative and signed_agreement:
         cuts = _get_agreed_amounts(session, application)
@@ -173,7 +183,7 @@ def _resolve_amounts(session: Session, application: Application, ruling: Ruling)
 
 def _get_terms(decision: ApplicationDecision) -> Ruling:
     """Return all that an agreement takes from a decision, except the § that it cites."""
-    return replace(queries.read_ruling(decision), reasons="")
+    return replace(queries.read_ruling(decision), reasons="", applied={})
 
 
 def _check_still_postponed(session: Session, application: Application) -> None:
@@ -332,6 +342,7 @@ def _build_row(
         ends_on=ruling.ends_on,
         organisation=ruling.organisation,
         starts_on=ruling.starts_on,
+        applied={str(year): ore for year, ore in ruling.applied.items()} or None,
         written_at=clock.now(),
         lines=build_grant_lines(session, application, ruling),
     )
@@ -365,10 +376,12 @@ def _update_application(
     if application.state is ApplicationState.CLOSED and not (is_signed or application.declined_on):
         advance(ApplicationEvent.REVISE, "öppnade ärendet igen eftersom beslutet är ändrat")
 
-    total = queries.read_ruling(decision).total
-    with session.no_autoflush:  # state and outcome reach the database together
+    ruling = queries.read_ruling(decision)
+    lines = correct_lines(queries.list_applied_lines(session, application.id), ruling.applied)
+    with session.no_autoflush:  # state, outcome and amounts reach the database together
+        application.applied_ore = sum(get_full_amounts(lines).values()) if ruling.applied else application.applied_ore
         application.outcome = OUTCOMES.get(decision.kind)
-        application.granted_ore = total if is_decided else None
+        application.granted_ore = ruling.total if is_decided else None
         application.paragraph_label = paragraph.paragraph_label if is_decided else ""
         application.decided_on = paragraph.meeting_on if is_decided else None
         application.decision_record_id = paragraph.record_id if is_decided else None

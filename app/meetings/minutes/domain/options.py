@@ -103,6 +103,8 @@ def word_option(facts: MinutesFacts, paragraph: ParagraphFacts, question: Questi
         name = name_side(facts, paragraph, question, question.first)
         return Wording(f"avslag på {name}", f"{body} avslår {name}", f"att avslå {name}")
     name = name_side(facts, paragraph, question, option)
+    if name == _word_standing_decision(paragraph):
+        return Wording(name, name.removeprefix("att "), name)
     return Wording(f"bifall till {name}", f"{body} bifaller {name}", f"att bifalla {name}")
 
 
@@ -124,9 +126,15 @@ def name_side(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question
     if motion := motion_of(paragraph, option):
         return motions.name_motion(facts, paragraph, motion)
     if not question.amended_by:
-        return "förslaget"
+        return _word_standing_decision(paragraph) or "förslaget"
     names = join_words(motions.name_motion(facts, paragraph, amendment) for amendment in question.amended_by)
     return f"förslaget med ändring enligt {names}" if question.amended_by[0].keys else names
+
+
+def _word_standing_decision(paragraph: ParagraphFacts) -> str:
+    """Word the side that a motion stands against, if the § has no proposal but a decision to reconsider."""
+    rulings = [motion.ruling for motion in paragraph.deliberation.active_motions if not paragraph.draft.ruling]
+    return next((f"att {ruling.replaces} står fast" for ruling in rulings if ruling and ruling.replaces), "")
 
 
 def _name_postponer(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question) -> str:

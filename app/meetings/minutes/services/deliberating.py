@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain.rulings import CONDITIONS, Verdict, ruling_to_json
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
-from app.kernel.database import editing
+from app.kernel.database import db, editing
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda.domain.agenda import move_in_order
 from app.meetings.minutes import models, queries
@@ -44,6 +44,7 @@ from app.meetings.minutes.services.access import (
     require_writable,
 )
 from app.meetings.minutes.services.decisions import make_ending, store_decision
+from app.meetings.minutes.services.rulings import cite_standing_decision
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -348,9 +349,13 @@ def save_motion(
             ``minutes.not_open``.
     """
     locked = lock_paragraph(session, meeting, paragraph_id)
-    cleaned = _tidy_motion(locked.facts.at(locked.place), motion)
+    paragraph = locked.facts.at(locked.place)
+    cleaned = _tidy_motion(paragraph, motion)
     _check_motion(locked.facts, locked.place, cleaned)
     _require_version_that_won(locked, cleaned)
+    if cleaned.ruling and cleaned.kind is MotionKind.AMENDMENT and not (paragraph.proposal or paragraph.draft.ruling):
+        standing = cite_standing_decision(session, db.require(paragraph.case_id))
+        cleaned = replace(cleaned, ruling=replace(cleaned.ruling, replaces=standing))
     if cleaned.ending:
         requested_ending = cleaned.ending
         if requested_ending.until is not None and requested_ending.until <= meeting.held_on:

@@ -14,6 +14,7 @@ from app.association.register.domain.wording import word_as_release_2
 from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes import queries
@@ -142,6 +143,16 @@ def keeps_earlier_decision(facts: MinutesFacts, paragraph: ParagraphFacts, matte
         return False
     earlier = (other.ruling for other in facts.paragraphs[: paragraph.place - 1] if other.case_id == paragraph.case_id)
     return matter.stage is MatterStage.DECIDED or any(_settles(matter, ruling) for ruling in earlier if ruling)
+
+
+def cite_standing_decision(session: Session, case_id: int) -> str:
+    """Name the decision in effect on a matter, by its § if a meeting made it."""
+    matter = db.require(register_hooks.find_matter(session, case_id))
+    for treatment in reversed(queries.list_signed_treatments(session, case_id)):
+        paragraph = db.require(treatment.paragraph)
+        if paragraph.record_id and matter.find_ruling_in_effect(paragraph.record_id):
+            return f"beslutet i § {paragraph.number} den {format_day(treatment.meeting.held_on)}"
+    return "det tidigare beslutet"
 
 
 def _settles(matter: RuledMatter, ruling: MatterRuling) -> bool:

@@ -17,6 +17,7 @@ from app.funding.applications.models import Application, ApplicationSection
 from app.funding.figures.domain.exhibits import Picture, Table
 from app.funding.initiatives.domain import InitiativeState, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.initiatives.queries import describe_owners
 from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as report_queries
@@ -115,7 +116,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
             initiatives.InitiativeFacts(
                 initiative.id,
                 initiative.name,
-                initiative.owner,
+                describe_owners(initiative, date(last_day.year, 1, 1), last_day),
                 DIRECTION_WORDS[initiative.direction],
                 initiative.starts_on,
                 initiative.ends_on,

@@ -3,6 +3,7 @@
 from datetime import date
 
 import pytest
+from sqlalchemy import select
 
 from app.association.accounts.models import Person
 from app.association.organisation.domain.leaving import Outcome
@@ -13,7 +14,9 @@ from app.funding.applications import queries
 from app.funding.applications.documents import find_contact
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.changes import Topic
+from app.funding.applications.models import Collaborator
 from app.funding.applications.notifications import Recipient, list_contacts, list_recipients
+from app.funding.applications.queries import map_section_rows_by_key
 from app.funding.applications.services import Colleague, add_collaborator
 from app.funding.applying.services import collaborators, handover
 from app.funding.applying.services.changes import begin_change
@@ -85,7 +88,7 @@ def test_a_contact_with_another_address_in_the_answers_is_offered_and_replaced_o
     office.post(url, data={"given_name": "Nils", "family_name": "Nyström", "email": NILS, "leaving": offered})
 
     assert [row.email for row in list_recipients(db_session, application)] == [NILS]
-    assert find_contact(db_session, application.id)["email"] == NILS
+    assert find_contact(db_session, application)["email"] == NILS
 
 
 def list_parts(session, application):
@@ -137,27 +140,18 @@ def test_a_handover_leaves_an_application_alone_that_the_leaver_is_no_longer_in(
     assert (list_parts(db_session, application), outbox()) == ([(contact.id, WriterPart.SUBMIT)], [])
 
 
-@pytest.mark.parametrize(
-    ("topic", "state"),
-    [
-        (Topic.OWNER, ApplicationState.SUBMITTED),
-        (Topic.TIME, ApplicationState.DRAFT),
-        (Topic.TIME, ApplicationState.WITHDRAWN),
-    ],
-)
-def test_the_contact_of_another_change_gets_no_right_to_the_initiative(
-    db_session, clock, new_client, sign_in, topic, state
-):
+def test_a_new_owners_contact_gets_no_right_to_the_initiative_before_the_change(db_session, clock, new_client, sign_in):
     story = Story(db_session, clock, new_client, sign_in)
-    change = story.write(topic)
+    change = story.write(Topic.OWNER)
     change.case = open_case(db_session, actor=story.actor, heading="Ändring", responsible_id=story.actor.person_id)
-    change.state = state
+    change.state, change.on_paper = ApplicationState.SUBMITTED, True
     db_session.flush()
-    nils = {"given_name": "Nils", "family_name": "Nyström", "email": "nils@medlefors.example", "leaving": "0"}
+    nils = {"given_name": "Nils", "family_name": "Nyström", "email": NILS, "leaving": "0"}
 
     assert story.office.post(f"/ansokningar/{change.id}/byt-kontakt", data=nils).status_code == 303
 
-    assert len(list_parts(db_session, change)) == 2
+    assert [row.email for row in list_contacts(db_session, change)] == [NILS]
+    assert NILS not in [row.email for row in list_contacts(db_session, story.first)]
     assert list_parts(db_session, story.first) == [(story.user.person_id, WriterPart.SUBMIT)]
 
 
@@ -189,7 +183,7 @@ def test_a_successor_takes_over_the_signed_changes_and_is_named_in_the_next(db_s
 
     for application in (story.first, change, begin_on_paper(story)):
         assert [row.email for row in list_recipients(db_session, application)] == [NILS]
-        assert find_contact(db_session, application.id)["email"] == NILS
+        assert find_contact(db_session, application)["email"] == NILS
         assert story.owner.get(f"/ansokningar/{application.id}").status_code == 404
 
 
@@ -220,14 +214,15 @@ def test_a_collaborator_who_is_removed_from_the_initiative_leaves_its_changes(db
     collaborators.remove_collaborator(db_session, application_id=story.first.id, **about)
 
     assert list_parts(db_session, change) == [(successor.id, WriterPart.SUBMIT)]
-    assert find_contact(db_session, begin_on_paper(story).id)["email"] == successor.email
+    assert find_contact(db_session, begin_on_paper(story))["email"] == successor.email
 
 
-def test_leaving_a_change_is_not_leaving_the_initiative(db_session, extended):
+def test_a_change_stores_no_owner_contacts_or_collaborators(db_session, extended):
     story, change = extended
-    add_collaborator(db_session, story.actor, change, story.world.group_users[0].person, WriterPart.SUBMIT)
-    about = {"actor": story.actor, "person_id": story.user.person_id}
+    colleague = story.world.group_users[0].person
 
-    collaborators.remove_collaborator(db_session, application_id=change.id, **about)
+    add_collaborator(db_session, story.actor, change, colleague, WriterPart.WRITE)
 
-    assert list_parts(db_session, story.first) == [(story.user.person_id, WriterPart.SUBMIT)]
+    assert list_parts(db_session, story.first)[-1] == (colleague.id, WriterPart.WRITE)
+    assert not db_session.scalars(select(Collaborator).filter_by(application_id=change.id)).all()
+    assert not {"contacts", "organisation"} & map_section_rows_by_key(db_session, change.id).keys()

@@ -362,6 +362,18 @@ def test_rattelse_changes_the_applicant_and_the_start(office, as_user, db_sessio
     assert (placed.organisation, placed.starts_on) == ("Norra skolan", date(2017, 6, 1))
 
 
+def test_rattelse_changes_the_amount_applied_for(office, as_user, db_session, world, sitting, initiative, placed):
+    assert review(sitting, office, ruling_applied_2017="0").status_code == 422
+    fields = {"ruling_applied_2017": "10 000", "ruling_ore_2017_0": "10 000"}
+
+    countersign_as_both(sitting, as_user, write_and_sign(sitting, office, world.director, **fields))
+
+    assert (placed.outcome, placed.applied_ore, placed.granted_ore) == ("granted", 60_000_00, 60_000_00)
+    assert placed.submissions[-1].applied_years == {2017: 10_000_00, 2018: 50_000_00}
+    assert "avslå" not in office.get(f"/ansokningar/{placed.id}/beslutsmeddelande").words
+    assert list_violations(db_session) == []
+
+
 def test_grant_that_came_as_a_file_gets_goals(office, initiative):
     goal = {"goals-0-goal": "Fler i arbete", "goals-0-indicator": "Antal", "goals-0-target": "10"}
     submit(office, f"/insatser/{initiative.id}/mal", goal, direction="structural")
@@ -370,6 +382,7 @@ def test_grant_that_came_as_a_file_gets_goals(office, initiative):
 
 def test_corrected_name_leaves_the_initiative_with_its_new_owner(db_session, clock, new_client, sign_in):
     story = Story(db_session, clock, new_client, sign_in)
+    story.on("2017-04-03")
     change = story.write("owner")
     about = {"actor": story.actor, "application_id": change.id, "version": 0}
     organisation = full_answers()["organisation"] | {"name": "Älvby kommun", "organisation_number": "222000-1933"}

@@ -401,3 +401,13 @@ def test_purpose_is_not_asked_for_but_a_posted_one_is_kept(office, db_session, p
 
     correction = office.get(f"{PAGE}?rattar={find_latest(db_session).id}")
     assert correction.tree.xpath("//*[@name='purposes'][@checked]/@value") == purposes
+
+
+def test_a_long_application_has_an_amount_for_every_year(office, db_session, world):
+    url, amounts = drop(office), {f"ore_{year}": "600 000" for year in range(2018, 2026)}
+    period = {"starts_on": "2018-01-01", "ore_2017": ""}
+
+    submit(office, url, status=422, ends_on="2030-12-31", **period, **amounts)
+    submit(office, url, ends_on="2025-12-31", **period, **amounts)
+
+    assert find_latest(db_session).applied_ore == 4_800_000_00

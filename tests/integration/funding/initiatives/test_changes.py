@@ -169,6 +169,7 @@ def test_rule_change_each_kind_is_shown_everywhere_and_counted_once(story, topic
 
 @pytest.mark.both_databases
 def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
+    story.on("2017-04-03")
     change = story.write("owner")
     answers = full_answers()
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933"}
@@ -182,8 +183,8 @@ def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
     drafts.save_section(story.session, key="contacts", content={"people": people}, **kwargs)
 
     assert story.decide(story.send(change))[0] == (
-        "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället "
-        "för Medlefors folkhögskola (894701-8480)"
+        "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare "
+        "från och med den 3 april 2017 i stället för Medlefors folkhögskola (894701-8480)"
     )
     assert story.initiative.owner == "Medlefors folkhögskola"
     story.agree(change)

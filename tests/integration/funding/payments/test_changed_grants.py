@@ -115,6 +115,7 @@ def test_paragraph_that_moves_money_between_years_is_credited_with_moved_amount(
 
 
 def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(story, outbox):
+    story.on("2017-04-03")
     request, change, answers = (create_checked_request(story, 1_000), story.write("owner"), full_answers())
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933", "bankgiro": "902-0900"}
     kwargs = {"actor": story.actor, "application_id": change.id, "version": 0}
@@ -188,9 +189,8 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     session, initiative, tolk = story.session, story.initiative, Key("Tolk", 2017)
 
     def move():
-        entry = adjusting.Adjustment(
-            story.actor, initiative, queries.get_account_version(session, initiative), "Samtal"
-        )
+        version = queries.get_account_version(session, initiative)
+        entry = adjusting.Adjustment(story.actor, initiative, version, f"Samtal {version}")
         adjusting.move_between_lines(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
 
     move()
