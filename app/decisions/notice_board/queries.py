@@ -556,7 +556,8 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     """Build the SQL condition that a board in force lacks a version's notice (rule F7).
 
     A member's board waits for the minutes that name the member. Minutes that name no members wait
-    for it only until they have been announced.
+    for it only until they have been announced. The digital board skips a transcript, whose time to appeal would
+    otherwise start again.
     """
     owner_id = NoticeBoard.member_organisation_id
     posted = select(Posting.id).where(
@@ -570,10 +571,11 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
         Meeting.state != MeetingState.FINAL,
         is_member.correlate(NoticeBoard).exists(),
     )
+    is_own_and_due = owner_id.is_(None) & ~(NoticeBoard.digital & MinutesVersion.is_transcript)
     return and_(
         or_(NoticeBoard.ended_on.is_(None), NoticeBoard.ended_on >= today),
         ~posted.correlate(MinutesVersion, NoticeBoard).exists(),
-        or_(owner_id.is_(None), names_owner.correlate(NoticeBoard).exists(), unannounced),
+        or_(is_own_and_due, names_owner.correlate(NoticeBoard).exists(), unannounced),
     )
 
 

@@ -23,7 +23,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(public.notices)
     app.register_blueprint(routes.pages)
-    attested.subscribe(services.announce_minutes)
+    attested.subscribe(services.on_attested)
     attested_immediately.subscribe(services.announce_minutes)
     notice_sentence.provide(services.describe_announcement)
     board_used.provide(queries.has_notices)

@@ -180,7 +180,7 @@ def _map_correction_sentences(session: Session, meeting_id: int) -> dict[int, li
 
 
 def _describe_correction(row: corrections.CorrectionRow) -> str:
-    day = format_day(clock.local_date(row.made_at))
+    day = format_day(row.made_on)
     title = "Rättelse av protokollets första sida" if row.is_first_page else "Rättelse"
     return f"{title} den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. Skäl: {row.reason}"
 

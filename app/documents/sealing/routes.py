@@ -10,6 +10,7 @@ from flask_wtf.file import FileField, FileRequired
 from sqlalchemy.orm import Session
 
 from app.documents.files import domain
+from app.documents.files.services import list_corrections
 from app.documents.sealing import queries, services
 from app.documents.sealing.domain import RETRY_EXPORT, VIEW_EXPORT, SealCheck
 from app.documents.sealing.models import PdfExport
@@ -22,7 +23,7 @@ from app.kernel.database import db
 from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, redirect_to, stream_stored, too_large_message
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored, redirect_to, stream_stored, too_large_message
 from app.kernel.text.swedish import pluralize
 
 
@@ -90,6 +91,8 @@ def pdf_file(export_id: int) -> ViewResponse:
     authorize(VIEW_EXPORT, export)
     if export.file_version is None or not services.may_read(session, require_actor(), export):
         raise NotFound
+    if corrections := list_corrections(session, export.source_id):
+        return download_stored(export.file_version, enclosures=corrections)
     return stream_stored(export.file_version)
 
 

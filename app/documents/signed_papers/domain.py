@@ -23,6 +23,14 @@ class Difference:
 
 
 @dataclass(frozen=True, slots=True)
+class Passage:
+    """Text that was retyped from a § of signed minutes."""
+
+    paragraph: int
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
 class Comparison:
     outcome: Outcome
     differences: tuple[Difference, ...] = ()
@@ -47,6 +55,7 @@ def describe_outcome(outcome: Outcome, paragraphs: tuple[int, ...] = (), confirm
 SENTENCES = {
     "signed_paper.differs": "Filen skiljer sig från den låsta texten. Inget är registrerat. "
     "Välj en annan fil, eller bekräfta skillnaderna.",
+    "signed_paper.illegible": "Klubba kan inte läsa filen. Jämför själv texterna nedan med den, och bekräfta det.",
     "signed_paper.unfinished": "Klubba kunde inte läsa hela filen.",
     "signed_paper.changed": "Dokumentet ändrades medan filen jämfördes. Ladda om sidan och välj filen igen.",
 }

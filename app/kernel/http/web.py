@@ -3,11 +3,14 @@
 import logging
 import re
 import unicodedata
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from http import HTTPStatus
+from io import BytesIO
 from os import fstat
+from pathlib import PurePath
 from typing import Any, Protocol, cast
 from urllib.parse import quote, urlsplit
+from zipfile import ZipFile
 
 import flask
 from flask import Flask, Response, current_app, jsonify, render_template, request, url_for
@@ -181,10 +184,19 @@ def refuse_if_secret(file: StoredFile, approval: secrecy.Approval | None) -> Non
         raise NotFound
 
 
-def download_stored(file: StoredFile, approval: secrecy.Approval | None = None) -> Response:
-    """Send a stored file unchanged, as an attachment under its own name."""
-    refuse_if_secret(file, approval)
-    return download(get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
+def download_stored(
+    file: StoredFile, approval: secrecy.Approval | None = None, *, enclosures: Sequence[StoredFile] = ()
+) -> Response:
+    """Send a stored file unchanged under its own name, or in a ZIP file together with its ``enclosures``."""
+    for each in (file, *enclosures):
+        refuse_if_secret(each, approval)
+    if not enclosures:
+        return download(get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
+    content = BytesIO()
+    with ZipFile(content, "w") as archive:
+        for each in (file, *enclosures):
+            archive.writestr(each.filename, get_storage().get(each.sha256))
+    return download(content.getvalue(), filename=f"{PurePath(file.filename).stem}.zip", media_type="application/zip")
 
 
 def stream_stored(file: StoredFile) -> Response:

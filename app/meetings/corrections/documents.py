@@ -29,6 +29,7 @@ def build_correction_context(
     number: int,
     made_on: date,
     signers: Sequence[tuple[str, str]],
+    how: str = APPROVED,
 ) -> dict[str, Any]:
     """Build the context for the correction's template (RATTELSE).
 
@@ -56,7 +57,7 @@ def build_correction_context(
         "lagrum": LAW,
         "oforandrat": FIRST_PAGE_UNCHANGED if correction.first_page else UNCHANGED,
         "fingeravtryck": version.sha256,
-        "underskrift": {"namn": name, "roll": role, "dag": made_on.isoformat(), "hur": APPROVED},
+        "underskrift": {"namn": name, "roll": role, "dag": made_on.isoformat(), "hur": how},
     }
 
 

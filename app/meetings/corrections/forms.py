@@ -4,10 +4,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
+from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, Field, HiddenField, SelectField
 
 from app.kernel.core.errors import DomainError
-from app.kernel.http.forms import Form, LongTextField, ReauthForm, TextField, TimeField
+from app.kernel.http.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm, TextField, TimeField
 from app.meetings.corrections.domain import MAX_TEXT_LENGTH, CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange, PersonChange
 from app.meetings.minutes.domain.facts import MinutesFacts
@@ -146,6 +147,15 @@ class CountersignForm(ReauthForm):
     """Signs the proposed rättelse that the page shows."""
 
     sha256 = HiddenField()
+
+
+class PaperForm(Form):
+    """Registers the scan of a rättelse that was signed on paper."""
+
+    sha256 = HiddenField()
+    file = FileField("Skannad rättelse", [FileRequired("Välj den skannade rättelsen.")], description="PDF eller bild.")
+    person_ids = MultiCheckboxField("Vilka har undertecknat?", coerce=int)
+    signed_on = DateField("Datum på underskriften", "Ange den dag då den sista undertecknade.")
 
 
 def read_correction_request(form: CorrectionForm | SignCorrectionForm) -> CorrectionRequest:

@@ -1,6 +1,7 @@
-"""The e-mails that ask for a signature on a rättelse, and that say that it is called off."""
+"""The e-mails that ask for a signature on a rättelse, and that say that it is registered or called off."""
 
 from collections.abc import Iterable
+from datetime import date
 
 from sqlalchemy.orm import Session
 
@@ -22,6 +23,13 @@ def queue_signature_requests(
         link = entry_links.issue_link(session, actor=actor, person_id=seat.person_id, target=path)
         email = render_email("meetings/corrections/email/sign.txt", heading=heading, link=link)
         _queue(session, proposal, [seat], email)
+
+
+def queue_registered(
+    session: Session, proposal: CorrectionProposal, people: Iterable[SeatRow], *, heading: str, by: str, signed_on: date
+) -> None:
+    email = render_email("meetings/corrections/email/registered.txt", heading=heading, by=by, signed_on=signed_on)
+    _queue(session, proposal, people, email)
 
 
 def queue_called_off(

@@ -4,17 +4,20 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, func, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy import ColumnElement, Select, func, select, union_all
+from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.documents.files.models import FileVersion
+from app.kernel.core import clock
 from app.kernel.database import db
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.corrections.domain import FIRST_PAGE
 from app.meetings.corrections.domain.first_page import FirstPageChange, apply_change
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
+from app.meetings.signing.models import AttestedDocument
 
 
 class CorrectionRow(NamedTuple):
@@ -32,11 +35,17 @@ class CorrectionRow(NamedTuple):
     made_at: datetime
     sha256: str
     file_version_id: int
+    scan_id: int | None
+    signed_on: date | None
     paragraph_number: int
     held_on: date
     heading: str
     body_id: int
     is_first_page: bool
+
+    @property
+    def made_on(self) -> date:
+        return self.signed_on or clock.local_date(self.made_at)
 
     @property
     def target(self) -> int:
@@ -92,6 +101,40 @@ def get_correction(session: Session, *, meeting_id: int, number: int) -> Correct
         .options(joinedload(Correction.paragraph), joinedload(Correction.file_version).joinedload(FileVersion.document))
     )
     return db.or_404(correction)
+
+
+def list_files_correcting(session: Session, file_version_id: int) -> Sequence[FileVersion]:
+    """List the rättelser of a file, if it is signed minutes or a signed §: as locked, filled in or scanned."""
+    statement = _select_corrected_files().subquery()
+    file_ids = select(statement.c.correcting_id).where(statement.c.corrected_id == file_version_id)
+    return session.scalars(select(FileVersion).where(FileVersion.id.in_(file_ids)).order_by(FileVersion.id)).all()
+
+
+def list_open_annexes(session: Session, correction: Correction) -> Sequence[Annex]:
+    """List the annexes that a rättelse corrects, on the agendas of meetings that have not begun."""
+    statement = _select_corrected_files().subquery()
+    file_ids = select(statement.c.corrected_id).where(statement.c.correcting_id == correction.file_version_id)
+    annexes = select(Annex).join(Meeting, Meeting.id == Annex.meeting_id).where(Meeting.state.in_(AGENDA_OPEN))
+    return session.scalars(annexes.where(Annex.file_version_id.in_(file_ids)).order_by(Annex.id)).all()
+
+
+def _select_corrected_files() -> Select[int, int]:
+    """Select each rättelse's file together with each file of the minutes that it corrects."""
+    scan, replacement = aliased(FileVersion), aliased(FileVersion)
+    files = union_all(
+        select(MinutesVersion.id, MinutesVersion.file_version_id),
+        select(AttestedDocument.minutes_version_id, AttestedDocument.file_version_id),
+        select(Attestation.minutes_version_id, replacement.id)
+        .join(scan, scan.id == func.coalesce(Attestation.scan_id, Attestation.evidence_id))
+        .join(replacement, replacement.document_id == scan.document_id),
+    ).subquery()
+    is_covered = MinutesVersion.paragraph_id.is_(None) | (MinutesVersion.paragraph_id == Correction.paragraph_id)
+    return (
+        select(Correction.file_version_id.label("correcting_id"), files.c.file_version_id.label("corrected_id"))
+        .join(MinutesVersion, MinutesVersion.meeting_id == Correction.meeting_id)
+        .join(files, files.c.id == MinutesVersion.id)
+        .where(MinutesVersion.voided_at.is_(None), is_covered)
+    )
 
 
 def get_last_correction_number(session: Session, meeting_id: int) -> int:

@@ -3,7 +3,7 @@
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain
@@ -12,6 +12,9 @@ from app.association.organisation.queries import list_members
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
+from app.documents.signed_papers.queries import describe_scans
+from app.documents.signed_papers.services import CheckedScan, compare_upload
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role, has_meeting_seat, has_role, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.panels import PanelLink
@@ -20,13 +23,14 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
+from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.word_diff import diff_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import (
+    CORRECTOR_WORDS,
     FIRST_PAGE,
     FIRST_PAGE_LABEL,
     describe_awaited,
@@ -39,6 +43,7 @@ from app.meetings.corrections.forms import (
     CorrectionForm,
     CountersignForm,
     FirstPageFields,
+    PaperForm,
     SignCorrectionForm,
     read_correction_request,
 )
@@ -50,6 +55,7 @@ from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
+    from app.documents.sealing.models import PdfExport
     from app.meetings.agenda.models import Meeting
 
 pages = Blueprint("correction", __name__, url_prefix="/sammantraden/<day:day>")
@@ -60,7 +66,8 @@ MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs
 READ_CORRECTIONS = permission("correction.read", is_office, (has_meeting_seat, in_its_body), is_auditor)
 # Sign or call off a proposed rättelse; the service knows whom it waits for.
 COUNTERSIGN_CORRECTIONS = permission("correction.countersign", has_role(Role.DIRECTOR), (has_meeting_seat, in_its_body))
-
+# Register a rättelse that was signed on paper.
+REGISTER_CORRECTIONS = permission("correction.register", is_office)
 
 _CORRECTION_PATH = "/rattelser/<int(max=999999):number>"
 _NEW_CORRECTION_PATH = "/paragraf/<int(max=999999):number>/ratta"
@@ -105,7 +112,7 @@ def index(day: date) -> ViewResponse:
                 "href": url_for("correction.correction", day=day, number=row.number),
                 "text": (f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}"),
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
-                "when": ui.iso_date(row.made_at),
+                "when": ui.iso_date(row.made_on),
             }
             for row in queries.list_meeting_corrections(session, meeting.id)
         ],
@@ -159,6 +166,21 @@ def review(day: date, number: int) -> ViewResponse:
                 sha256=prepared.sha256,
             )
             return _render_review_page(meeting, number, prepared, sign_form)
+    return _render_form_page(meeting, number, form)
+
+
+@pages.post(f"{_NEW_CORRECTION_PATH}/skriv-ut")
+@requires(MAKE_CORRECTIONS)
+def print_out(day: date, number: int) -> ViewResponse:
+    """Store the rättelse as a document to sign on paper."""
+    meeting = _get_correctable_meeting(day, number)
+    form = _build_form(CorrectionForm, meeting, number)
+    if form.validate_on_submit():
+        with form.catch_domain_errors(), db.transaction() as session:
+            wording = read_correction_request(form)
+            services.propose_on_paper(session, actor=require_actor(), meeting=meeting, number=number, request=wording)
+        if not form.summary_errors:
+            return flash_and_redirect("Rättelsen är klar att skriva ut.", "correction.waiting", day=day, number=number)
     return _render_form_page(meeting, number, form)
 
 
@@ -225,6 +247,60 @@ def countersign(day: date, number: int) -> ViewResponse:
     return _render_waiting_page(meeting, number, form)
 
 
+@pages.get(f"{_NEW_CORRECTION_PATH}/papper.docx")
+@requires(READ_CORRECTIONS)
+def printout(day: date, number: int) -> ViewResponse:
+    """Download the rättelse that waits, to sign on paper."""
+    proposal = db.or_404(_find_proposal(_get_meeting_with_paragraph(day, number), number))
+    return download_stored(db.or_404(proposal.printout))
+
+
+@pages.post(f"{_NEW_CORRECTION_PATH}/papper")
+@requires(REGISTER_CORRECTIONS)
+def register_paper(day: date, number: int) -> ViewResponse:
+    """Register the scan of the rättelse that waits."""
+    meeting = _get_meeting_with_paragraph(day, number)
+    proposal = _find_proposal(meeting, number)
+    if proposal is None or proposal.printout is None:
+        return redirect_to("correction.waiting", day=day, number=number)
+    form, check = _build_paper_form(meeting, proposal), None
+    if form.validate_on_submit():
+        check = form.run_unlocked(compare_upload, form.file.data, request.form, locked=proposal.printout)
+        if signed := form.run_for_result(
+            services.register_paper,
+            actor=require_actor(),
+            meeting=meeting,
+            number=number,
+            filename=form.file.data.filename,
+            content=form.file.data.read(),
+            check=check,
+            **form.service_kwargs_except("file"),
+        ):
+            if check and check.warning:
+                flash(check.warning, "warning")
+            return _redirect_after_signing(day, number, signed)
+    return _render_waiting_page(meeting, number, form, check)
+
+
+def _find_proposal(meeting: Meeting, number: int) -> CorrectionProposal | None:
+    paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
+    return queries.find_open_proposal(db.session(), paragraph.id, number)
+
+
+def _build_paper_form(meeting: Meeting, proposal: CorrectionProposal, **form_kwargs: Any) -> PaperForm:
+    form = PaperForm(prefix="papper-", sha256=proposal.sha256, signed_on=clock.today(), **form_kwargs)
+    signers = services.map_paper_signers(db.session(), meeting, proposal)
+    form.person_ids.choices = {
+        str(seat.person_id): f"{seat.name}, som {CORRECTOR_WORDS[role]}" for seat, role in signers.items()
+    }
+    return form
+
+
+def may_read_printout(session: Session, actor: Actor | None, export: PdfExport) -> bool:
+    is_printout = any(proposal.printout_id == export.source_id for proposal in queries.list_open_proposals(session))
+    return is_printout and REGISTER_CORRECTIONS.allows(actor, None)
+
+
 @pages.post(f"{_NEW_CORRECTION_PATH}/avbryt")
 @requires(COUNTERSIGN_CORRECTIONS)
 def call_off(day: date, number: int) -> ViewResponse:
@@ -245,13 +321,17 @@ def _get_meeting_with_paragraph(day: date, number: int) -> Meeting:
     return meeting
 
 
-def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -> ViewResponse:
+def _render_waiting_page(
+    meeting: Meeting, number: int, form: CountersignForm | PaperForm, check: CheckedScan | None = None
+) -> ViewResponse:
     session, actor = db.session(), require_actor()
     paragraph, version, row = services.get_attested_paragraph(session, meeting, number)
     proposal = queries.find_open_proposal(session, paragraph.id, number)
     if proposal is None:
         return form.render("meetings/corrections/waiting.html", meeting=meeting, row=row, proposal=None)
-    form.sha256.data = proposal.sha256
+    sign_form = form if isinstance(form, CountersignForm) else CountersignForm(formdata=None)
+    paper_form = form if isinstance(form, PaperForm) else _build_paper_form(meeting, proposal, formdata=None)
+    sign_form.sha256.data = paper_form.sha256.data = proposal.sha256
     wording = services.read_proposal(proposal)
     return form.render(
         "meetings/corrections/waiting.html",
@@ -260,6 +340,11 @@ def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -
         row=row,
         decision_first=version.data["beslut_forst"],
         proposal=proposal,
+        sign_form=sign_form,
+        paper_form=paper_form if actor.may(REGISTER_CORRECTIONS) else None,
+        check=check,
+        printed=sealing.find_export(session, proposal.printout_id, sealed=False) if proposal.printout_id else None,
+        renamed=_list_renamed(meeting, proposal),
         d=services.build_unsigned_context(session, meeting, number, wording),
         difference=diff_words(proposal.was, proposal.should_be),
         quorum_warning=services.warn_of_quorum(session, meeting, wording),
@@ -271,14 +356,26 @@ def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -
     )
 
 
+def _list_renamed(meeting: Meeting, row: Correction | CorrectionProposal) -> list[tuple[int, str]]:
+    return (
+        services.list_renamed(db.session(), meeting.id, row.first_page)
+        if require_actor().may(domain.MANAGE_PEOPLE)
+        else []
+    )
+
+
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """List the rättelser that wait for this person's signature."""
+    """List the rättelser that wait for this person's signature, or for the office to register their scans."""
     tasks = []
-    for proposal in queries.list_open_proposals(session) if has_meeting_seat(actor, None) else ():
+    may_register = actor.may(REGISTER_CORRECTIONS)
+    for proposal in queries.list_open_proposals(session) if may_register or has_meeting_seat(actor, None) else ():
         meeting, number = agenda_queries.get_meeting(session, proposal.paragraph.meeting_id), proposal.target
+        name = f"rättelsen av {format_target(number)} den {ui.long_date(meeting.held_on)}"
+        href = url_for("correction.waiting", day=meeting.day, number=number)
         if services.find_awaited_role(session, actor, meeting, proposal):
-            text = f"Underteckna rättelsen av {format_target(number)} den {ui.long_date(meeting.held_on)}"
-            tasks.append(Task(text, url_for("correction.waiting", day=meeting.day, number=number), mine=True))
+            tasks.append(Task(f"Underteckna {name}", href, mine=True))
+        elif may_register and proposal.printout_id:
+            tasks.append(Task(f"Registrera den undertecknade {name}", href))
     return tasks
 
 
@@ -325,6 +422,7 @@ def _render_review_page(
     meeting: Meeting, number: int, prepared: services.PreparedCorrection, form: SignCorrectionForm
 ) -> ViewResponse:
     session = db.session()
+    is_on_paper = services.is_signed_on_paper(session, prepared.version)
     return form.render(
         "meetings/corrections/review.html",
         meeting=meeting,
@@ -334,7 +432,10 @@ def _render_review_page(
         sha256=prepared.sha256,
         quorum_warning=services.warn_of_quorum(session, meeting, prepared.request),
         awaited=describe_awaited(prepared.needs),
-        replaces=bool(prepared.needs and queries.find_open_proposal(session, prepared.paragraph.id, number)),
+        is_on_paper=is_on_paper,
+        replaces=bool(
+            (prepared.needs or is_on_paper) and queries.find_open_proposal(session, prepared.paragraph.id, number)
+        ),
         terms=[pair for pair in request.form.items() if pair[0].startswith((FIELD_PREFIX, PAGE_PREFIX))],
         factors=accounts.load_second_factors(session, require_actor().user_id),
     )
@@ -359,6 +460,8 @@ def correction(day: date, number: int) -> ViewResponse:
         strong=domain.describe_assurance(signed_correction.assurance),
         sealed=sealing.find_export(db.session(), signed_correction.file_version_id, sealed=True),
         href=_build_paragraph_url(signed_correction),
+        compared=describe_scans(db.session(), [signed_correction.scan_id] if signed_correction.scan_id else []),
+        renamed=_list_renamed(signed_correction.meeting, signed_correction),
     )
 
 
@@ -388,6 +491,13 @@ def sealed_pdf(day: date, number: int) -> ViewResponse:
     signed_correction = _get_correction_or_404(day, number)
     export = sealing.find_export(db.session(), signed_correction.file_version_id, sealed=True)
     return download_stored(db.or_404(db.or_404(export).file_version))
+
+
+@pages.get(f"{_CORRECTION_PATH}/underskrift")
+@requires(READ_CORRECTIONS)
+def scan(day: date, number: int) -> ViewResponse:
+    """Download the scan of a rättelse that was signed on paper."""
+    return download_stored(db.or_404(_get_correction_or_404(day, number).scan))
 
 
 def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:

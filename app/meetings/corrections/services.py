@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
@@ -20,9 +21,10 @@ from app.documents import kinds
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.documents.sealing import services as sealing
+from app.documents.signed_papers.services import CheckedScan, store_scan
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db, secrecy
@@ -40,17 +42,22 @@ from app.meetings.corrections.documents import (
     format_signers,
 )
 from app.meetings.corrections.domain import (
+    APPROVED,
     CORRECTOR_WORDS,
     FIRST_PAGE,
     FIRST_PAGE_LABEL,
+    ON_PAPER,
     STAND_IN_WORDS,
     CorrectionRequest,
     build_ruling_correction,
+    describe_awaited,
     describe_correction,
     first_page,
     format_correction_title,
     format_target,
     hash_wording,
+    list_changed_parts,
+    list_quoted_votes,
     require_results_unaffected,
     require_ruling_unaffected,
     touches_decision,
@@ -64,10 +71,13 @@ from app.meetings.minutes.domain.presence import is_recused_in_any_part
 from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label, format_signer_title
 
 if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
     from app.meetings.agenda.models import Meeting, WaitingMatter
     from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 _record_audit = audit_log.Recorder("correction")
+_PAPER = "paper"  # in place of how the signer authenticated
+_LINE_TO_SIGN = "\u2060\n\u2060\n__________\n"  # the word joiners keep two empty lines to write in
 
 ruling_correction_proposed: Hook[[Session, int, MatterRuling], None] = Hook()
 """Called with a § (its id) and its new ruling before anybody signs; raises if that is refused."""
@@ -93,6 +103,11 @@ class PreparedCorrection(NamedTuple):
     version: MinutesVersion
     request: CorrectionRequest  # as it is worded
     needs: Sequence[CorrectorRole] = ()
+
+
+class SignedPaper(NamedTuple):
+    scan: FileVersion
+    signed_on: date
 
 
 def get_attested_paragraph(
@@ -132,6 +147,18 @@ def warn_of_quorum(session: Session, meeting: Meeting, request: CorrectionReques
         return ""
     corrected = first_page.apply_change(load_first_page(session, meeting.id), request.first_page)
     return first_page.describe_missing_quorum(corrected)
+
+
+def list_renamed(session: Session, meeting_id: int, stored: Mapping[str, Any] | None) -> list[tuple[int, str]]:
+    """List the person's id and the name, for each name that a rättelse corrects and the register does not have."""
+    if not stored:
+        return []
+    attendees = minutes.load_minutes(session, meeting_id).attendees
+    changes = first_page.FirstPageChange.from_json(stored).people
+    renamed = [
+        (attendees[change.index], change.name) for change in changes if change.name and change.index < len(attendees)
+    ]
+    return [(person.person_id, name) for person, name in renamed if person.person_id and person.name != name]
 
 
 def read_proposal(proposal: CorrectionProposal) -> CorrectionRequest:
@@ -174,13 +201,16 @@ def _validate_correction(
         worded = build_ruling_correction(correction, in_effect, correction.ruling)
         return worded, list_missing_correctors()
     validate_text_correction(correction, row)
-    if matter and in_effect:
-        as_signed = MatterRuling.from_json(paragraph.ruling) or in_effect
-        require_ruling_unaffected(correction, row, (as_signed, in_effect), matter)
     facts = minutes.load_minutes(session, paragraph.meeting_id)
     names = [name for attendee in facts.attendees for name in (attendee.name, attendee.organisation) if name]
-    require_results_unaffected(correction, row, [*names, *(matter.names if matter else ())])
-    is_decided = touches_decision(correction, row, facts.by_id(paragraph.id).draft.upholding)
+    names += [*(matter.names if matter else ()), *list_quoted_votes(correction, row)]
+    parts = list_changed_parts(correction, row)
+    for part in parts:
+        if matter and in_effect:
+            as_signed = MatterRuling.from_json(paragraph.ruling) or in_effect
+            require_ruling_unaffected(part, row, (as_signed, in_effect), matter)
+        require_results_unaffected(part, row, names)
+    is_decided = any(touches_decision(part, row, facts.by_id(paragraph.id).draft.upholding) for part in parts)
     return correction, list_missing_correctors() if is_decided else []
 
 
@@ -271,12 +301,18 @@ def build_unsigned_context(
 
 
 def _render(
-    session: Session, meeting: Meeting, number: int, request: CorrectionRequest, signers: Sequence[tuple[str, str]]
+    session: Session,
+    meeting: Meeting,
+    number: int,
+    request: CorrectionRequest,
+    signers: Sequence[tuple[str, str]],
+    paper: SignedPaper | None = None,
 ) -> PreparedCorrection:
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
-    today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
-    context = build_correction_context(version, row, request, number=next_number, made_on=today, signers=signers)
-    properties = build_correction_properties(context, today)
+    next_number = queries.get_last_correction_number(session, meeting.id) + 1
+    day, how = (paper.signed_on, ON_PAPER) if paper else (clock.today(), APPROVED)
+    context = build_correction_context(version, row, request, number=next_number, made_on=day, signers=signers, how=how)
+    properties = build_correction_properties(context, day)
     rendered = files.render_document(session, kinds.RATTELSE, context, properties, mark=files.mark_version(context, 1))
     return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
 
@@ -321,40 +357,94 @@ def sign_correction(
     assurance = _confirm(session, actor, meeting, number, sha256, credentials)
     role = _get_own_role(actor, meeting)
     if prepared.needs:
-        return _propose(session, actor, meeting, number, prepared, assurance)
+        return _propose_and_sign(session, actor, meeting, number, prepared, assurance)
     made_by = format_signers(_name_roles(prepared.version, [(actor.name, role)]))
     authority = SignedCorrection([(actor.person_id, role)])
     return _make_correction(session, actor, meeting, prepared, made_by, assurance, authority)
 
 
-def _propose(
-    session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection, assurance: str
+def is_signed_on_paper(session: Session, version: MinutesVersion) -> bool:
+    """Say whether a rättelse is offered on paper: somebody signed the minutes so, or the association does now."""
+    has_paper = any(attestation.scan_id or attestation.evidence_id for attestation in version.attestations)
+    return has_paper or settings_queries.get_charter(session).signs_on_paper
+
+
+def propose_on_paper(
+    session: Session, *, actor: Actor, meeting: Meeting, number: int, request: CorrectionRequest
 ) -> CorrectionProposal:
-    """Store a rättelse with its first signature, and ask for the others. It replaces one that waits."""
+    """Store a rättelse to print and sign. Nobody is asked by e-mail."""
+    agenda_queries.lock_meeting(session, meeting.id)
+    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
+    if not is_signed_on_paper(session, prepared.version):
+        raise NotFound
+    return _propose(session, actor, meeting, number, prepared)
+
+
+def _propose(
+    session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection
+) -> CorrectionProposal:
+    """Store a rättelse that waits for signatures. It replaces another that waits."""
+    request = prepared.request
+    sha256 = hash_wording(prepared.version.sha256, prepared.context["paragraf"], request)
     if earlier := queries.find_open_proposal(session, prepared.paragraph.id, number):
-        if earlier.sha256 == prepared.sha256:
+        if earlier.sha256 == sha256:
             return earlier
         _close_unmade(session, actor, meeting, earlier, is_replaced=True)
-    correctors = map_correctors(session, meeting, number)
-    role = next((role for seat, role in correctors.items() if seat.person_id == actor.person_id), None)
-    request = prepared.request
+    is_on_paper = is_signed_on_paper(session, prepared.version)
     proposal = CorrectionProposal(
         paragraph_id=prepared.paragraph.id,
         ruling=request.ruling.to_json() if request.ruling else {},
         was=request.was,
         should_be=request.should_be,
         reason=request.reason,
-        sha256=prepared.sha256,
+        sha256=sha256,
         first_page=request.first_page.to_json() if request.first_page else None,
+        printout=_store_printout(session, actor, meeting, number, prepared) if is_on_paper else None,
+        is_minor=not prepared.needs,
     )
     session.add(proposal)
+    session.flush()
+    if proposal.printout:
+        sealing.request_pdf(session, source=proposal.printout, sealed=False, is_awaited=True)
+    _record_audit(session, actor, meeting, "proposed", f"skrev en rättelse av {format_target(number)}", sha256=sha256)
+    return proposal
+
+
+def _store_printout(
+    session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection
+) -> FileVersion:
+    """Store the document to sign by hand. It has no number, since another rättelse may be registered before it."""
+    context = dict(build_unsigned_context(session, meeting, number, prepared.request))
+    awaited = describe_awaited(prepared.needs or [CorrectorRole.DIRECTOR])
+    context["nummer"] = "Anges när rättelsen registreras"
+    context["mening"] = f"Rättelsen undertecknas av {awaited}."
+    context["underskrift"] = dict.fromkeys(("dag", "hur", "namn", "roll"), _LINE_TO_SIGN * max(len(prepared.needs), 1))
+    filename = f"rattelse-{meeting.day.slug}-att-underteckna.docx"
+    return files.render_and_store(session, kinds.RATTELSE, context, actor=actor, filename=filename)
+
+
+def _propose_and_sign(
+    session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection, assurance: str
+) -> CorrectionProposal:
+    """Store a rättelse with its first signature, and ask for the others unless the association signs on paper."""
+    proposal = _propose(session, actor, meeting, number, prepared)
+    if proposal.signatures:
+        return proposal
+    correctors = map_correctors(session, meeting, number)
+    role = next((role for seat, role in correctors.items() if seat.person_id == actor.person_id), None)
     _add_signature(session, actor, meeting, proposal, role or CorrectorRole.DIRECTOR, assurance)
+    if not _are_signers_asked(session, proposal):
+        return proposal
     awaited = [seat for seat, role in correctors.items() if role in list_awaited_roles(proposal)]
     path = f"/sammantraden/{meeting.day.slug}/paragraf/{number}/ratta/vantar"
     notifications.queue_signature_requests(
         session, actor, proposal, awaited, heading=prepared.context["rubrik"], path=path
     )
     return proposal
+
+
+def _are_signers_asked(session: Session, proposal: CorrectionProposal) -> bool:
+    return bool(proposal.signatures) and not settings_queries.get_charter(session).signs_on_paper
 
 
 def _add_signature(
@@ -373,6 +463,8 @@ def _add_signature(
 
 
 def list_awaited_roles(proposal: CorrectionProposal) -> list[CorrectorRole]:
+    if proposal.is_minor:
+        return [CorrectorRole.DIRECTOR]
     return list_missing_correctors({signature.role for signature in proposal.signatures})
 
 
@@ -407,25 +499,102 @@ def countersign_correction(
     role = find_awaited_role(session, actor, meeting, proposal)
     if role is None:
         raise DomainError("correction.not_yours")
-    if proposal.ruling:
-        request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
-    else:
-        request = read_proposal(proposal)
-    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
-    if prepared.sha256 != sha256:
-        raise DomainError("correction.overtaken")
+    prepared = _prepare_again(session, actor, meeting, proposal)
     assurance = _confirm(session, actor, meeting, number, sha256, credentials)
     _add_signature(session, actor, meeting, proposal, role, assurance)
     if list_awaited_roles(proposal):
         return proposal
-    by_role = {signature.role: signature for signature in proposal.signatures}
-    signers = [
-        (by_role[needed].name, describe_signer(session, prepared.version, by_role[needed])) for needed in prepared.needs
+    return _make_proposed(session, actor, meeting, proposal, prepared)
+
+
+def _prepare_again(
+    session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal
+) -> PreparedCorrection:
+    """Validate a proposed rättelse as things stand now, and refuse it if its wording would be another."""
+    if proposal.ruling:
+        request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
+    else:
+        request = read_proposal(proposal)
+    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=proposal.target, request=request)
+    if hash_wording(prepared.version.sha256, prepared.context["paragraf"], prepared.request) != proposal.sha256:
+        raise DomainError("correction.overtaken")
+    return prepared
+
+
+def map_paper_signers(
+    session: Session, meeting: Meeting, proposal: CorrectionProposal
+) -> dict[seat_queries.SeatRow, CorrectorRole]:
+    """Map those who may give the missing signatures of a rättelse to their roles."""
+    if not proposal.is_minor:
+        signed_ids = {signature.person_id for signature in proposal.signatures}
+        correctors = map_correctors(session, meeting, proposal.target).items()
+        awaited = list_awaited_roles(proposal)
+        return {seat: role for seat, role in correctors if role in awaited and seat.person_id not in signed_ids}
+    seats = [
+        *seat_queries.list_office_seats(session, clock.today()),
+        *seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today()),
     ]
-    rendered = _render(session, meeting, number, prepared.request, signers)
+    roles = {Role.DIRECTOR: CorrectorRole.DIRECTOR, Role.CHAIR: CorrectorRole.CHAIR}
+    recused_ids = _list_recused_ids(session, meeting, proposal.paragraph)
+    return {seat: roles[seat.role] for seat in seats if seat.role in roles and seat.person_id not in recused_ids}
+
+
+def register_paper(
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: Meeting,
+    number: int,
+    sha256: str,
+    person_ids: Sequence[int],
+    signed_on: date,
+    filename: str,
+    content: bytes,
+    check: CheckedScan | None,
+) -> Correction:
+    """Make a rättelse from a scan with all its missing signatures, and notify those who are said to have signed."""
+    proposal = _lock_proposal(session, meeting, number, sha256)
+    printout = db.or_404(proposal.printout)
+    prepared = _prepare_again(session, actor, meeting, proposal)
+    allowed = map_paper_signers(session, meeting, proposal)
+    signers = {seat: role for seat, role in allowed.items() if seat.person_id in person_ids}
+    awaited = list_awaited_roles(proposal)
+    if not len(signers) == len(set(signers.values())) == len(awaited):  # one in each role
+        raise DomainError("correction.wrong_signers", field="person_ids", awaited=describe_awaited(awaited))
+    written_on = clock.local_date(printout.created_at)
+    if not written_on <= signed_on <= clock.today():
+        raise DomainError("correction.wrong_day", field="signed_on", day=format_day(written_on))
+    scan = store_scan(session, actor=actor, filename=filename, content=content, locked=printout, check=check)
+    proposal.signatures += [
+        CorrectionSignature(
+            person_id=seat.person_id, name=seat.name, role=role, signed_at=clock.now(), assurance=_PAPER
+        )
+        for seat, role in signers.items()
+    ]
+    correction = _make_proposed(session, actor, meeting, proposal, prepared, SignedPaper(scan, signed_on))
+    others = [seat for seat in signers if seat.person_id != actor.person_id]
+    notifications.queue_registered(
+        session, proposal, others, heading=prepared.context["rubrik"], by=actor.name, signed_on=signed_on
+    )
+    return correction
+
+
+def _make_proposed(
+    session: Session,
+    actor: Actor,
+    meeting: Meeting,
+    proposal: CorrectionProposal,
+    prepared: PreparedCorrection,
+    paper: SignedPaper | None = None,
+) -> Correction:
+    """Make a proposed rättelse that has all its signatures, and have it reported to the board."""
+    by_role = {signature.role: signature for signature in proposal.signatures}
+    printed = [by_role[needed] for needed in prepared.needs] or proposal.signatures
+    signers = [(signature.name, describe_signer(session, prepared.version, signature)) for signature in printed]
+    rendered = _render(session, meeting, proposal.target, prepared.request, signers, paper)
     authority = SignedCorrection([(signature.person_id, signature.role) for signature in proposal.signatures])
-    made_by = format_signers(signers)
-    correction = _make_correction(session, actor, meeting, rendered, made_by, assurance, authority)
+    made_by, assurance = format_signers(signers), proposal.signatures[-1].assurance
+    correction = _make_correction(session, actor, meeting, rendered, made_by, assurance, authority, paper)
     proposal.closed_at, proposal.correction_id = clock.now(), correction.id
     agenda_services.enqueue_matter(
         session,
@@ -443,7 +612,7 @@ def countersign_correction(
 
 def _describe_for_board(session: Session, correction: Correction) -> str:
     """Say who made a rättelse and, unless its § is secret, what it changed."""
-    byline = f"gjord den {clock.today().isoformat()} av {correction.made_by}"
+    byline = f"gjord den {correction.signed_on or clock.today()} av {correction.made_by}"
     if not _may_quote(session, correction):
         return byline
     return f"{byline}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
@@ -469,7 +638,7 @@ def _close_unmade(
     """
     proposal.closed_at = clock.now()
     number = proposal.target
-    awaited = [] if is_replaced else list_awaited_roles(proposal)
+    awaited = list_awaited_roles(proposal) if _are_signers_asked(session, proposal) and not is_replaced else []
     person_ids = {signature.person_id for signature in proposal.signatures}
     person_ids |= {seat.person_id for seat, role in map_correctors(session, meeting, number).items() if role in awaited}
     notifications.queue_called_off(
@@ -484,7 +653,9 @@ def _close_unmade(
 
 
 def may_call_off(session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal) -> bool:
-    """Return whether this person has signed a proposed rättelse, or is asked to."""
+    """Return whether this person has signed a proposed rättelse, is asked to, or may write one on paper."""
+    if proposal.printout_id and (Role.DIRECTOR in actor.roles or (Role.CHAIR, meeting.body_id) in actor.seats):
+        return True
     has_signed = any(signature.person_id == actor.person_id for signature in proposal.signatures)
     return has_signed or find_awaited_role(session, actor, meeting, proposal) is not None
 
@@ -497,6 +668,7 @@ def _make_correction(
     made_by: str,
     assurance: str,
     authority: SignedCorrection,
+    paper: SignedPaper | None = None,
 ) -> Correction:
     """Store and register a signed rättelse, apply any new ruling, and order its PDF."""
     file_version = files.store(
@@ -518,13 +690,15 @@ def _make_correction(
         was=request.was,
         should_be=request.should_be,
         reason=request.reason,
-        made_by_id=actor.person_id,
+        made_by_id=list(authority.signers)[-1][0],
         made_by=made_by,
         made_at=clock.now(),
         file_version_id=file_version.id,
         sha256=file_version.sha256,
         assurance=assurance,
         first_page=request.first_page.to_json() if request.first_page else None,
+        scan_id=paper.scan.id if paper else None,
+        signed_on=paper.signed_on if paper else None,
     )
     session.add(correction)
     session.flush()
@@ -535,6 +709,13 @@ def _make_correction(
     elif request.first_page is None:
         text_corrected(session, actor, correction)
     sealing.request_pdf(session, source=file_version, sealed=True, is_awaited=True)
+    for annex in queries.list_open_annexes(session, correction):
+        if annex.agenda_item_id is not None:
+            later = agenda_queries.get_meeting(session, annex.meeting_id)
+            papers = [(file_version.document.title, file_version.id, annex.secrecy)]
+            agenda_services.attach_stored_files(
+                session, actor=actor, meeting=later, item_id=annex.agenda_item_id, papers=papers
+            )
     return correction
 
 
@@ -550,7 +731,7 @@ def _register_correction(
             case_id=case_id,
             content=(f"{format_correction_title(correction.number)} av {label_text} den {meeting.day.text}"),
             is_public=True,
-            file_version_ids=[correction.file_version_id],
+            file_version_ids=list(filter(None, [correction.file_version_id, correction.scan_id])),
         )
     log_sentence = f"rättade {label_text}: ”{correction.was}” ska vara ”{correction.should_be}”"
     details = {"sha256": correction.sha256, "assurance": correction.assurance}
@@ -605,8 +786,8 @@ def _build_notes(session: Session, rows: Sequence[queries.CorrectionRow]) -> lis
 
 
 def _describe_row(row: queries.CorrectionRow, label_text: str) -> str:
-    correction, made_on = (CorrectionRequest(row.was, row.should_be, row.reason), clock.local_date(row.made_at))
-    return describe_correction(label_text, row.held_on, correction, made_by=row.made_by, made_on=made_on)
+    correction = CorrectionRequest(row.was, row.should_be, row.reason)
+    return describe_correction(label_text, row.held_on, correction, made_by=row.made_by, made_on=row.made_on)
 
 
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:

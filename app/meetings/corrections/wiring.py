@@ -4,12 +4,14 @@ from flask import Flask
 
 from app.association.register.exchange import FILES
 from app.association.register.services.hooks import case_panels
+from app.documents.files.services import list_corrections
+from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors, todo
 from app.kernel.database.audit_chain import verifications
 from app.kernel.database.exchange import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.waiting import matter_names
-from app.meetings.corrections import domain, routes, services
+from app.meetings.corrections import domain, queries, routes, services
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.exchange import MEETING
 
@@ -20,6 +22,8 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     workspace_panels.subscribe(routes.build_meeting_panel)
     case_panels.subscribe(routes.build_case_panel)
+    list_corrections.provide(queries.list_files_correcting)
+    may_read_pdf.subscribe(routes.may_read_printout)
     todo.tasks.subscribe(routes.list_tasks)
     verifications.subscribe(services.verify_corrections)
 

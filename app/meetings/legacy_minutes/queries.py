@@ -5,7 +5,7 @@ from collections.abc import Collection, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, func, select
+from sqlalchemy import ColumnElement, Row, Select, and_, func, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.models import Body
@@ -13,6 +13,8 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared import BoundStatement, Statement, prepared
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
 from app.meetings.legacy_minutes.domain import MARKED_AS_READ, NO_HEADING, SEE_FILE, WITHHELD, format_decision_lines
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
@@ -63,6 +65,25 @@ def list_minutes_on_day(session: Session, body_id: int, day: date) -> Sequence[E
     """Return a body's minutes of one day."""
     conditions = EarlierMinutes.body_id == body_id, EarlierMinutes.held_on == day
     return session.scalars(select(EarlierMinutes).where(*conditions).order_by(EarlierMinutes.id)).all()
+
+
+def list_days(session: Session, body_id: int) -> Sequence[date]:
+    """List the days of a body's imported minutes."""
+    return session.scalars(select(EarlierMinutes.held_on).filter_by(body_id=body_id)).all()
+
+
+def find_previous_file(session: Session, body_id: int, day: date) -> Row[date, int] | None:
+    """Return ``held_on`` and the newest ``file_version_id`` of the body's last minutes before a day, if imported."""
+    held_since = select(Meeting.id).filter_by(body_id=body_id).where(Meeting.state != MeetingState.CANCELLED)
+    held_since = held_since.where(Meeting.held_on >= EarlierMinutes.held_on, Meeting.held_on < day)
+    statement = (
+        select(EarlierMinutes.held_on, RecordFile.file_version_id)
+        .join(Record, Record.case_id == EarlierMinutes.case_id)
+        .join(Record.files)
+        .where(EarlierMinutes.body_id == body_id, EarlierMinutes.held_on < day, ~held_since.exists())
+        .where(Record.moved_in, Record.struck_at.is_(None))
+    )
+    return session.execute(statement.order_by(EarlierMinutes.held_on.desc(), Record.id.desc()).limit(1)).first()
 
 
 def find_minutes_by_case(session: Session, case_id: int) -> EarlierMinutes | None:

@@ -128,7 +128,7 @@ def list_calendar_entries(session: Session, actor: Actor, since: date) -> list[C
 def _build_calendar_entry(row: queries.MinutesRow) -> CalendarEntry:
     numbers = format_paragraph_range({number for number in (row.first, row.last) if number})
     note = ", ".join(filter(None, (numbers, row.place)))
-    href, tag = url_for("earlier.read", minutes_id=row.id), ("done", "Före Klubba")
+    href, tag = url_for("earlier.read", minutes_id=row.id), ("done", "Importerat")
     return CalendarEntry(row.held_on, time.min, row.body_name, href, note, tag, is_coming=False, is_finished=True)
 
 
@@ -137,7 +137,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     held_minutes = queries.find_minutes_by_case(session, case.id) if case.number.startswith(OWN_CASE) else None
     if held_minutes is not None and actor.may(READ_EARLIER, held_minutes):
         link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=held_minutes.id))
-        return CasePanel("Protokoll från tiden före Klubba", (link,))
+        return CasePanel("Importerat protokoll", (link,))
     links = tuple(
         PanelLink(
             f"{row.body_name} {ui.long_date(row.held_on)}, § {row.number}", _build_paragraph_url(row), note=row.heading
@@ -145,7 +145,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         for row in queries.list_decisions_about_case(session, case.number)
         if actor.may(READ_EARLIER, row)
     )
-    return CasePanel("Behandlat före Klubba", links)
+    return CasePanel("Behandlat i importerade protokoll", links)
 
 
 def map_citation_urls(session: Session, actor: Actor, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:

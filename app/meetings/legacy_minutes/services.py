@@ -20,6 +20,7 @@ from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import capfirst
+from app.meetings.agenda.services.agenda import syncing_previous_minutes
 from app.meetings.legacy_minutes import queries
 from app.meetings.legacy_minutes.domain import (
     MARKED_AS_READ,
@@ -65,7 +66,8 @@ def import_minutes(
         DomainError: for a day to come, a § that stands twice, an empty or too large file.
     """
     _validate_facts(facts)
-    minutes = _find_same_meeting(session, body_id, facts) or _create_minutes(session, actor, body_id, facts)
+    with syncing_previous_minutes(session, actor=actor, body_id=body_id):
+        minutes = _find_same_meeting(session, body_id, facts) or _create_minutes(session, actor, body_id, facts)
     numbers = {paragraph.number for paragraph in minutes.paragraphs}
     minutes.paragraphs += [_create_paragraph(p.kept) for p in facts.paragraphs if p.number not in numbers]
     _register_file(session, actor, minutes, facts, sensitive.mask_personal_numbers(filename), content)

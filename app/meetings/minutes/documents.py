@@ -6,8 +6,10 @@ from typing import Any, cast
 
 from app.association.organisation.domain import Letterhead, build_letterhead, format_genitive, format_mid_sentence
 from app.documents.kinds.layout import describe_person
+from app.documents.signed_papers.domain import Passage
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
+from app.meetings.corrections.domain import list_paragraph_texts
 from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, sittings
 from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
@@ -16,6 +18,7 @@ from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatu
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
+_RETYPED_PARTS = ("nummer", "rubrik", "bakgrund", "anteckningar")  # Klubba words the others by itself
 
 
 def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
@@ -305,3 +308,15 @@ _DIFFERING_PART = "Förslaget löd, i den del som skiljer sig från beslutet"
 def _strip_colon(lead_in: str) -> str:
     """Return the words without the colon that the layout writes."""
     return lead_in.strip().removesuffix(":")
+
+
+def list_retyped_passages(frozen: Mapping[str, Any]) -> list[Passage]:
+    """List what the signed minutes must say if a transcript is true: first the decisions, then the rest of each §."""
+    rows = frozen["paragrafer"]
+    decisions = [Passage(row["tal"], text) for row in rows for text in list_paragraph_texts({"": row["beslut"]})]
+    others = [
+        Passage(row["tal"], text)
+        for row in rows
+        for text in list_paragraph_texts({key: row.get(key) for key in _RETYPED_PARTS})
+    ]
+    return decisions + others

@@ -560,6 +560,11 @@ class MinutesVersion(Base):
         return self.data["paragrafer"][0]["tal"] if self.paragraph_id else None
 
     @property
+    def original_id(self) -> int | None:
+        """The signed file that a transcript was retyped from, once it is registered."""
+        return self.attestations[-1].scan_id if self.is_transcript and self.attestations else None
+
+    @property
     def signatures(self) -> list[Attestation | None]:
         """Each signer's attestation, or None, in the order of the signers."""
         return [self.signature_of(signer.person_id) for signer in self.signers]

@@ -9,6 +9,7 @@ from app.association.accounts.services import entry_links
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries.departures import may_email
+from app.association.organisation.queries.settings import get_charter
 from app.association.reminders.services import ReminderEmail
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
@@ -28,9 +29,16 @@ if TYPE_CHECKING:
     from app.meetings.review.domain import WaitingSigner
 
 
+def asks_signers(session: Session, version: MinutesVersion) -> bool:
+    """Say whether a version's signers are asked and reminded by e-mail. They are not if they sign on paper."""
+    return not (version.is_transcript or get_charter(session).signs_on_paper)
+
+
 def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
     """Ask every other signer with an address to sign a version that was just locked (rule K7)."""
     session.flush()
+    if not asks_signers(session, version):
+        return
     addresses = queries.map_signer_emails(session, version.id)
     dates = minutes.get_attestation_dates(session, version.meeting_id)
     first_day = clock.local_date(version.frozen_at)

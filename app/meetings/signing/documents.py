@@ -28,7 +28,7 @@ def build_attested_context(
     footer = zip(context["signatarer"], attestations, strict=True)
     note = " ".join([_describe_signed_text(version, code), *differences])
     attested_on = max(attestation.attested_on for attestation in attestations)
-    if appointed_on and appointed_on != attested_on:
+    if appointed_on and appointed_on != attested_on and not version.is_transcript:
         note += f" Justeringen var planerad till den {format_day(appointed_on)}"
         note += f" och blev klar den {format_day(attested_on)}."
     return {
@@ -41,6 +41,8 @@ def build_attested_context(
 
 
 def _describe_signed_text(version: MinutesVersion, code: str | None) -> str:
+    if version.is_transcript:
+        return "Det här är en avskrift. Protokollet undertecknades utanför Klubba, och det är det som gäller."
     locked = f"låst version {version.file_version.number}" + (f", kontrollkod {code}" if code else "")
     if any(attestation.scan_id for attestation in version.attestations):
         return f"Det här är {locked}. Det undertecknade papperet är originalet."

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation.queries import get_association
 from app.association.organisation.queries.seats import list_seats_on
+from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import Awaited, ReminderEmail
 from app.kernel.database import db
@@ -107,7 +108,8 @@ def list_awaited(session: Session, _today: date) -> list[Awaited]:
     """List the signatures and the members' decisions that are missing (rules F22, F25)."""
     awaited = []
     for document in queries.list_documents_in_progress(session):
-        if document.adopted_on and (signers := queries.list_awaited_signers(session, document)):
+        is_asked = document.adopted_on and not get_charter(session).signs_on_paper
+        if is_asked and (signers := queries.list_awaited_signers(session, document)):
             awaited.append(_build_awaited_signatures(session, document, signers))
         awaited += list_awaited_discharges(session, document)
     return awaited

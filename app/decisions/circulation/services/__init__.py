@@ -16,6 +16,7 @@ from app.decisions.circulation.domain import Audience, Delivery, Recipient
 from app.decisions.circulation.models import Circulation
 from app.decisions.circulation.services.sensitivity import list_sensitive_findings
 from app.decisions.public_minutes import queries as published_queries
+from app.documents.screening.queries import list_file_findings
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -161,11 +162,12 @@ def _name_counterpart(minutes: SignedMinutes, audience: Audience) -> str:
 
 def _list_files(session: Session, minutes: SignedMinutes) -> list[FileVersion]:
     """List the minutes and each rättelse of them, since the signed document never changes."""
-    notes = (
-        corrections.get_correction(session, meeting_id=row.meeting_id, number=row.number).file_version
-        for row in minutes.corrections
-    )
-    return [_choose_file(session, document) for document in (minutes.document, *notes)]
+    notes = corrections.list_files_correcting(session, minutes.version.file_version_id)
+    # The signed file may say more than its transcript, which is sent instead unless the file is found to be harmless.
+    original = signing.find_original(session, minutes.version)
+    if original is None or list_file_findings(session, {original.sha256: original.filename}):
+        original = minutes.document
+    return [_choose_file(session, document) for document in (original, *notes)]
 
 
 def _issue_link(session: Session, actor: Actor, minutes: SignedMinutes, audience: Audience, to: Recipient) -> str:

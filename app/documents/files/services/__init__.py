@@ -48,6 +48,7 @@ from app.documents.files.services.versions import (
     files_detached,
     link_attachments,
     link_sources,
+    list_corrections,
     open_content,
     read_content,
     refuse_macros,

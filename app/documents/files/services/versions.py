@@ -13,7 +13,7 @@ from app.documents.files.models import AttachedFile, Document, FileSource, FileV
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
+from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log, db, erasure
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage, hash_file
@@ -32,6 +32,9 @@ files_detached: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 
 file_uploaded: Hook[[Session, FileVersion], None] = Hook()
 """Called just before the commit for each new file that Klubba has not made itself, whichever way it came."""
+
+list_corrections: QuestionHook[[Session, int], Sequence[FileVersion]] = QuestionHook()
+"""Asked with a file's id: if it is signed minutes, the rättelser that must go wherever it goes."""
 
 _GENERATED_KINDS = {"handlingspaket", "publicerat_protokoll"}  # stored without the data that they were made from
 

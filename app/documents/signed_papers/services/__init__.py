@@ -5,7 +5,7 @@ A scan that differs is refused until the uploader confirms the differences.
 """
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from typing import IO, TYPE_CHECKING, Protocol
 
@@ -15,10 +15,11 @@ from app.documents.files import services as files
 from app.documents.files.domain import CONVERTED_PICTURES, SCAN_TYPES
 from app.documents.pdf.paper_text import PaperPage, read_pages
 from app.documents.pdf.pictures import picture_to_pdf
-from app.documents.signed_papers.domain import Comparison, Outcome, describe_outcome
+from app.documents.signed_papers.domain import Comparison, Outcome, Passage, describe_outcome
 from app.documents.signed_papers.models import PaperCheck, PaperRecheck
 from app.documents.signed_papers.services.comparing import compare
 from app.documents.signed_papers.services.locked_text import read_locked_text
+from app.documents.signed_papers.services.transcripts import compare_transcript
 from app.documents.word import marks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -61,17 +62,23 @@ class CheckedScan:
                 "Jämförelsen med den låsta texten är inte klar, så filen kan skilja sig från den. "
                 "Klubba fortsätter att läsa filen. Om något skiljer sig får kansliet en uppgift under Att göra."
             )
-        if self.comparison.outcome is Outcome.NOT_COMPARED:
+        if self.comparison.outcome is Outcome.NOT_COMPARED and not self.is_confirmed:
             return f"{describe_outcome(Outcome.NOT_COMPARED)} Kontrollera själv att texten är densamma."
         return ""
 
 
 def compare_upload(
-    upload: Upload | None, posted: Mapping[str, str], *, locked: FileVersion, stored: FileVersion | None = None
+    upload: Upload | None,
+    posted: Mapping[str, str],
+    *,
+    locked: FileVersion,
+    stored: FileVersion | None = None,
+    retyped: Sequence[Passage] = (),
 ) -> CheckedScan | None:
     """Compare an upload, or else the already ``stored`` scan, with a locked file. Return None if there is neither.
 
     ``posted`` is the submitted form. A view calls this through ``form.run_unlocked``, which releases the write lock.
+    If the locked file is a transcript of the upload, only its ``retyped`` passages are compared.
     """
     if upload:
         filename = upload.filename or ""
@@ -83,17 +90,21 @@ def compare_upload(
     else:
         return None
     docx = files.read_content(locked)
-    check = check_scan(docx, filename, content)
+    check = check_scan(docx, filename, content, retyped=retyped)
     return replace(check, is_confirmed=posted.get(_CONFIRMATION) == check.key)
 
 
-def check_scan(docx: bytes, filename: str, content: bytes, *, seconds: float | None = None) -> CheckedScan:
+def check_scan(
+    docx: bytes, filename: str, content: bytes, *, seconds: float | None = None, retyped: Sequence[Passage] = ()
+) -> CheckedScan:
     """Compare an upload with a locked Word file, by default for as long as a request can wait. Hold no transaction."""
     pages = _read_upload(filename, content, seconds)
     comparison = Comparison(Outcome.NOT_COMPARED)
-    if any(page.lines for page in pages) and (locked := read_locked_text(docx)):
-        comparison = compare(locked, marks.read_code(docx), pages)
     is_finished = not any(page.is_interrupted for page in pages)
+    if retyped:  # what was not read in time is listed as missing, so the worker has nothing to finish
+        comparison, is_finished = compare_transcript(retyped, pages), True
+    elif any(page.lines for page in pages) and (locked := read_locked_text(docx)):
+        comparison = compare(locked, marks.read_code(docx), pages)
     return CheckedScan(
         comparison, hashlib.sha256(docx).hexdigest(), hashlib.sha256(content).hexdigest(), is_finished=is_finished
     )
@@ -112,6 +123,34 @@ def _read_upload(filename: str, content: bytes, seconds: float | None) -> list[P
     return read_pages(content, seconds=seconds or _READING_SECONDS) if media_type in SCAN_TYPES else []
 
 
+def store_scan(
+    session: Session,
+    *,
+    actor: Actor | None,
+    filename: str,
+    content: bytes,
+    locked: FileVersion,
+    check: CheckedScan | None,
+    after: FileVersion | None = None,
+) -> FileVersion:
+    """Store the scan of signed minutes or a rättelse, as ``accept_scan`` allows. It replaces the scan ``after``."""
+    media_type = files.validate_upload(filename, content)
+    if media_type not in SCAN_TYPES:
+        raise DomainError("attest.scan_kind", field="file")
+    scan = files.store(
+        session,
+        actor=actor,
+        kind="skanning",
+        title="Undertecknad sida",
+        filename=filename,
+        media_type=media_type,
+        content=content,
+        after=after,
+    )
+    accept_scan(session, actor=actor, scan=scan, locked=locked, check=check)
+    return scan
+
+
 def accept_scan(
     session: Session, *, actor: Actor | None, scan: FileVersion, locked: FileVersion, check: CheckedScan | None
 ) -> None:
@@ -125,6 +164,8 @@ def accept_scan(
     if (check.locked_sha256, check.scan_sha256) != (locked.sha256, scan.sha256):
         raise DomainError("signed_paper.changed", field="file")
     outcome = check.comparison.outcome
+    if outcome is Outcome.NOT_COMPARED and check.comparison.differences and not check.is_confirmed:
+        raise DomainError("signed_paper.illegible", field="file")
     confirmed_by = ""
     if outcome is Outcome.DIFFERS:
         if not check.is_confirmed:

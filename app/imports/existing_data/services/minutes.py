@@ -11,6 +11,7 @@ from app.imports.existing_data.services.kind import CreatedIds, Kind, SaveContex
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import counters
+from app.meetings.agenda.services.agenda import syncing_previous_minutes
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes import services as legacy_services
 from app.meetings.minutes import queries as minutes_queries
@@ -64,15 +65,18 @@ def _get_highest_paragraph_number(session: Session, body_id: int, year: int) -> 
     return max(used_numbers, default=0)
 
 
-def _undo_import(session: Session, _actor: Actor | None, created_ids: CreatedIds) -> None:
+def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:
     """Delete the imported minutes and their §§, and turn the § counters back."""
     imported_minutes = [
         legacy_minutes.get_minutes(session, minutes_id) for minutes_id in created_ids.get("earlier_minutes", ())
     ]
     imported_paragraphs = legacy_minutes.list_paragraphs(session, created_ids.get("earlier_paragraph", ()))
     series = sorted({(paragraph.minutes.body_id, paragraph.minutes.held_on.year) for paragraph in imported_paragraphs})
-    for row in (*imported_paragraphs, *imported_minutes):
-        session.delete(row)
+    for paragraph in imported_paragraphs:
+        session.delete(paragraph)
+    for row in imported_minutes:
+        with syncing_previous_minutes(session, actor=actor, body_id=row.body_id):
+            session.delete(row)
     for body_id, year in series:
         name = counter_name(series_of(body_id, year))
         counters.release_imported(session, name, partial(_get_highest_paragraph_number, session, body_id, year))

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import asdict
+from datetime import date
 from functools import partial
 from typing import Any, TypedDict, Unpack
 
@@ -19,6 +20,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.cleaning import split_att_clauses
+from app.kernel.text.swedish import format_day
 from app.meetings.agenda import domain, models, queries
 from app.meetings.agenda.domain import agenda
 from app.meetings.agenda.domain.agenda import StandingItem
@@ -27,6 +29,7 @@ from app.meetings.agenda.domain.references import CitingText, Numbering
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.meetings import list_meetings_of_body
 from app.meetings.agenda.services import marks, references
+from app.meetings.legacy_minutes import queries as legacy_minutes
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
@@ -59,14 +62,17 @@ def syncing_previous_minutes(session: Session, *, actor: Actor | None, body_id: 
 
 
 def map_previous_meeting_names(session: Session, body_id: int) -> dict[models.Meeting, str]:
-    """Return the body's meetings in order, each with the name of the one before ("" for none)."""
+    """Return the body's meetings in order, each with the name of the one before, also an imported one."""
     meetings = list_meetings_of_body(session, body_id)
     names = agenda.format_meeting_dates([(meeting.held_on, meeting.starts_at) for meeting in meetings])
+    imported_days = set(legacy_minutes.list_days(session, body_id))
     previous_names = {}
     for index, meeting in enumerate(meetings):
         # A meeting that is still going on has no minutes to file.
-        ended = (names[n] for n in reversed(range(index)) if not meetings[n].hours.overlaps(meeting.hours))
-        previous_names[meeting] = next(ended, "")
+        ended = [(meetings[n].held_on, names[n]) for n in range(index) if not meetings[n].hours.overlaps(meeting.hours)]
+        last_day, name = ended[-1] if ended else (date.min, "")
+        imported_since = [day for day in imported_days if last_day < day < meeting.held_on]
+        previous_names[meeting] = f"den {format_day(max(imported_since))}" if imported_since else name
     return previous_names
 
 

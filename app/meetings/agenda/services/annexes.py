@@ -82,7 +82,7 @@ def attach_stored_files(
 ) -> None:
     """Attach stored files to an item as annexes; a newer version replaces an older one.
 
-    ``papers`` holds (title, id of the file's version, provision on secrecy).
+    ``papers`` holds (title, id of the file's version, provision on secrecy). Signed minutes bring their rättelser.
 
     Raises:
         DomainError: ``meeting.agenda_closed``.
@@ -99,6 +99,8 @@ def attach_stored_files(
             _insert_annex(session, actor, meeting, item_id, annex)
         else:
             renew_annex(session, actor=actor, meeting=meeting, annex=existing_annex, file_version_id=version_id)
+        corrections = [(each.document.title, each.id, secrecy) for each in files.list_corrections(session, version_id)]
+        attach_stored_files(session, actor=actor, meeting=meeting, item_id=item_id, papers=corrections)
 
 
 def _has_same_bytes(session: Session, meeting: Meeting, item_id: int, sha256: str) -> bool:

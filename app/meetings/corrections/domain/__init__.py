@@ -14,10 +14,12 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.corrections.domain.first_page import FirstPageChange
+from app.meetings.corrections.domain.quotations import split_quotation
 
 # Only a model: 2 § of that law may exclude 36 § where decisions are appealed by laglighetsprövning.
 LAW = "Jämför 36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
+ON_PAPER = "På papper, som är originalet"
 UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas tillsammans med den."
 FIRST_PAGE = 0  # in place of the number of a §
 FIRST_PAGE_LABEL = "protokollets första sida"
@@ -34,7 +36,11 @@ STAND_IN_WORDS = {
 }
 # The parts of a § in the frozen data that say what was put to the meeting, and what it decided.
 _DECIDING_PARTS = ("forslag", "yrkanden", "propositionsordning", "omrostningar", "beslut_inledning", "beslut")
-_AWAITED_WORDS = {CorrectorRole.CHAIR: "ordföranden", CorrectorRole.ATTESTER: "en justerare"}
+_AWAITED_WORDS = {
+    CorrectorRole.DIRECTOR: "förbundschefen eller ordföranden",
+    CorrectorRole.CHAIR: "ordföranden",
+    CorrectorRole.ATTESTER: "en justerare",
+}
 
 
 SENTENCES = {
@@ -57,8 +63,9 @@ SENTENCES = {
         "stället, så att belopp, brev och överenskommelse följer rättelsen."
     ),
     "correction.in_result": (
-        "Texten står i utgången av en proposition eller omröstning. Där kan bara namn rättas. Gäller rättelsen en "
-        "annan del av paragrafen, skriv av fler ord. Annars får styrelsen ta upp felet på nästa sammanträde."
+        "Texten står i utgången av en proposition eller omröstning. Där kan bara namn och enskilda röster rättas. "
+        "Skriv av fler ord om felet gäller något annat, och namnet om det gäller en röst. "
+        "Annars får styrelsen ta upp felet på nästa sammanträde."
     ),
     "correction.beside_ruling": (
         "Texten står bland att-satserna om {matter}. Rätta beslutets fält, eller kryssa för att "
@@ -89,6 +96,8 @@ SENTENCES = {
     ),
     "correction.not_waiting": "Rättelsen väntar inte på underskrifter längre.",
     "correction.overtaken": "Beslutet har ändrats sedan rättelsen skrevs. Avbryt den, och skriv en ny om det behövs.",
+    "correction.wrong_signers": "Rättelsen ska vara undertecknad av {awaited}. Välj bara så många.",
+    "correction.wrong_day": "Ange en dag från den {day}, då rättelsen skrevs, till och med i dag.",
     "correction.not_yours": "Rättelsen väntar inte på din underskrift.",
     "correction.nobody_signs": (
         "Rättelsen ska undertecknas av ordföranden och en justerare, eller av ledamöter i deras ställe. Det finns inte "
@@ -134,14 +143,28 @@ def validate_text_correction(correction: CorrectionRequest, row: Mapping[str, An
     for field in ("was", "should_be"):
         if len(getattr(correction, field)) > MAX_TEXT_LENGTH:
             raise DomainError("correction.too_long", field=field, most=MAX_TEXT_LENGTH)
-    if not any(correction.was in text for text in list_paragraph_texts(row)):
+    if not split_quotation(correction.was, list_paragraph_texts(row)):
         raise DomainError("correction.not_said", field="was", label=row["nummer"])
-    if not any(correction.was in text for text in list_paragraph_texts({**row, "dnr": ""})):
+    texts_but_case = list_paragraph_texts({**row, "dnr": ""})
+    if not all(split_quotation(part.was, texts_but_case) for part in list_changed_parts(correction, row)):
         raise DomainError("correction.of_case", field="was")
     if correction.was == correction.should_be:
         raise DomainError("correction.same", field="should_be")
     if not correction.reason:
         raise DomainError("correction.no_reason", field="reason")
+
+
+def list_changed_parts(correction: CorrectionRequest, row: Mapping[str, Any]) -> list[CorrectionRequest]:
+    """Return a request for each quoted text that the rättelse changes, or for all if it only adds or reorders."""
+    parts = split_quotation(correction.was, list_paragraph_texts(row))
+    changed = [part for part in parts if f" {part} " not in f" {correction.should_be} ".replace(": ", " ")]
+    return [replace(correction, was=part) for part in changed or parts]
+
+
+def list_quoted_votes(correction: CorrectionRequest, row: Mapping[str, Any]) -> list[str]:
+    """List the votes of those whom a rättelse quotes by name. One person's vote can be corrected, as a name can."""
+    voters = (voter for ballot in row.get("omrostningar") or () for voter in ballot.get("roster") or ())
+    return [voter["rost"] for voter in voters if voter["namn"] in correction.was]
 
 
 def touches_decision(correction: CorrectionRequest, row: Mapping[str, Any], *sentences: str) -> bool:

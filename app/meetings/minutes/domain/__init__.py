@@ -219,7 +219,10 @@ SENTENCES = {
     "attest.not_signer": "{name} ska inte justera det här protokollet.",
     "attest.twice": "{name} har redan justerat protokollet.",
     "attest.before_freezing": "Dagen ligger före den {day}, då protokollet låstes. Kontrollera "
-    "datumet på den undertecknade sidan.",
+    "datumet på den undertecknade sidan. Var protokollet redan undertecknat låser du upp det, och anger det när du "
+    "låser igen.",
+    "attest.before_meeting": "Dagen ligger före sammanträdet. Ange den dag då protokollet undertecknades.",
+    "attest.transcript": "Protokollet är redan undertecknat utanför Klubba. Kansliet registrerar det.",
     "attest.in_future": "Datumet ligger i framtiden. Ange den dag då sidan undertecknades.",
     "attest.scan_kind": "Välj en skannad sida som PDF eller bild.",
     "extract.not_attested": "Utdrag kan göras när protokollet är justerat.",

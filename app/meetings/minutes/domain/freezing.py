@@ -429,6 +429,7 @@ class AttestedMinutes:
     letterhead: Mapping[str, str]  # the association as it was printed
     dates: str  # as printed: "2016-11-18", or from the first day to the last
     paragraph_id: int | None = None  # the § of an immediate attestation (rule IMM)
+    is_transcript: bool = False  # they were signed outside Klubba
 
 
 @dataclass(frozen=True, slots=True)

@@ -166,6 +166,15 @@ class FreezeForm(forms.Form):
     without_left_out = BooleanField("Lås utan den text som Word-mallen utelämnar")
 
 
+class FreezeClosedForm(FreezeForm):
+    """Freezes the minutes of a closed meeting, which may have been signed already."""
+
+    is_transcript = BooleanField(
+        "Protokollet är redan undertecknat utanför Klubba",
+        description="Texten här blir en avskrift. Ingen ombeds justera, och du laddar upp originalet.",
+    )
+
+
 class CloseAndFreezeForm(FreezeForm):
     """Close the meeting and freeze its minutes."""
 

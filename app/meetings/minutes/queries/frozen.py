@@ -73,6 +73,7 @@ class WaitingRow:
     body_id: int = 0
     number: int | None = None  # of the § by itself (rule IMM)
     is_gone: bool = False  # has no seat any longer, or a closed account
+    is_transcript: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,7 +143,7 @@ def _select_waiting_signatures(*, today: date) -> Statement:
     is_frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
     return (
         select_current_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
-        .add_columns(or_(has_left, is_closed).label("is_gone"))
+        .add_columns(or_(has_left, is_closed).label("is_gone"), MinutesVersion.is_transcript)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(is_frozen, Attestation.id.is_(None))
         .order_by(Meeting.held_on, Signer.id)

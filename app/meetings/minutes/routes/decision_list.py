@@ -103,7 +103,7 @@ def _list_paragraphs(session: Session, actor: Actor, year: int, *, has_imported:
     for imported in filter(may_read, imported_rows):
         href = url_for("earlier.read", minutes_id=imported.minutes_id, _anchor=f"p{imported.number}")
         clauses = [shorten_clause(clause) for clause in imported.clauses]  # these have their own att
-        decision = _build_row(imported, f"§ {imported.number}", href, ("done", "Före Klubba"), clauses)
+        decision = _build_row(imported, f"§ {imported.number}", href, ("done", "Importerat"), clauses)
         keyed_rows.append(((imported.body_id, imported.number), decision))
     unlisted = [*filter(may_read, writing.list_unlisted_numbers(session, year=year, attested_only=attested_only))]
     for gap in find_number_gaps([key for key, _ in keyed_rows], unlisted):

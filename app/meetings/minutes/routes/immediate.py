@@ -18,7 +18,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.ui import long_date
-from app.kernel.http.web import ViewResponse, download, flash_and_redirect
+from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.minutes import policies, queries, routes, services
@@ -35,7 +35,6 @@ from app.meetings.minutes.routes.notes import build_subject, list_notes, require
 from app.meetings.minutes.services import access, freezing
 
 if TYPE_CHECKING:
-    from app.documents.files.models import FileVersion
     from app.meetings.agenda.models import Meeting
 
 _PAGE = "/<day:day>/paragraf/<int(max=999999):number>/omedelbar"
@@ -166,7 +165,8 @@ def immediate(day: date, number: int) -> ViewResponse:
 def immediate_word(day: date, number: int) -> ViewResponse:
     """Download an immediately attested § as a Word document: signed, or as frozen."""
     *_, version = _load_immediate_paragraph(day, number)
-    return _download_docx(access.get_display_file(db.session(), db.or_404(version)))
+    file = access.get_display_file(db.session(), db.or_404(version))
+    return download_stored(file, enclosures=files.list_corrections(db.session(), file.id))
 
 
 @pages.post(_PAGE)
@@ -273,7 +273,8 @@ def voided(day: date, version_id: int) -> ViewResponse:
 @requires(policies.READ_VOIDED)
 def voided_word(day: date, version_id: int) -> ViewResponse:
     """Download the Word document of a voided version."""
-    return _download_docx(_get_voided_version_or_404(day, version_id).file_version, prefix="galler-inte-")
+    file = _get_voided_version_or_404(day, version_id).file_version
+    return download(files.read_content(file), filename=f"galler-inte-{file.filename}", media_type=DOCX)
 
 
 def _get_voided_version_or_404(day: date, version_id: int) -> MinutesVersion:
@@ -283,7 +284,3 @@ def _get_voided_version_or_404(day: date, version_id: int) -> MinutesVersion:
     if not is_readable or version.voided_at is None:
         raise NotFound
     return version
-
-
-def _download_docx(file: FileVersion, prefix: str = "") -> ViewResponse:
-    return download(files.read_content(file), filename=f"{prefix}{file.filename}", media_type=DOCX)

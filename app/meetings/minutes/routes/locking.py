@@ -7,6 +7,7 @@ from flask import request
 
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries.settings import get_charter
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires
@@ -19,7 +20,7 @@ from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.freezing import SignerFacts, filter_blocking, format_signed_spans, list_signers
 from app.meetings.minutes.domain.sittings import warn_of_times
 from app.meetings.minutes.domain.terms import FixLocation
-from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
+from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeClosedForm, FreezeForm
 from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes, require_answers
 from app.meetings.minutes.routes.quick_actions import run_or_flash
 from app.meetings.minutes.services import access, freezing
@@ -51,7 +52,9 @@ def do_freeze(day: date) -> ViewResponse:
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
     is_answered = form.validate_on_submit() and form.run_service(require_answers, meeting_id=meeting.id)
     if is_answered and form.run_on_submit(service, meeting=meeting):
-        return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
+        is_transcript = isinstance(form, FreezeClosedForm) and form.is_transcript.data
+        message = "Avskriften är låst." if is_transcript else "Protokollet är låst och kan justeras."
+        return flash_and_redirect(message, "signing.attestation", day=day)
     if isinstance(form, CloseAndFreezeForm) and form.opened_at.raw_data and form.opened_at.data and not form.errors:
         # The lock was refused. Save the corrected opening time anyway, since fixing the problems may depend on it.
         form.run_service(correct_opening, actor=require_actor(), meeting=meeting, opened_at=form.opened_at.data)
@@ -81,7 +84,8 @@ def mark_reworded(day: date) -> ViewResponse:
 def _build_freeze_form(meeting: Meeting) -> FreezeForm:
     """Return the freeze form; for a meeting in session it also asks for the closing time."""
     if meeting.state is not MeetingState.IN_SESSION:
-        return FreezeForm()
+        unlocked = queries.list_voided_versions(db.session(), meeting.id)
+        return FreezeClosedForm(is_transcript=bool(unlocked) and unlocked[0].is_transcript)
     facts = queries.load_minutes(db.session(), meeting.id)
     return CloseAndFreezeForm(data=facts.suggest_closing(clock.local_now()))
 
@@ -123,6 +127,7 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         signers=[{"name": signer.name, "note": _describe_signer(facts, signer)} for signer in signers],
         dates=compute_attestation_dates(facts),
         open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),
+        signs_on_paper=get_charter(session).signs_on_paper,
         send_check=check_before_send(session, (signer.person_id for signer in signers), with_entry_links=True),
     )
 

@@ -153,7 +153,11 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
         dates = attestation_dates(row.over_on, charter)
         subject = f"protokollet från den {ui.long_date(row.held_on)}"
         due = url_for("signing.attestation", day=row.held_on), dates.last_day, dates.rule
-        if is_office and row.is_gone:
+        if row.is_transcript:  # all have signed, so there is one task, and only for the office
+            task = Task(f"Registrera det undertecknade {subject}", url_for("signing.attestation", day=row.held_on))
+            if is_office and task not in tasks:
+                tasks.append(task)
+        elif is_office and row.is_gone:
             text = f"{row.name} har slutat eller har ett stängt konto. Ordna justeringen av {subject}"
             href = url_for("minutes.replace_signer", day=row.held_on, person=row.person_id)
             tasks.append(Task(text, href, dates.last_day, dates.rule))

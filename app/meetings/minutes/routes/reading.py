@@ -82,7 +82,7 @@ def word(day: date) -> ViewResponse:
     session = db.session()
     if version := queries.find_current_version(session, meeting.id):
         file = access.get_display_file(session, version)
-        return download(files.read_content(file), filename=file.filename, media_type=domain.DOCX)
+        return download_stored(file, enclosures=files.list_corrections(session, file.id))
     draft_file = freezing.render_minutes(session, meeting.day, None)
     content = stamp_draft(session, meeting, draft_file.rendered.content)
     return download(content, filename=draft_file.filename, media_type=domain.DOCX)

@@ -89,6 +89,8 @@ def sign_version(
     lock_and_refresh_meeting(session, queries.get_version(session, version_id).meeting_id)
     version = get_signable_version(session, version_id)
     signer = get_pending_signer(actor, version, person_id)
+    if version.is_transcript and proof.method is not AttestationMethod.ON_PAPER:
+        raise DomainError("attest.transcript")
     _check_bytes_and_day(version, sha256, proof.attested_on)
     attestation = Attestation(
         minutes_version_id=version.id,
@@ -166,11 +168,13 @@ def get_pending_signer(actor: Actor | None, version: MinutesVersion, person_id: 
 
 
 def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date) -> None:
-    """Refuse a signature on other bytes, or dated before the freezing or in the future."""
+    """Refuse a signature on other bytes, or dated in the future or before the signed text existed."""
     if sha256 != version.sha256:
         raise DomainError("attest.other_bytes")
     frozen_on = clock.local_date(version.frozen_at)
-    if attested_on < frozen_on:
+    if version.is_transcript and attested_on < version.meeting.hours.last_day:
+        raise DomainError("attest.before_meeting", field="attested_on")
+    if not version.is_transcript and attested_on < frozen_on:
         raise DomainError("attest.before_freezing", field="attested_on", day=frozen_on.isoformat())
     if attested_on > clock.today():
         raise DomainError("attest.in_future", field="attested_on")
@@ -220,6 +224,7 @@ def build_attested_minutes(session: Session, version: MinutesVersion) -> Atteste
         letterhead=frozen["forbund"],
         dates=frozen["sammantradesdatum"],
         paragraph_id=version.paragraph_id,
+        is_transcript=version.is_transcript,
     )
 
 
@@ -232,7 +237,7 @@ def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts
         dated=max(attestation.attested_on for attestation in version.attestations),
         content=f"Protokoll {facts.span}, justerat",
         is_public=True,
-        file_version_ids=[version.file_version_id],
+        file_version_ids=[version.original_id or version.file_version_id],
     )
     added_files.register_files(session, facts)
     clauses = _signed_clauses(version)

@@ -163,13 +163,14 @@ def freeze_minutes(
     version: str | None = None,
     without_unsaved: bool = False,
     without_left_out: bool = False,
+    is_transcript: bool = False,
 ) -> MinutesVersion:
     """Number the §§, freeze and register the minutes, and e-mail the signers.
 
     ``version`` is the fingerprint of the text that was read; None trusts the present text. Safe to
     run again: minutes that are frozen already are returned as they are. ``without_unsaved`` accepts
     leaving out text that somebody has not saved, and ``without_left_out`` text that the office's
-    own template omits.
+    own template omits. ``is_transcript`` says that the text is retyped from minutes that are already signed.
 
     Raises:
         DomainError: ``freeze.incomplete`` with every reason (rule K6), ``freeze.changed``,
@@ -198,8 +199,8 @@ def freeze_minutes(
             _pin_wording(session, paragraph)
             _note_no_ruling(session, paragraph)
     facts = queries.load_minutes(session, locked_meeting.id)
-    new_version = _add_full_version(session, actor, facts)
-    content = f"Protokoll {facts.span}, låst för justering"
+    new_version = _add_full_version(session, actor, facts, is_transcript=is_transcript)
+    content = f"Protokoll {facts.span}, {'avskrift' if is_transcript else 'låst för justering'}"
     _register_version(session, actor, facts.case_id, new_version, content)
     agenda_services.transition_meeting(
         session,
@@ -222,7 +223,9 @@ def _require_complete_and_unchanged(
         raise DomainError(f"{code_prefix}.changed")
 
 
-def _add_full_version(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
+def _add_full_version(
+    session: Session, actor: Actor | None, facts: MinutesFacts, *, is_transcript: bool
+) -> MinutesVersion:
     """Render and store the whole minutes as the next version to sign, and log it."""
     new_version = _add_version(
         session,
@@ -232,6 +235,7 @@ def _add_full_version(session: Session, actor: Actor | None, facts: MinutesFacts
         filename=f"protokoll-{days.date_slug(facts.held_on)}.docx",
         signed_by=list_signers(facts),
         meeting_id=facts.meeting_id,
+        is_transcript=is_transcript,
     )
     sentence = f"låste protokollet {facts.span}, version {new_version.number}"
     access.record_audit(session, actor, new_version, "frozen", sentence, sha256=new_version.sha256)
@@ -293,6 +297,7 @@ def _add_version(
     signed_by: Sequence[SignerFacts],
     meeting_id: int,
     paragraph_id: int | None = None,
+    is_transcript: bool = False,
 ) -> MinutesVersion:
     """Make the document to sign, as the next version of the whole minutes or of one §."""
     earlier_versions = list_versions(session, meeting_id, paragraph_id)
@@ -306,6 +311,7 @@ def _add_version(
         sha256=file_version.sha256,
         frozen_at=clock.now(),
         frozen_by=actor.name if actor else audit_log.SYSTEM_NAME,
+        is_transcript=is_transcript,
         signers=[
             Signer(
                 person_id=signer.person_id,

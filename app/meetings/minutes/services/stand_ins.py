@@ -116,7 +116,7 @@ def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: Min
         if voided.paragraph_id is None:
             if not _reads_the_same(voided, access.build_current_context(session, facts), stand_ins.SIGNER_FIELDS):
                 return False
-            freezing.freeze_minutes(session, actor=actor, meeting=meeting)
+            freezing.freeze_minutes(session, actor=actor, meeting=meeting, is_transcript=voided.is_transcript)
         else:
             context = freezing.build_current_immediate_context(session, facts, facts.by_id(voided.paragraph_id))
             if not _reads_the_same(voided, context, _MAY_DIFFER_IN_PARAGRAPH):

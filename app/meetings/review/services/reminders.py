@@ -24,7 +24,8 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
     signers = queries.list_waiting_signers(session)
     version_ids = {signer.version_id for signer in signers}
     versions = {version_id: minutes.get_version(session, version_id) for version_id in version_ids}
-    return [_build_awaited(session, versions[signer.version_id], signer, today) for signer in signers]
+    asked = [signer for signer in signers if notifications.asks_signers(session, versions[signer.version_id])]
+    return [_build_awaited(session, versions[signer.version_id], signer, today) for signer in asked]
 
 
 def remind_signer(session: Session, *, actor: Actor, version: MinutesVersion, person_id: int) -> str:
@@ -37,7 +38,7 @@ def remind_signer(session: Session, *, actor: Actor, version: MinutesVersion, pe
     """
     waiting = {(row.version_id, row.person_id): row for row in queries.list_waiting_signers(session)}
     signer = waiting.get((version.id, person_id))
-    if signer is None:
+    if signer is None or not notifications.asks_signers(session, version):
         raise DomainError("review.not_awaited")
     if signer.email and not may_email(session, signer.email):
         raise DomainError("reminder.recipient_gone")

@@ -8,7 +8,7 @@ from flask import render_template
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import ViewResponse, download_stored, redirect_to
+from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.signing import routes
 from app.meetings.signing.forms import AcceptForm, SignedForm
 from app.meetings.signing.services import returned
@@ -48,8 +48,9 @@ def signed_file(day: date, file_id: int, number: int | None = None) -> ViewRespo
 @requires(routes.READ_SIGNING)
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> ViewResponse:
     """Download a signed PDF as it was uploaded."""
-    file, _ = returned.get_received_pdf(db.session(), routes.get_readable_version(day, number).id, file_id)
-    return download_stored(file)
+    version = routes.get_readable_version(day, number)
+    file, _ = returned.get_received_pdf(db.session(), version.id, file_id)
+    return routes.download_corrected(file, version)
 
 
 @routes.route_for_minutes_and_paragraph(f"{_SIGNED_FILE_PATH}/<int:file_id>", methods=["POST"])

@@ -353,7 +353,8 @@ def _list_signature_evidence(session: Session, attestations: Sequence[Attestatio
 def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper]:
     for correction in corrections.list_meeting_corrections(session, meeting_id):
         file = file_queries.get_file_version(session, correction.file_version_id)
-        day = clock.local_date(correction.made_at)
+        day = correction.made_on
+        scans = [file_queries.get_file_version(session, correction.scan_id)] if correction.scan_id else []
         yield Paper(
             key=f"correction {correction.id}",
             kind=domain.RecordKind.CORRECTION,
@@ -361,13 +362,13 @@ def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper
             decided_on=day,
             source=file,
             sealed=True,
-            others=(CompanionFile(file, "original", "Undertecknat original (Word)"),),
+            others=(CompanionFile(file, "original", "Undertecknat original (Word)"), *_list_scanned_pages(scans)),
             created=correction.made_at,
             agents=tuple(map(_parse_main_signatory, correction.made_by.split(", och "))),
             acts=(domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),),
             notes=(f"Stod: {correction.was}", f"Ska stå: {correction.should_be}", f"Skäl: {correction.reason}"),
             corrects=f"minutes_version {correction.minutes_version_id}",
-            e_signed=True,
+            e_signed=not scans,
             sha256=correction.sha256,
         )
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sqlalchemy import update
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, object_session
 
 from app.association.register.domain import RecordDirection
 from app.documents.files import services as files
@@ -20,7 +20,7 @@ from app.documents.secret_text.queries.files import read_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import memo, secrecy
+from app.kernel.database import db, memo, secrecy
 from app.kernel.text import sensitive
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
@@ -43,8 +43,10 @@ class _WithdrawnAnnex(SensitiveFinding):
 
 
 def list_files(record: Record) -> list[FileVersion]:
-    """List a record's files that have not been erased."""
-    return [link.file_version for link in record.files if not link.file_version.is_erased]
+    """List a record's files that have not been erased. Signed minutes are followed by their rättelser."""
+    session = db.require(object_session(record))
+    held = [link.file_version for link in record.files if not link.file_version.is_erased]
+    return [*held, *(correction for file in held for correction in files.list_corrections(session, file.id))]
 
 
 def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
@@ -138,7 +140,7 @@ def answer_request(
         content=documents.format_answer(session, email).encode("utf-8-sig"),
     )
     label = domain.OUTCOME_LABELS[answer.outcome].lower()
-    released_files = [file for record in released_records for file in list_files(record)]
+    released_files = list(dict.fromkeys(file for record in released_records for file in list_files(record)))
     facts = {
         "outcome": answer.outcome,
         "delivery": answer.delivery,

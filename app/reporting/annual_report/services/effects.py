@@ -4,6 +4,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries.settings import get_charter
 from app.association.register.domain import DecisionRecorded
 from app.association.reminders.services import queue_reminder_email
 from app.finance.budget.services import effects as budget_effects
@@ -32,8 +33,8 @@ def adopt_document(session: Session, actor: Actor | None, document: YearDocument
     transition(session, actor, document, DocumentEvent.ADOPT, message)
     if document.budget_id is not None:
         budget_effects.adopt_with_plan(session, actor=actor, budget_id=document.budget_id, decision=decision)
-    if document.kind is PaperKind.ANNUAL:
+    if document.kind is not PaperKind.ANNUAL:
+        signing.make_final(session, actor, document)
+    elif not get_charter(session).signs_on_paper:
         signers = queries.list_awaited_signers(session, document)
         queue_reminder_email(session, notifications.build_signature_request(session, document, signers), document)
-    else:
-        signing.make_final(session, actor, document)

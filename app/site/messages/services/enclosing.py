@@ -31,6 +31,8 @@ def choose_case_files(session: Session, case_id: int | None, enclosures: Enclosu
     chosen = [row.file for row in offered if row.file.id in enclosures.file_ids]
     if len(chosen) < len(set(enclosures.file_ids)):
         raise DomainError("message.files_changed")
+    corrections = [each for file in chosen for each in files.list_corrections(session, file.id)]
+    chosen = list(dict.fromkeys([*chosen, *corrections]))
     sizes = [*(file.size for file in chosen), *(len(content) for _, content in enclosures.uploads)]
     if len(sizes) > MAX_FILES or sum(sizes) > MAX_ATTACHED_BYTES:
         raise DomainError("message.too_large", field="file", count=MAX_FILES, size=MAX_ATTACHED_BYTES // 1024**2)

@@ -115,11 +115,25 @@ def test_a_rattelse_of_text_corrects_a_name_in_a_vote_but_not_its_result(world, 
     assert all(format_error(DomainError("correction.in_result")) in answer.words for answer in answers[:2])
 
 
+def test_chair_and_justerare_correct_one_row_of_a_vote(world, sitting, office):
+    sitting.vote(PROPOSAL, sitting.amend(100_000), "jjnnn")
+    sitting.attest()
+    row = office.get(get_address(sitting)).tree.xpath("//table[contains(caption, 'Omröstning')]/tbody/tr")[0]
+    was = " ".join(" ".join(row.itertext()).split())
+
+    answer = review(sitting, office, was=was, should_be=was.removesuffix("Ja") + "Nej")
+
+    assert answer.status_code == 200
+    assert "gäller när ordföranden och en justerare har undertecknat" in answer.words
+
+
 def test_the_signed_amount_is_not_corrected_as_text_after_a_rattelse(world, sitting, office, as_user):
     sitting.attest()
     chair, _, attester = cycle.signers(world)
     sha256 = write_and_sign(sitting, office, world.director, **grant(100_000))
-    assert "En annan rättelse av beslutet väntar" in review(sitting, office, **grant(110_000)).words
+    assert (
+        f"En annan rättelse av § {sitting.paragraph.number} väntar" in review(sitting, office, **grant(110_000)).words
+    )
     for user in (chair, attester):
         countersign(sitting, as_user(user), user, sha256)
 

@@ -7,11 +7,14 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
+from app.association.organisation.queries.settings import get_charter
+from app.association.organisation.services.association import change_settings
 from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries as matter_queries
+from app.decisions.matters.services import stating
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.preparation.services import agenda as agenda_services
@@ -216,6 +219,19 @@ def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(db_se
     assert application.outcome is ApplicationOutcome.REJECTED
     assert application.decision_record_id == waiting.record_id
     assert queries.find_paragraph_awaiting_ruling(db_session, application) is None
+
+
+def test_rule_dec_one_person_cannot_enter_a_decision_after_signing_even_on_paper(db_session, world, application):
+    change_settings(db_session, actor=None, charter=replace(get_charter(db_session), signs_on_paper=True))
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["avslå ansökan"])
+    record_id = queries.find_paragraph_awaiting_ruling(db_session, application).record_id
+    arguments = {"actor": cycle.office(world), "case_id": application.case_id, "record_id": record_id}
+    rejection = board.build_ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    stated = stating.state_ruling(db_session, ruling=rejection, **arguments)
+
+    with pytest.raises(DomainError, match=r"matter\.same_person"):
+        stating.confirm_ruling(db_session, ruling_id=stated.id, **arguments)
 
 
 def test_the_same_paragraph_twice_changes_nothing(db_session, world, application):

@@ -1,6 +1,6 @@
 """Imported minutes and registers: stored unchanged, visible to the right people, undoable."""
 
-from datetime import date
+from datetime import date, time
 from io import BytesIO
 
 import pytest
@@ -21,6 +21,9 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain, audit_log, counters
 from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.queries.agenda import list_item_entities, load_agenda
+from app.meetings.agenda.services import create_meeting, list_offers
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes import services as legacy_services
 from app.meetings.legacy_minutes.domain import EarlierFacts, EarlierParagraphFacts
@@ -92,6 +95,29 @@ def test_minutes_are_stored_unchanged_and_appear_in_lists_and_search(db_session,
     assert next_paragraph_number(db_session) == 8
     assert db_session.scalar(select(OutboxMessage)) is None
     assert "feb" not in office.get("/oversikt").words + office.get("/anslagstavla").words
+
+
+@pytest.mark.parametrize("is_imported_first", [True, False])
+def test_imported_minutes_are_the_previous_minutes_until_the_import_is_undone(db_session, office, is_imported_first):
+    def plan(day):
+        board_id = organisation.get_board(db_session).id
+        values = {"held_on": day, "starts_at": time(9), "ends_at": time(12), "place": "Kansliet"}
+        return create_meeting(db_session, actor=None, body_id=board_id, **values)
+
+    def read_proposal():
+        items = list_item_entities(db_session, meeting.id)
+        return next(item.clauses[0].text for item in items if item.standing is StandingPart.PREVIOUS_MINUTES)
+
+    plan(date(2025, 1, 17))
+    result = import_minutes(office, MINUTES) if is_imported_first else None
+    meeting = plan(date(2025, 11, 21))
+    result = result or import_minutes(office, MINUTES)
+
+    assert read_proposal() == "lägga protokollet från den 14 februari 2025 till handlingarna"
+    offers = list_offers(db_session, meeting, load_agenda(db_session, meeting.id))
+    assert [offer.title for offer in offers] == ["Protokoll 2025-02-14"]
+    undo_import(office, result)
+    assert read_proposal() == "lägga protokollet från den 17 januari 2025 till handlingarna"
 
 
 def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, office):

@@ -2,6 +2,8 @@
 
 import json
 from datetime import timedelta
+from io import BytesIO
+from zipfile import ZipFile
 
 import pytest
 from sqlalchemy import select
@@ -105,7 +107,8 @@ def test_the_file_for_arvoden_follows_and_the_minutes_stay(
     ]
     assert set(map_fees(db_session, meeting, "Avslutat kl.").values()) == {"16.45"}
     assert list_without_quorum(db_session) == []
-    assert office.get(f"{DAY}/justering/justerat.docx").data == signed
+    with ZipFile(BytesIO(office.get(f"{DAY}/justering/justerat.docx").data)) as with_correction:
+        assert with_correction.read(with_correction.namelist()[0]) == signed
     assert load_minutes(db_session, meeting.id).attendees == people
     (sentence,) = services.list_extract_texts(db_session, meeting.id, [5])
     for path in ("protokoll", "rattelser/1"):

@@ -91,11 +91,11 @@ def test_an_unreadable_scan_is_accepted_without_a_claim_and_others_can_write_mea
     _, version = cycle.create_frozen_minutes(db_session, world)
     database = db_session.get_bind().url.database
 
-    def check_while_another_writes(*args):
+    def check_while_another_writes(*args, **options):
         other = sqlite3.connect(database, timeout=0)
         other.execute("BEGIN IMMEDIATE")
         other.close()
-        return check_scan(*args)
+        return check_scan(*args, **options)
 
     monkeypatch.setattr(signed_papers, "check_scan", check_while_another_writes)
 

@@ -11,6 +11,7 @@ from app.meetings.corrections.domain import (
     build_ruling_correction,
     describe_correction,
     format_correction_title,
+    list_changed_parts,
     list_paragraph_texts,
     validate_text_correction,
 )
@@ -119,3 +120,38 @@ def test_a_correction_spells_out_that_a_guest_was_absent():
 
     assert "Max Boberg" in was
     assert should_be == "Frånvarande: Max Boberg"
+
+
+VOTED = ROW | {
+    "beslut_inledning": "Styrelsen beslutar",
+    "omrostningar": [
+        {
+            "inledning": "Ja för bifall, Nej för avslag.",
+            "roster": [{"namn": "Bo Alm", "organisation": "Älvstads kommun", "rost": "Nej"}],
+            "resultat": "Resultat: 3 ja, 2 nej.",
+        }
+    ],
+}
+
+
+@pytest.mark.parametrize(
+    ("was", "should_be", "changed"),
+    [
+        ("Bo Alm\tÄlvstads kommun\tNej", "Bo Alm Älvstads kommun Ja", ["Nej"]),
+        ("Bo Alm Nej", "Bo Alm Ja", ["Nej"]),
+        ("Röst Bo Alm Nej Resultat: 3 ja", "Röst Bo Alm Nej Resultat: 4 ja", ["Resultat: 3 ja"]),
+        ("§ 62 Förlängning av tre", "§ 62 Förlängning av två", ["Förlängning av tre"]),
+        (
+            "Styrelsen beslutar: att förlänga insatsen",
+            "Styrelsen beslutar: att avsluta insatsen",
+            ["förlänga insatsen"],
+        ),
+        ("att utse Bo Ek", "att inte utse Bo Ek", ["utse Bo Ek"]),
+    ],
+)
+def test_rule_unl_whatever_the_page_shows_can_be_quoted(was, should_be, changed):
+    correction = CorrectionRequest.of(was, should_be, "Felskrivning.")
+
+    validate_text_correction(correction, VOTED)
+
+    assert [part.was for part in list_changed_parts(correction, VOTED)] == changed
