@@ -317,6 +317,11 @@ class Application(Base):
         return self.people_from_id or self.id
 
     @property
+    def is_office_proposal(self) -> bool:
+        """Whether nobody has applied and nothing is decided. The owner's side then neither sees it nor hears of it."""
+        return self.is_board_initiated and self.outcome is None
+
+    @property
     def borrows_contacts(self) -> bool:
         """Whether it is a short change, whose form has no pages about the owner and its contacts."""
         return self.topic not in {None, changes.Topic.OWNER}

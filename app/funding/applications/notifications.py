@@ -48,6 +48,8 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
 
     If that gives nobody, as an idea may, the organisation's e-mail address is used. Those who have left are not listed.
     """
+    if application.is_office_proposal:
+        return []
     rows = queries.recall_remaining_collaborators(session, application.id)
     people = _drop_leavers(session, [Recipient(row.person.name, row.person.email) for row in rows])
     if application.on_paper and not (application.topic and people):

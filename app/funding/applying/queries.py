@@ -22,6 +22,7 @@ from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Topic
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.funding.applications.queries import (
     HAS_LEFT,
+    IS_OFFICE_PROPOSAL,
     WORKS_ON,
     list_attachments,
     list_completion_requests,
@@ -289,7 +290,7 @@ def list_applications_before(session: Session, meeting: Meeting) -> list[Applica
     state = ApplicationState.READY_FOR_BOARD if is_cancelled else ApplicationState.ON_AGENDA
     case_ids = select(AgendaItem.case_id).where(AgendaItem.meeting_id == meeting.id, AgendaItem.ruling.is_not(None))
     statement = select(Application).where(Application.case_id.in_(case_ids), Application.state == state)
-    return list(session.scalars(statement.order_by(Application.id)))
+    return list(session.scalars(statement.where(~IS_OFFICE_PROPOSAL).order_by(Application.id)))
 
 
 def map_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> dict[str, bool]:

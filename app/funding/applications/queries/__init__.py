@@ -26,6 +26,9 @@ PEOPLE_ID = func.coalesce(Application.people_from_id, Application.id)
 WORKS_ON = Collaborator.application_id == PEOPLE_ID
 """Joins an application to its collaborators. Those of an extension or a change are the grant's."""
 
+IS_OFFICE_PROPOSAL = Application.is_board_initiated & Application.outcome.is_(None)
+"""``Application.is_office_proposal`` in a statement."""
+
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
 """A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
 
@@ -69,7 +72,7 @@ def load_access(session: Session, application: Application) -> Access:
     groups = select(models.Preparation.body_id, null()).where(ADMITS_GROUP)
     groups = groups.where(models.Preparation.application_id == application.id)
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
-    parts = [(person_id, part) for person_id, part in rows if part is not None]
+    parts = [(person_id, part) for person_id, part in rows if part is not None and not application.is_office_proposal]
     return Access(
         application_id=application.id,
         state=application.state,
@@ -302,7 +305,7 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = (models.Collaborator.person_id == actor.person_id) & ~HAS_LEFT
-        conditions.append(PEOPLE_ID.in_(select(models.Collaborator.application_id).where(is_own)))
+        conditions.append(PEOPLE_ID.in_(select(Collaborator.application_id).where(is_own)) & ~IS_OFFICE_PROPOSAL)
     return and_(~Application.moved_in, or_(*conditions))
 
 

@@ -114,22 +114,6 @@ class RegistrationForm(NumbersForm):
             self.received_on.data = received.arrived_on
             self.other_files.data = list(names)[: len(received.documents)]
 
-    def offer_to_board(self, meetings: Mapping[int, str], meeting_id: int) -> None:
-        """Ask only for the terms and the meeting, since nobody has applied and nothing has arrived."""
-        self.offer(Received(()), calls={}, groups={}, meetings=meetings)
-        del self.received_on
-        if not self.is_submitted() and meeting_id in meetings:
-            self.meeting_id.data = meeting_id
-        for field in self:
-            field.label.text = field.label.text.replace("Sökt belopp", "Belopp").replace("Sökande", "Insatsägare")
-
-    def offer_clauses(self, clauses: Mapping[int, str], name: str, chosen: list[int] | None) -> None:
-        """Offer a signed §'s att-satser by position. Tick the ``chosen`` ones, or else those with the name."""
-        self.clause_positions.choices = [(position, f"att {clause}") for position, clause in clauses.items()]
-        if not self.is_submitted():
-            named = [position for position, clause in clauses.items() if len(clauses) == 1 or (name and name in clause)]
-            self.clause_positions.data = chosen or named
-
     @property
     def destination(self) -> Destination:
         return next((each for each in Destination if each == request.form.get("do")), Destination.NONE)

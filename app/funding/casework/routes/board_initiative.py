@@ -19,6 +19,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.queries import find_application_for_case, get_answers
 from app.funding.applications.routes import redirect_to_page
 from app.funding.casework.domain.registration import Destination, Registration, Routing
+from app.funding.casework.forms.board_initiative import offer_clauses, offer_meetings, require_reason
 from app.funding.casework.forms.registration import ExtensionForm, NewApplicationForm, RegistrationForm
 from app.funding.casework.queries import board_initiative as queries
 from app.funding.casework.queries.registration import find_origin, list_running_grants
@@ -126,10 +127,12 @@ def _handle(
     paragraph = queries.find_signed_paragraph(session, (link and link.paragraph_id) or _get_id("paragraf"))
     origin = None if paragraph else find_origin(session, item_id=_get_id("punkt"), paragraph_id=_get_id("paragraf"))
     name = current.applications[-1].name if current else ""
-    form.offer_to_board(map_meeting_choices(session), _get_id("sammantrade"))
+    offer_meetings(form, map_meeting_choices(session), _get_id("sammantrade"))
     if paragraph:
         clauses = shared.map_typed_clauses(paragraph, shared.list_corrections(session, paragraph.id))
-        form.offer_clauses(clauses, name, link.clause_positions if link else None)
+        offer_clauses(form, clauses, name, link.clause_positions if link else None)
+    else:
+        require_reason(form)
     if form.validate_on_submit():
         terms = Registration(
             form.to_answers(), clock.today(), (), form.extends_id, what_number=form.what_number.data or ""

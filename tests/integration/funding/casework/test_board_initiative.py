@@ -18,17 +18,20 @@ from app.finance.budget import queries as budgets
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
+from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.casework.queries.after_decision import list_awaiting_agreement, list_awaiting_letter
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
+from app.funding.payments.queries import load_payee
 from app.funding.rulings.queries import find_sent_letter
 from app.funding.rulings.services.letters import get_decision_and_letter
 from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import decisions, writing
 from tests.factories import board, cycle, grants
+from tests.factories.changes import Story
 from tests.factories.grants import KR, find_last_application, import_grant, read_kronor, sign_in_words
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -292,6 +295,30 @@ def test_a_proposal_that_falls_is_closed_and_the_owner_gets_no_letter(db_session
     assert list_awaiting_letter(db_session) == []
 
 
+def test_a_proposal_needs_a_reason(db_session, world, office, running):
+    create_meeting(db_session, world)
+
+    clerk = Visitor(office, f"{START}/andring/{running[BRON].case_id}").submit("Spara", ends_on="2017-06-30")
+
+    assert (clerk.page.tree.xpath("//*[@aria-invalid='true']/@name"), list_changes(db_session)) == (["reason"], [])
+
+
+def test_the_owner_learns_of_a_proposal_only_when_it_is_decided(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    change = story.propose(ore_2020_1="100 000")
+    page = f"/ansokningar/{change.id}"
+
+    def is_known():
+        links = [story.owner.get(url).tree.xpath("//a/@href") for url in ("/", f"/insatser/{story.initiative.id}")]
+        is_linked = any(href.startswith(page) for hrefs in links for href in hrefs)
+        return is_linked, story.owner.get(page).status_code, [row.email for row in list_recipients(db_session, change)]
+
+    assert is_known() == (False, 404, [])
+    assert story.owner.post(f"{page}/aterta").status_code == 404
+    story.decide(change)
+    assert is_known() == (True, 200, ["fatima@medlefors.example"])
+
+
 NEW = {
     "organisation": "Älvsta folkhögskola",
     "contact_name": "Rut Ek",
@@ -328,6 +355,7 @@ def test_a_new_grant_needs_a_purpose_and_an_agreement_but_no_file(db_session, wo
     assert ("enligt ansökan" in str(agreement.file_version.data), agreement.file_version.data["bilaga"]) == (False, "")
     initiative = find_initiative_for_application(db_session, grant.id)
     assert (initiative.owner, read_kronor(db_session, initiative)) == ("Älvsta folkhögskola", {2017: 180_000})
+    assert load_payee(db_session, initiative).giros == ()
     assert list_incoming(db_session, grant)[0].content == "Undertecknad överenskommelse"
     assert audit.list_findings(db_session) == []
 
