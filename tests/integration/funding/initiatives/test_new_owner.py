@@ -44,13 +44,17 @@ def describe_side(story):
     return load_payee(story.session, story.initiative).name, [person.name for person in people]
 
 
-def test_the_new_owner_takes_over_on_its_first_day(story):
+def test_the_new_owner_takes_over_on_its_first_day(story, outbox):
     change = story.send(write_change(story))
     assert "från och med den 1 januari 2018" in story.decide(change)[0]
     agreement = story.agree(change)
     assert "från den 1 januari 2018 till och med" in collapse_whitespace(
         agreement.file_version.data["atagande"][1]["stycke"]
     )
+
+    told = {email.recipient: collapse_whitespace(email.body) for email in outbox()}
+    assert f"{NEW} är insatsägare från och med den 1 januari 2018, och" in told[story.user.person.email]
+    assert "Ni tar över som insatsägare den 1 januari 2018, och" in told[TOVE["email"]]
 
     story.on("2017-12-31")
     assert describe_side(story) == (OLD, ["Fatima Hadad"])
