@@ -4,8 +4,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from app.association.organisation.domain import strip_abbreviation
-from app.kernel.text.swedish import join_words
+from app.association.organisation.domain.offices import Office
+from app.kernel.text.swedish import join_words, mentions_name
 from app.meetings.minutes.domain import sentences, terms
+from app.meetings.minutes.domain.elections import read_elections
 from app.meetings.minutes.domain.facts import MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, Quorum, Service
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
@@ -187,11 +189,24 @@ def _format_role(person: Attendee, *, serving: bool = False) -> str:
     return terms.CAPACITY_WORDS[person.capacity]
 
 
+def _is_elected_chair(facts: MinutesFacts, person: Attendee, place: int) -> bool:
+    """Return whether she chairs a § as the chair that the meeting has elected. The seats do not show that yet."""
+    clauses = (clause for paragraph in facts.paragraphs if paragraph.place <= place for clause in paragraph.clauses)
+    return facts.table.chair(place) == person and any(
+        election.office is Office.CHAIR and mentions_name(election.names, person.name)
+        for clause in clauses
+        for election in read_elections(clause)
+        if (election.first_day or facts.held_on) <= facts.held_on
+    )
+
+
 def _format_role_with_duties(facts: MinutesFacts, person: Attendee, role: str, place: int | None = None) -> str:
     """Return the role with the person's duties: "ledamot, ordförande §§ 61–63" (rule ATT).
 
     ``place`` limits it to one §.
     """
+    if place is not None and _is_elected_chair(facts, person, place):
+        role = terms.CAPACITY_WORDS[Capacity.CHAIR]
     parts = [role]
     duties = (
         ("ordförande", "tjänstgörande ordförande", facts.table.chairs, facts.table.chair),

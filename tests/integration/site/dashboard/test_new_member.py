@@ -1,4 +1,4 @@
-"""A new member gets her seat, is invited in time, and finds her colleagues."""
+"""A new member gets her seat, is invited in time, and finds her colleagues. Her predecessor leaves."""
 
 from datetime import date
 
@@ -11,6 +11,8 @@ from app.association.organisation.queries.tasks import list_tasks
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.stepping_in import propose_substitute, step_in
 from app.association.organisation.services.terms import end_seat
+from app.decisions.circulation.domain import Audience
+from app.decisions.circulation.queries import map_recipients
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import mark_refused
@@ -137,3 +139,12 @@ def test_a_leavers_overview_has_no_meeting_after_her_last_day(db_session, world,
     page = as_user(world.board_users[2]).get("/oversikt").text
 
     assert ("/sammantraden/2017-02-24" in page, "/sammantraden/2017-04-07" in page) == (True, False)
+
+
+def test_the_minutes_go_to_a_leaver_who_had_a_seat_at_the_meeting(db_session, world, director, leaver):
+    meeting = meetings.create_meeting(db_session, world)
+    end_seat(db_session, director, leaver.id, date(2017, 3, 31))
+
+    recipients = map_recipients(db_session, meeting, date(2017, 4, 5))[Audience.BODY]
+
+    assert sorted(row.person_id for row in recipients) == sorted(user.person_id for user in world.board_users)

@@ -345,3 +345,15 @@ def test_the_facts_know_their_own_people_and_paragraphs() -> None:
     assert minutes([], 0).span == ""
     assert minutes([], 0).secretary is None
     assert facts.writable
+
+
+def test_an_extract_calls_the_chair_whom_the_meeting_has_elected_chair():
+    people = board(person(CHAIR, present=False), person(KARIN, chairs=True))
+
+    def find_role(clause, place):
+        facts = minutes(people, paragraphs=[paragraph(1), paragraph(2, clauses=(clause,)), paragraph(3)])
+        return next(line.role for line in build_roster_at(facts, place).deciding if line.name == "Karin Wallmark")
+
+    election, acting = "välja Karin Wallmark till ordförande", "ledamot, tjänstgörande ordförande"
+    assert [find_role(election, place) for place in (1, 3)] == [acting, "ordförande"]
+    assert find_role(f"{election} från och med 2017-04-01", 3) == acting
