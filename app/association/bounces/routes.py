@@ -21,7 +21,6 @@ from app.kernel.text.swedish import pluralize
 
 SEND_AGAIN = permission("letters.send_again", is_office)
 FETCH_WORD_FILE = permission("letters.fetch_word_file", is_signed_in)
-MAX_LISTED = 50
 pages = Blueprint("letters", __name__, url_prefix="/brev")
 
 
@@ -34,7 +33,7 @@ def index() -> ViewResponse:
     chosen = misaddressed.get(request.form.get("send", ""))
     if chosen and form.run_on_submit(lambda _session, actor: chosen.send(actor=actor)):
         return flash_and_redirect(f"Meddelandet skickas igen till {', '.join(chosen.addresses)}.", "letters.index")
-    messages = queries.list_undelivered(session, limit=MAX_LISTED)
+    messages = queries.list_undelivered(session, limit=services.MAX_LISTED)
     people = queries.map_people_by_email(session, (message.recipient for message in messages))
     rows = []
     for message in messages:
@@ -54,18 +53,6 @@ def index() -> ViewResponse:
         )
     total, _ = queries.count_undelivered(session)
     return form.render("association/bounces/index.html", rows=rows, number=total, misaddressed=misaddressed)
-
-
-def offer_to_send_again(address: str) -> ViewResponse | None:
-    """After an address has been corrected, lead to what it has not got, if there is anything."""
-    session = db.session()
-    waiting = [message.recipient for message in queries.list_undelivered(session, limit=MAX_LISTED)]
-    waiting += [each for row in services.map_misaddressed(session).values() for each in row.addresses]
-    if address.lower() not in map(str.lower, waiting):
-        return None
-    return flash_and_redirect(
-        "Uppgifterna är sparade. Välj vad som ska skickas till den nya adressen.", "letters.index"
-    )
 
 
 @pages.post("/<int:message_id>/igen")

@@ -46,6 +46,9 @@ SENTENCES = {
     "letters.written_anew": "Meddelandet kom i retur och skickas på nytt från utskickets sida.",
 }
 
+MAX_LISTED = 50
+RESEND_OFFER = "Välj vad som ska skickas till den nya adressen."
+
 _record_audit = audit_log.Recorder("letters")
 
 
@@ -102,6 +105,13 @@ def map_misaddressed(session: Session) -> dict[str, Misaddressed]:
     ]
     rows += [row for answer in misaddressed(session) for row in answer]
     return {" ".join([row.heading, *row.addresses]): row for row in rows}
+
+
+def has_mail_to_resend(session: Session, address: str) -> bool:
+    """Say whether anything waits to be sent again to an address. The pages that correct one then lead there."""
+    waiting = [message.recipient for message in queries.list_undelivered(session, limit=MAX_LISTED)]
+    waiting += [each for row in map_misaddressed(session).values() for each in row.addresses]
+    return address.lower() in map(str.lower, waiting)
 
 
 def dismiss_email(session: Session, *, actor: Actor | None, message_id: int) -> None:

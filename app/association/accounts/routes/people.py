@@ -10,7 +10,7 @@ from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import pages, redirect_within_site
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import list_address_holders
-from app.association.bounces.routes import offer_to_send_again
+from app.association.bounces.services import RESEND_OFFER, has_mail_to_resend
 from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
@@ -91,8 +91,8 @@ def edit_person(person_id: int) -> ViewResponse:
         if form.run_service(services.edit_person, actor=require_actor(), person_id=person_id, **changes):
             if (address := form.email.data or "").lower() != person_row.email.lower():
                 _warn_of_shared_address(person_id, address)
-                if offer := offer_to_send_again(address):
-                    return offer
+                if has_mail_to_resend(db.session(), address):
+                    return flash_and_redirect(f"Uppgifterna är sparade. {RESEND_OFFER}", "letters.index")
             return flash_and_redirect("Uppgifterna är sparade.", "accounts.person", person_id=person_id)
     return form.render("association/accounts/person_form.html", person=person_row)
 

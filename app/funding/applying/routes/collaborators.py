@@ -4,6 +4,7 @@ from typing import Any
 
 from flask import flash, request
 
+from app.association.bounces.services import RESEND_OFFER, has_mail_to_resend
 from app.funding.agreements.queries import list_changes_under_way
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import policies
@@ -20,7 +21,7 @@ from app.funding.applying.services.collaborators import get_comments_place, repl
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 
 _PEOPLE = f"{application_routes.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
@@ -141,6 +142,8 @@ def change_contact(application_id: int) -> ViewResponse:
     kwargs = _build_invitation_kwargs(application.id)
     if form.run_on_submit(replace_contact, leaving_id=form.leaving.data or None, without_login=without_login, **kwargs):
         message = "Kontakten är ändrad." if without_login else form.mailed
+        if has_mail_to_resend(db.session(), form.email.data or ""):
+            return flash_and_redirect(f"{message} {RESEND_OFFER}", "letters.index")
         return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, message)
     return form.render("funding/applying/contact.html", application=application, is_grant=bool(current))
 

@@ -149,7 +149,7 @@ def group_meeting_cancel(meeting_id: int) -> ViewResponse:
     """Call a meeting off, or hold it after all."""
     form = CancelForm()
     if request.form.get("do") == "reinstate":
-        form.run_on_submit(summoning.reinstate_meeting, meeting_id=meeting_id)
+        form.run_service(summoning.reinstate_meeting, actor=require_actor(), meeting_id=meeting_id)
     elif count := form.run_for_result(
         summoning.cancel_meeting, actor=require_actor(), meeting_id=meeting_id, tell=form.tell.data
     ):

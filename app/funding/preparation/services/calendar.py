@@ -22,7 +22,7 @@ def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarE
     """List the meetings that the actor may read from a day on, the earliest first."""
     rows = meeting_queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
     if rows and Feature.APPLICATIONS in get_hidden_features(session):
-        rows = [row for row in rows if row.meeting.body.kind is not BodyKind.PREPARATORY]
+        rows = [row for row in rows if row.meeting.body.kind is BodyKind.PRESIDIUM]
     return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))
 
 

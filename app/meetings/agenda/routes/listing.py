@@ -6,7 +6,8 @@ from datetime import date
 from flask import render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_hidden_features
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import get_hidden_features, list_bodies
 from app.association.organisation.queries.tasks import map_next_steps
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -62,6 +63,8 @@ def render_list() -> ViewResponse:
         steps=steps,
         uses_plan=Feature.YEAR not in hidden,
         uses_groups=Feature.APPLICATIONS not in hidden,
+        has_presidium=Feature.APPLICATIONS in hidden
+        and any(body.kind is BodyKind.PRESIDIUM for body in list_bodies(session, today)),
     )
 
 

@@ -505,6 +505,8 @@ def test_an_open_commission_to_the_director_follows_the_office(db_session, world
     nora = create_person(db_session, "Nora Vidmark")
     create_seat(db_session, nora, Role.DIRECTOR, valid_from=kernel_clock.today())
     assert list_holder_ids() == [nora.id, former_id]
+    to_hand_over = db_session.execute(queries.select_open_by_person(kernel_clock.today()))
+    assert [row.row_id for row in to_hand_over] == [by_name.id]
 
     services.report_commission(
         db_session, actor=scenario.actor, commission_id=by_office.id, text="Klart.", reported_on=kernel_clock.today()

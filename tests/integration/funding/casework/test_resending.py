@@ -100,3 +100,15 @@ def test_a_letter_that_has_become_confidential_is_not_offered(db_session, world,
     mark_case(db_session, actor=director, case_id=application.case_id, serial=None, mark=mark)
 
     assert correct(office, person).location == f"/forbundet/personer/{person.id}"
+
+
+def test_a_refusal_is_sent_again_to_a_corrected_contact(db_session, world, director, office, outbox):
+    refusal = {"reasons": "Insatsen ryms inte i budgeten."}
+    person, application, letter = decide_and_send_letter(db_session, world, director, DecisionKind.REJECT, **refusal)
+    deliver(outbox)
+    contact = {"given_name": "Bodil", "family_name": "Renberg", "email": RIGHT, "leaving": person.id}
+
+    assert office.post(f"/ansokningar/{application.id}/byt-kontakt", data=contact).location == "/brev"
+    sent = send_all(office, outbox)
+
+    assert [file["sha256"] for mail in sent for file in mail.attachments] == [letter.file_version.sha256]

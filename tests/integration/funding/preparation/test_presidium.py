@@ -46,6 +46,7 @@ def test_a_presidium_is_summoned_and_gets_notes_without_minutes(
     db_session, world, director, office, presidium, as_user, outbox, clock, features
 ):
     choose_features(db_session, actor=director, features=features)
+    assert "/ansokningar/grupper/ny" in office.get("/sammantraden").text
     plan(office, presidium)
     summons = f"{PAGE}/kallelse"
     office.post(summons, data=office.get(summons).form() | {"new_points": "Inför styrelsen", "do": "save"})
