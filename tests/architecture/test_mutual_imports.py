@@ -6,6 +6,8 @@ from tests.architecture import shape
 from tests.architecture.test_shape import plant
 
 REASONS = {
+    ("association/accounts", "association/bounces"):
+        "A corrected address leads to what can be sent again, and an invitation is among that.",
     ("association/accounts", "association/organisation"):
         "A login's rights come from its seats, and a seat is held by an account's Person.",
     ("association/organisation", "association/register"):

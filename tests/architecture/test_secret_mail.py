@@ -59,7 +59,7 @@ OPEN_VALUES = {
 NEUTRAL_VALUES = {
     "chair", "comments", "first_day", "is_late", "last_day", "link", "meeting", "paragraphs", "sender", "title",
     "resumed_at", "version.paragraph_id", "is_called_off", "is_changed", "was_asked", "replaced_name", "remote_link",
-    "login_link", "path", "url", "has_items",
+    "login_link", "path", "url", "has_items", "decision_id",
 }  # fmt: skip
 
 

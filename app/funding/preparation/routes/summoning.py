@@ -20,7 +20,7 @@ from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.routes.group_meetings import get_meeting_or_404
-from app.funding.preparation.services import planning, recipients, summoning
+from app.funding.preparation.services import calendar, planning, recipients, summoning
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -203,6 +203,8 @@ def group_file(meeting_id: int, file_id: int) -> ViewResponse:
 def list_sending_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     tasks = []
     for meeting in summons_queries.list_summoned_meetings(session, today) if actor.may(KEEP_GROUPS) else ():
+        if not calendar.is_shown(session, meeting):
+            continue
         name = f"{meeting.name} den {format_day(meeting.held_on)}"
         if meeting.held_on < today:
             href = url_for("applications.group_meeting", meeting_id=meeting.id)

@@ -6,6 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.queries import get_hidden_features
+from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
 from app.funding.preparation.domain import choose_meeting_tag
@@ -18,11 +19,15 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain.calendar import CalendarEntry
 
 
+def is_shown(session: Session, meeting: GroupMeeting) -> bool:
+    """Turning applications off hides the groups' meetings, but not the presidium's."""
+    return meeting.body.kind is BodyKind.PRESIDIUM or Feature.APPLICATIONS not in get_hidden_features(session)
+
+
 def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
     """List the meetings that the actor may read from a day on, the earliest first."""
     rows = meeting_queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
-    if rows and Feature.APPLICATIONS in get_hidden_features(session):
-        rows = [row for row in rows if row.meeting.body.kind is BodyKind.PRESIDIUM]
+    rows = [row for row in rows if is_shown(session, row.meeting)]
     return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))
 
 
