@@ -75,6 +75,8 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "correction.new": _sample_attested_paragraph,
     "correction.waiting": _sample_attested_paragraph,
     "correction.correction": _sample_correction,
+    "correction.printout": _sample_attested_paragraph,
+    "correction.scan": _sample_correction,
     "correction.word": _sample_correction,
     "correction.sealed_pdf": _sample_correction,
 }

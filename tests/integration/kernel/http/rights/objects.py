@@ -32,6 +32,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import find_last_summons_with_document
 from app.meetings.agenda.services import agenda
+from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes.queries import find_current_version
 from app.meetings.minutes.services import freezing
 from app.reporting.annual_report.domain import PaperKind
@@ -223,12 +224,22 @@ def add_meeting_objects(session, director):
 
 
 def add_signing_objects(session, director, meeting):
-    """Add a signed file that has come back from a signing service."""
+    """Add a signed file that has come back from a signing service, and rättelser on paper."""
     version = find_current_version(session, meeting.id)
     attested_id = session.scalar(text("SELECT max(minutes_version_id) FROM attested_document"))
     for version_id in (version.id, attested_id):  # the auditors read only attested minutes
         returned = {"minutes_version": version_id, "confirmed": [], "look": [], "named": []}
         store_pdf(session, director, returned)
+    add_paper_corrections(session, director)
+
+
+def add_paper_corrections(session, director):
+    """Add a rättelse that was signed on paper, and one that waits for its scan."""
+    scan_id = store_pdf(session, director).id
+    (row,) = query("SELECT id, paragraph_id FROM correction ORDER BY id LIMIT 1")(session)
+    copy_row(session, "correction", row["id"], number=99, scan_id=scan_id, signed_on=clock.today())
+    wording = {"ruling": {}, "was": "fel", "should_be": "rätt", "reason": "Skrivfel.", "sha256": "0" * 64}
+    session.add(CorrectionProposal(paragraph_id=row["paragraph_id"], printout_id=scan_id, is_minor=True, **wording))
 
 
 def query(sql, **more):
@@ -327,6 +338,11 @@ BY_ENDPOINT = {
     "budget_meeting.announcement": _SUMMONED,
     "budget_meeting.register_posting": _BOARDS,
     "budget_meeting.send_to_registrar": _BOARDS,
+    "correction.printout": query(
+        "SELECT held_on AS day, x.number FROM correction_proposal p "
+        f"JOIN paragraph x ON x.id = p.paragraph_id {_IN_MEETING} WHERE printout_id > 0"
+    ),
+    "correction.scan": query(f"SELECT held_on AS day, x.number FROM correction x {_IN_MEETING} WHERE scan_id > 0"),
     "disclosure.decide": list_findings,
     "disclosure.undo": list_findings,
     "dispatch.reopen": query(f"SELECT held_on AS day, x.id AS recipient_id FROM dispatch_recipient x {_IN_MEETING}"),
