@@ -267,7 +267,7 @@ class Office:
             for (text, year), kronor in differences.items()
         }
         origin = self.random.choice(("application", "proposal", "words"))
-        if origin == "words":
+        if origin == "words" and not model.cut:  # the cut has no signed §, which the check of decisions would find
             application = story.carry_out_words(**amounts, **answers)
         else:
             is_applied_for = origin == "application"
