@@ -20,7 +20,7 @@ NAMES_A_MARK = {
     "sets, shows, copies or exports the mark itself": """
         app/association/register app/imports/existing_data/services/register.py
         app/meetings/agenda/services/agenda.py app/meetings/agenda/services/annexes.py
-        app/meetings/agenda/services/linking.py app/meetings/corrections/services.py
+        app/meetings/agenda/services/linking.py app/meetings/corrections/services/__init__.py
         app/meetings/agenda/services/marks.py app/meetings/agenda/services/offers.py
         app/meetings/agenda/services/waiting.py app/meetings/minutes/exchange.py
         app/meetings/minutes/forms/added_files.py app/meetings/minutes/services/added_files.py

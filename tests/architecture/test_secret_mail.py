@@ -55,6 +55,7 @@ OPEN_VALUES = {
     "amount", "appeal", "claim.account_words", "claim.due_on", "claim.initiative.case.number", "claim.amount_words",
     "day", "decision.deadline", "due_on", "last_day", "ore", "paid_on", "period.deadline", "period.is_late",
     "request.amount_words", "request.due_on", "request.giro", "request.number", "status", "today", "verb",
+    "yours",  # "er ansökan" or "insatsen"
 }  # fmt: skip
 NEUTRAL_VALUES = {
     "chair", "comments", "first_day", "is_late", "last_day", "link", "meeting", "paragraphs", "sender", "title",

@@ -200,6 +200,10 @@ def _sample_cases(session: Session) -> list[Values]:
     return [{"case_id": case_id} for case_id in session.scalars(rows)][:4]
 
 
+def _sample_granted_cases(session: Session) -> list[Values]:
+    return [{"case_id": case_id} for case_id in session.scalars(select(Initiative.case_id).limit(2)) if case_id]
+
+
 def _sample_applications(session: Session) -> Iterator[Values]:
     """Return one application in every state that the demonstration has, the latest of each."""
     seen_states: set[object] = set()
@@ -381,6 +385,8 @@ BY_ENDPOINT: dict[str, Maker] = {
     ),
     "by_link.annex_image": lambda _session: [{"meeting_id": 1, "token": _TOKEN, "number": 1, "page": 1}],
     "applications.group_file": lambda _session: [],  # a download
+    "board_initiative.change": _sample_granted_cases,
+    "board_initiative.edit": lambda _session: [],  # the same page, filled in
     "following.report": _sample_followed_reports,
     "group_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],
     "opinion_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],

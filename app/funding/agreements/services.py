@@ -435,6 +435,7 @@ def sign_agreement(
 def _put_in_force(session: Session, actor: Actor, agreement: Agreement, ground: str) -> None:
     """Let the agreement begin or change its initiative, and close the application."""
     application = agreement.application
+    require_no_doubt(session, application.id)
     signed = domain.SignedAgreement(agreement.id, application.id, db.require(agreement.signed_on))
     agreement_signed(session, actor, signed)
     if application.state is application_domain.ApplicationState.DECIDED:  # from now on it is an initiative

@@ -48,6 +48,7 @@ from app.meetings.corrections.forms import (
     read_correction_request,
 )
 from app.meetings.corrections.models import Correction, CorrectionProposal
+from app.meetings.corrections.services import notes, signers
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.forms.rulings import RulingFields
@@ -110,7 +111,7 @@ def index(day: date) -> ViewResponse:
         corrections=[
             {
                 "href": url_for("correction.correction", day=day, number=row.number),
-                "text": (f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}"),
+                "text": (f"{format_correction_title(row.number)} av {notes.paragraph_label(charter, row)}"),
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
                 "when": ui.iso_date(row.made_on),
             }
@@ -127,7 +128,7 @@ def index(day: date) -> ViewResponse:
             {
                 "href": url_for("correction.waiting", day=day, number=proposal.target),
                 "text": f"Rättelse av {labels[proposal.target]}",
-                "note": f"Väntar på {describe_awaited(services.list_awaited_roles(proposal))}",
+                "note": f"Väntar på {describe_awaited(signers.list_awaited_roles(proposal))}",
             }
             for proposal in queries.list_open_proposals(session)
             if proposal.paragraph.meeting_id == meeting.id
@@ -215,7 +216,7 @@ def sign(day: date, number: int) -> ViewResponse:
 
 def _redirect_after_signing(day: date, number: int, signed: Correction | CorrectionProposal) -> ViewResponse:
     if isinstance(signed, CorrectionProposal):
-        message = f"Rättelsen gäller när {describe_awaited(services.list_awaited_roles(signed))} har undertecknat den."
+        message = f"Rättelsen gäller när {describe_awaited(signers.list_awaited_roles(signed))} har undertecknat den."
         return flash_and_redirect(message, "correction.waiting", day=day, number=number)
     message = f"{format_correction_title(signed.number)} är undertecknad och registrerad i diariet."
     return flash_and_redirect(message, "correction.correction", day=day, number=signed.number)
@@ -283,15 +284,15 @@ def register_paper(day: date, number: int) -> ViewResponse:
 
 
 def _find_proposal(meeting: Meeting, number: int) -> CorrectionProposal | None:
-    paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
+    paragraph = signers.get_attested_paragraph(db.session(), meeting, number)[0]
     return queries.find_open_proposal(db.session(), paragraph.id, number)
 
 
 def _build_paper_form(meeting: Meeting, proposal: CorrectionProposal, **form_kwargs: Any) -> PaperForm:
     form = PaperForm(prefix="papper-", sha256=proposal.sha256, signed_on=clock.today(), **form_kwargs)
-    signers = services.map_paper_signers(db.session(), meeting, proposal)
+    roles = signers.map_paper_signers(db.session(), meeting, proposal)
     form.person_ids.choices = {
-        str(seat.person_id): f"{seat.name}, som {CORRECTOR_WORDS[role]}" for seat, role in signers.items()
+        str(seat.person_id): f"{seat.name}, som {CORRECTOR_WORDS[role]}" for seat, role in roles.items()
     }
     return form
 
@@ -325,7 +326,7 @@ def _render_waiting_page(
     meeting: Meeting, number: int, form: CountersignForm | PaperForm, check: CheckedScan | None = None
 ) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    paragraph, version, row = services.get_attested_paragraph(session, meeting, number)
+    paragraph, version, row = signers.get_attested_paragraph(session, meeting, number)
     proposal = queries.find_open_proposal(session, paragraph.id, number)
     if proposal is None:
         return form.render("meetings/corrections/waiting.html", meeting=meeting, row=row, proposal=None)
@@ -348,10 +349,10 @@ def _render_waiting_page(
         d=services.build_unsigned_context(session, meeting, number, wording),
         difference=diff_words(proposal.was, proposal.should_be),
         quorum_warning=services.warn_of_quorum(session, meeting, wording),
-        titles=[services.describe_signer(session, version, signature) for signature in proposal.signatures],
-        awaited=describe_awaited(services.list_awaited_roles(proposal)),
-        may_sign=services.find_awaited_role(session, actor, meeting, proposal) is not None,
-        may_call_off=services.may_call_off(session, actor, meeting, proposal),
+        titles=[signers.describe_signer(session, version, signature) for signature in proposal.signatures],
+        awaited=describe_awaited(signers.list_awaited_roles(proposal)),
+        may_sign=signers.find_awaited_role(session, actor, meeting, proposal) is not None,
+        may_call_off=signers.may_call_off(session, actor, meeting, proposal),
         factors=accounts.load_second_factors(session, actor.user_id),
     )
 
@@ -372,7 +373,7 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
         meeting, number = agenda_queries.get_meeting(session, proposal.paragraph.meeting_id), proposal.target
         name = f"rättelsen av {format_target(number)} den {ui.long_date(meeting.held_on)}"
         href = url_for("correction.waiting", day=meeting.day, number=number)
-        if services.find_awaited_role(session, actor, meeting, proposal):
+        if signers.find_awaited_role(session, actor, meeting, proposal):
             tasks.append(Task(f"Underteckna {name}", href, mine=True))
         elif may_register and proposal.printout_id:
             tasks.append(Task(f"Registrera den undertecknade {name}", href))
@@ -385,7 +386,7 @@ def _build_form[F: Form](form_class: type[F], meeting: Meeting, number: int, **f
         members = [member.name for member in list_members(db.session(), meeting.held_on)]
         page = FirstPageFields(services.load_first_page(db.session(), meeting.id), members)
         return form_class.with_fields(page.fields, data=page.data, **form_kwargs)
-    paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
+    paragraph = signers.get_attested_paragraph(db.session(), meeting, number)[0]
     matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
     if matter is None or in_effect is None or not matter.accepts_ruling:
         return form_class(**form_kwargs)
@@ -406,7 +407,7 @@ def _render_form_page(meeting: Meeting, number: int, form: CorrectionForm) -> Vi
         form.reason.description = "Till exempel: Närvarolistan från sammanträdet visar något annat."
         lines = first_page.list_lines(form.first_page.facts, {person.id for person in form.first_page.facts.attendees})
         return form.render("meetings/corrections/first_page.html", meeting=meeting, number=number, lines=lines)
-    paragraph, version, row = services.get_attested_paragraph(db.session(), meeting, number)
+    paragraph, version, row = signers.get_attested_paragraph(db.session(), meeting, number)
     form.was.flags.optional = form.should_be.flags.optional = False  # unless the ruling is corrected
     return form.render(
         "meetings/corrections/new.html",
@@ -524,7 +525,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     charter = settings_queries.get_charter(session)
     links = tuple(
         PanelLink(
-            f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}",
+            f"{format_correction_title(row.number)} av {notes.paragraph_label(charter, row)}",
             url_for("correction.correction", day=row.held_on, number=row.number),
             note=f"”{row.was}” ska vara ”{row.should_be}”",
         )

@@ -13,6 +13,7 @@ from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.corrections import domain, queries, routes, services
 from app.meetings.corrections.models import Correction
+from app.meetings.corrections.services import notes
 from app.meetings.minutes.exchange import MEETING
 
 
@@ -43,4 +44,4 @@ def _register_export_part() -> None:
     )
     MEETING.later["correction.first_page"] = 6
     MEETING.later.update({"correction.scan_id": 7, "correction.signed_on": 7})
-    matter_names.subscribe(services.name_waiting_matter)
+    matter_names.subscribe(notes.name_waiting_matter)

@@ -24,7 +24,7 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS
-from app.meetings.corrections import services as corrections
+from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED, label_to_anchor

@@ -24,7 +24,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.corrections import services as corrections
+from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import label_to_anchor
 from app.meetings.minutes.queries.frozen import find_frozen_row

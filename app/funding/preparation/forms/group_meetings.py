@@ -174,11 +174,11 @@ class NewMeetingForm(OccasionFields):
         return parse_near_date(line)
 
     @classmethod
-    def for_bodies(cls, bodies: Sequence[Body]) -> NewMeetingForm:
-        """Return the form with the bodies that keep notes to choose among. The board comes first in ``bodies``."""
+    def for_bodies(cls, bodies: Sequence[Body], board: Body) -> NewMeetingForm:
+        """Return the form with the bodies that keep notes to choose among."""
         form = cls()
         groups = {str(body.id): body.name for body in bodies if body.kind not in MEETS}
-        form.body_id.choices = groups | {str(bodies[0].id): "Medlemssamråd"}
+        form.body_id.choices = groups | {str(board.id): "Medlemssamråd"}
         return form
 
 

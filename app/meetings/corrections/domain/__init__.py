@@ -170,7 +170,8 @@ def list_quoted_votes(correction: CorrectionRequest, row: Mapping[str, Any]) -> 
 def touches_decision(correction: CorrectionRequest, row: Mapping[str, Any], *sentences: str) -> bool:
     """Tell whether a corrected text stands in what was proposed, moved, put or decided, or in ``sentences``."""
     parts = {key: row.get(key) for key in _DECIDING_PARTS} | {"other": sentences}
-    return any(correction.was in text for text in list_paragraph_texts(parts))
+    quoted = split_quotation(correction.was, list_paragraph_texts(row)) or [correction.was]
+    return any(words in text for words in quoted for text in list_paragraph_texts(parts))
 
 
 def require_results_unaffected(correction: CorrectionRequest, row: Mapping[str, Any], names: Iterable[str]) -> None:

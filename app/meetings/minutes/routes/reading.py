@@ -12,7 +12,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
-from app.meetings.corrections import services as corrections
+from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import Context, build_signed_context
 from app.meetings.minutes.domain import outcomes, terms

@@ -14,7 +14,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, secrecy
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.corrections import services as corrections
+from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import documents, queries
 from app.meetings.minutes.domain.decision_list import ListedDecision
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts

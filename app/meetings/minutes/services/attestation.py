@@ -30,7 +30,7 @@ from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent
-from app.meetings.corrections import services as corrections
+from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import queries
 from app.meetings.minutes.documents import Context, build_extract_context
 from app.meetings.minutes.domain.decision import compute_decision

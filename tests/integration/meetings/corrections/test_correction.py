@@ -23,6 +23,7 @@ from app.meetings.agenda.services.waiting import take_up_matter
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import CorrectionRequest, validate_text_correction
 from app.meetings.corrections.models import Correction, CorrectionProposal
+from app.meetings.corrections.services import signers
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services import changes
@@ -136,7 +137,7 @@ def test_rule_unl_one_person_does_not_correct_an_att_sats(db_session, world):
 
     waiting = sign_correction(db_session, world, meeting, CorrectionRequest.of("31 mars", "31 maj", "Fel dag."))
 
-    assert services.list_awaited_roles(waiting) == ["attester"]
+    assert signers.list_awaited_roles(waiting) == ["attester"]
     assert queries.list_meeting_corrections(db_session, meeting.id) == []
 
 
@@ -172,7 +173,7 @@ def test_rule_k12_recused_chair_cannot_correct_the_paragraph(db_session, world):
 
     with pytest.raises(DomainError, match=r"correction\.recused"):
         prepare_correction(db_session, world, meeting)
-    correctors = services.map_correctors(db_session, meeting, get_paragraph_number(db_session, meeting))
+    correctors = signers.map_correctors(db_session, meeting, get_paragraph_number(db_session, meeting))
     assert [seat.person_id for seat, role in correctors.items() if role == "chair"] == [vice.person_id]
 
 
@@ -184,7 +185,7 @@ def test_rule_unl_nothing_is_corrected_before_everybody_has_signed(db_session, w
 
     assert refusal.value.code == "correction.not_attested"
     with pytest.raises(NotFound):
-        services.get_attested_paragraph(db_session, meeting, 999)
+        signers.get_attested_paragraph(db_session, meeting, 999)
 
 
 def test_rule_unl_a_paragraph_attested_at_once_is_corrected_before_the_whole_minutes(db_session, world):

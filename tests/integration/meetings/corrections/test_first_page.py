@@ -18,6 +18,7 @@ from app.meetings.attendance_list.queries import list_rows
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange
+from app.meetings.corrections.services import notes
 from app.meetings.minutes import exchange
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.writing import list_attendances
@@ -110,7 +111,7 @@ def test_the_file_for_arvoden_follows_and_the_minutes_stay(
     with ZipFile(BytesIO(office.get(f"{DAY}/justering/justerat.docx").data)) as with_correction:
         assert with_correction.read(with_correction.namelist()[0]) == signed
     assert load_minutes(db_session, meeting.id).attendees == people
-    (sentence,) = services.list_extract_texts(db_session, meeting.id, [5])
+    (sentence,) = notes.list_extract_texts(db_session, meeting.id, [5])
     for path in ("protokoll", "rattelser/1"):
         assert " ".join(sentence.split()) in office.get(f"{DAY}/{path}").words
 
@@ -180,7 +181,7 @@ def test_extracts_do_not_quote_it_when_a_paragraph_is_secret(db_session, meeting
     correct({"page_guest_name": "Tora Vinge"})
     mark_secret(db_session, immediately.get_case_paragraph(db_session, meeting).case_id)
 
-    assert services.list_extract_texts(db_session, meeting.id, [2]) == [
+    assert notes.list_extract_texts(db_session, meeting.id, [2]) == [
         "Rättelse 1 gäller protokollets första sida och återges inte här."
     ]
 

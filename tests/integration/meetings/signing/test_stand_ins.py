@@ -12,7 +12,7 @@ from app.decisions.public_minutes.services import _list_signatures
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState, StandingPart
-from app.meetings.corrections import services as corrections
+from app.meetings.corrections.services import signers as corrections
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.domain.terms import ChangeKind, SignerAbsence
 from app.meetings.minutes.models import Attendance
@@ -84,7 +84,7 @@ def test_rule_att_a_stand_in_signs_the_same_text_and_is_named_wherever_signers_a
     assert extract["underskrifter"][0]["roll"] == _list_signatures(signed)[0][1] == title
     assert (exported["replaced_name"], exported["replaced_because"]) == (chair.person.name, "prevented")
     assert correctors[other.person_id] is correctors[chair.person_id] is CorrectorRole.CHAIR
-    assert corrections._name_roles(signed, [(other.person.name, CorrectorRole.CHAIR)]) == [
+    assert corrections.name_roles(signed, [(other.person.name, CorrectorRole.CHAIR)]) == [
         (other.person.name, f"justerade i stället för ordföranden {chair.person.name}")
     ]
     with pytest.raises(DomainError, match=r"attest\.done"):

@@ -22,6 +22,8 @@ from app.finance.ledger.queries import read_outlook
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, questions
+from app.funding.casework.domain.registration import Destination, Registration, Routing
+from app.funding.casework.services import board_initiative
 from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import drafting as moving
 from app.kernel.core import clock
@@ -164,6 +166,20 @@ def add_missing_objects(session):
     add_signing_objects(session, director, frozen)
 
 
+def add_board_initiative(session, director):
+    """Add a new grant that the office proposes, and that waits for a meeting."""
+    period = {"starts_on": f"{YEAR + 1}-03-01", "ends_on": f"{YEAR + 1}-12-31"}
+    answers = {
+        "organisation": {"name": "Älvsta folkhögskola"},
+        "contacts": {"people": []},
+        "initiative": {"name": "Träffpunkt Vega", "kind": "new", "direction": "individual", **period},
+        "purpose": {"purposes": ["finance_efforts"]},
+        "budget": {"applied": {str(YEAR + 1): 100_000}},
+    }
+    terms = Registration(answers, clock.today(), ())
+    board_initiative.propose(session, actor=director, registration=terms, routing=Routing(Destination.AGENDA))
+
+
 def add_group_files(session, director):
     file_id = store_pdf(session, director).id
     for row in query("SELECT min(id) AS meeting_id FROM group_meeting GROUP BY body_id")(session):
@@ -191,7 +207,7 @@ def store_pdf(session, actor, data=None):
 
 
 def add_meeting_objects(session, director):
-    """Add a removed item, a packet, PDF copies, a public meeting and minutes that were imported."""
+    """Add a removed item, a packet, PDF copies, a public meeting, minutes that were imported and a proposal."""
     add_closing_proofs(session)
     insert_row(session, "exposure", key="prov", reference="§ 1 den 1 mars 2026", found_at=clock.now())
     add, now, pdf = partial(insert_row, session), clock.now(), store_pdf(session, director)
@@ -221,6 +237,7 @@ def add_meeting_objects(session, director):
     add("earlier_paragraph", minutes_id=minutes_id, number=1, heading="Budget", case_number="", withheld=False)
     add_appeal(session, director)
     add_group_files(session, director)
+    add_board_initiative(session, director)
 
 
 def add_signing_objects(session, director, meeting):
@@ -335,6 +352,10 @@ BY_ENDPOINT = {
     "applications.correct_signing": _APPLICATIONS,
     "applications.sign_agreement": _APPLICATIONS,
     "association.remove_paragraph_pattern": query("SELECT id AS pattern_id FROM paragraph_pattern"),
+    **dict.fromkeys(
+        ("board_initiative.edit", "board_initiative.remove"),
+        query("SELECT case_id FROM application WHERE is_board_initiated"),
+    ),
     "budget_meeting.announcement": _SUMMONED,
     "budget_meeting.register_posting": _BOARDS,
     "budget_meeting.send_to_registrar": _BOARDS,
@@ -448,6 +469,7 @@ FORMS = {
     "applications.agreement_step": [{"do": "recall"}],
     "applications.answer_agreement_note": [{"rhythm": "year_in_advance"}],
     "applications.group_matter": [{"do": "add:1"}],
+    "applications.group_meeting_instead": [{"planned": "1"}],
     "budget.act": [{"do": "ta-bort"}],
     "consultation.act": [{"do": "oppna"}],
     "followup.step": [{"do": "end"}],

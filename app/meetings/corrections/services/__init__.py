@@ -10,8 +10,6 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import Charter
-from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection, list_missing_correctors
 from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
@@ -23,11 +21,11 @@ from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.documents.signed_papers.services import CheckedScan, store_scan
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, Role
+from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
-from app.kernel.database import audit_log, db, secrecy
+from app.kernel.database import audit_log, db
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
@@ -43,15 +41,11 @@ from app.meetings.corrections.documents import (
 )
 from app.meetings.corrections.domain import (
     APPROVED,
-    CORRECTOR_WORDS,
     FIRST_PAGE,
-    FIRST_PAGE_LABEL,
     ON_PAPER,
-    STAND_IN_WORDS,
     CorrectionRequest,
     build_ruling_correction,
     describe_awaited,
-    describe_correction,
     first_page,
     format_correction_title,
     format_target,
@@ -64,15 +58,25 @@ from app.meetings.corrections.domain import (
     validate_text_correction,
 )
 from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
+from app.meetings.corrections.services.notes import may_quote
+from app.meetings.corrections.services.signers import (
+    describe_signer,
+    find_awaited_role,
+    get_attested_paragraph,
+    get_own_role,
+    list_awaited_roles,
+    list_recused_ids,
+    map_correctors,
+    map_paper_signers,
+    may_call_off,
+    name_roles,
+)
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.freezing import list_appointed_signers
-from app.meetings.minutes.domain.presence import is_recused_in_any_part
-from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label, format_signer_title
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
-    from app.meetings.agenda.models import Meeting, WaitingMatter
+    from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 _record_audit = audit_log.Recorder("correction")
@@ -108,30 +112,6 @@ class PreparedCorrection(NamedTuple):
 class SignedPaper(NamedTuple):
     scan: FileVersion
     signed_on: date
-
-
-def get_attested_paragraph(
-    session: Session, meeting: Meeting, number: int
-) -> tuple[Paragraph, MinutesVersion, Mapping[str, Any]]:
-    """Return a fully signed §, the minutes version that contains it, and its frozen data.
-
-    ``FIRST_PAGE`` gives the first §, which such a rättelse is filed under, with the page's own label.
-
-    Raises:
-        DomainError: ``correction.not_attested``. NotFound: when there is no such §.
-    """
-    rows = minutes.list_paragraphs(session, meeting.id)
-    if number == FIRST_PAGE and meeting.state in ATTESTED:
-        page = {"nummer": FIRST_PAGE_LABEL, "rubrik": "Närvaro, plats och tid", "dnr": ""}
-        return rows[0], db.require(minutes.find_current_version(session, meeting.id)), page
-    paragraph = db.or_404(next((row for row in rows if row.number == number), None))
-    version = minutes.find_current_version(session, meeting.id)
-    if version is None or meeting.state not in ATTESTED:
-        version = minutes.find_current_version(session, meeting.id, paragraph.id)
-    if version is None or version.waiting:
-        raise DomainError("correction.not_attested")
-    frozen_paragraphs = version.data["paragrafer"]
-    return paragraph, version, next(row for row in frozen_paragraphs if row["tal"] == number)
 
 
 def load_first_page(session: Session, meeting_id: int) -> MinutesFacts:
@@ -204,72 +184,13 @@ def _validate_correction(
     facts = minutes.load_minutes(session, paragraph.meeting_id)
     names = [name for attendee in facts.attendees for name in (attendee.name, attendee.organisation) if name]
     names += [*(matter.names if matter else ()), *list_quoted_votes(correction, row)]
-    parts = list_changed_parts(correction, row)
-    for part in parts:
+    for part in list_changed_parts(correction, row):
         if matter and in_effect:
             as_signed = MatterRuling.from_json(paragraph.ruling) or in_effect
             require_ruling_unaffected(part, row, (as_signed, in_effect), matter)
         require_results_unaffected(part, row, names)
-    is_decided = any(touches_decision(part, row, facts.by_id(paragraph.id).draft.upholding) for part in parts)
+    is_decided = touches_decision(correction, row, facts.by_id(paragraph.id).draft.upholding)
     return correction, list_missing_correctors() if is_decided else []
-
-
-def _list_recused_ids(session: Session, meeting: Meeting, paragraph: Paragraph) -> set[int | None]:
-    facts = minutes.load_minutes(session, meeting.id)
-    place = facts.by_id(paragraph.id).place
-    return {attendee.person_id for attendee in facts.attendees if is_recused_in_any_part(attendee, place)}
-
-
-def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[seat_queries.SeatRow, CorrectorRole]:
-    """Map those who may sign a rättelse of a §'s decision to their roles.
-
-    They are the body's chair and the chairs and justerare of the minutes, if they still have a seat in the body and
-    were not recused. If that leaves no chair, the highest-ranking other ledamot stands in. If it leaves no justerare,
-    any other ledamot may.
-    """
-    paragraph, version, _ = get_attested_paragraph(session, meeting, number)
-    signer_roles = _map_signer_roles(session, version)
-    recused_ids = set() if number == FIRST_PAGE else _list_recused_ids(session, meeting, paragraph)
-    correctors, others = {}, []
-    for seat in seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
-        signed_as = signer_roles.get(seat.person_id)
-        if seat.person_id in recused_ids:
-            continue
-        if signed_as is SignerRole.ATTESTER:
-            correctors[seat] = CorrectorRole.ATTESTER
-        elif signed_as is SignerRole.CHAIR or seat.role is Role.CHAIR:
-            correctors[seat] = CorrectorRole.CHAIR
-        elif seat.role is not Role.SUBSTITUTE:
-            others.append(seat)
-    if others and CorrectorRole.CHAIR not in correctors.values():
-        correctors[others.pop(0)] = CorrectorRole.CHAIR
-    if CorrectorRole.ATTESTER not in correctors.values():
-        correctors |= dict.fromkeys(others, CorrectorRole.ATTESTER)
-    return correctors
-
-
-def _map_signer_roles(session: Session, version: MinutesVersion) -> dict[int, SignerRole]:
-    roles = {signer.person_id: signer.role for signer in version.signers}
-    if any(signer.replaced_name for signer in version.signers):  # one who could not sign then may be back
-        appointed = list_appointed_signers(minutes.load_minutes(session, version.meeting_id))
-        return {signer.person_id: signer.role for signer in appointed} | roles
-    return roles
-
-
-def describe_signer(session: Session, version: MinutesVersion, signature: CorrectionSignature) -> str:
-    """Return the role that a signature is printed with. A ledamot who stands in is not given the other's title."""
-    role, day = signature.role, clock.local_date(signature.signed_at)
-    seats = seat_queries.list_seats_on(session, body_id=version.meeting.body_id, day=day)
-    is_chair = any(seat.person_id == signature.person_id and seat.role is Role.CHAIR for seat in seats)
-    signed_as = _map_signer_roles(session, version).get(signature.person_id)
-    if role in STAND_IN_WORDS and not is_chair and signed_as not in {SignerRole.CHAIR, SignerRole.ATTESTER}:
-        return STAND_IN_WORDS[role]
-    return _name_roles(version, [(signature.name, role)])[0][1]
-
-
-def _get_own_role(actor: Actor, meeting: Meeting) -> CorrectorRole:
-    """Return the role of the one who writes a rättelse."""
-    return CorrectorRole.CHAIR if (Role.CHAIR, meeting.body_id) in actor.seats else CorrectorRole.DIRECTOR
 
 
 def prepare_correction(
@@ -277,12 +198,12 @@ def prepare_correction(
 ) -> PreparedCorrection:
     """Validate and render a rättelse as it would be signed now; nothing is stored."""
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
-    if number != FIRST_PAGE and actor.person_id in _list_recused_ids(session, meeting, paragraph):
+    if number != FIRST_PAGE and actor.person_id in list_recused_ids(session, meeting, paragraph):
         raise DomainError("correction.recused")
     request, needs = _validate_correction(session, request, paragraph, row)
     if not needs:
         return _render(
-            session, meeting, number, request, _name_roles(version, [(actor.name, _get_own_role(actor, meeting))])
+            session, meeting, number, request, name_roles(version, [(actor.name, get_own_role(actor, meeting))])
         )
     if not set(needs) <= set(map_correctors(session, meeting, number).values()):
         raise DomainError("correction.nobody_signs")
@@ -317,16 +238,6 @@ def _render(
     return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
 
 
-def _name_roles(version: MinutesVersion, signers: Sequence[tuple[str, CorrectorRole]]) -> list[tuple[str, str]]:
-    """Pair each name with its role. Somebody who signed the minutes for another is not given that person's title."""
-    stand_in_titles = {
-        (signer.name, signer.role.value): f"justerade {format_signer_title(signer.role, signer.replaced_name)}"
-        for signer in version.signers
-        if signer.replaced_name
-    }
-    return [(name, stand_in_titles.get((name, role.value), CORRECTOR_WORDS[role])) for name, role in signers]
-
-
 def _confirm(
     session: Session, actor: Actor, meeting: Meeting, number: int, sha256: str, credentials: Mapping[str, str]
 ) -> str:
@@ -355,10 +266,10 @@ def sign_correction(
     if prepared.sha256 != sha256:
         raise DomainError("correction.changed")
     assurance = _confirm(session, actor, meeting, number, sha256, credentials)
-    role = _get_own_role(actor, meeting)
+    role = get_own_role(actor, meeting)
     if prepared.needs:
         return _propose_and_sign(session, actor, meeting, number, prepared, assurance)
-    made_by = format_signers(_name_roles(prepared.version, [(actor.name, role)]))
+    made_by = format_signers(name_roles(prepared.version, [(actor.name, role)]))
     authority = SignedCorrection([(actor.person_id, role)])
     return _make_correction(session, actor, meeting, prepared, made_by, assurance, authority)
 
@@ -462,23 +373,6 @@ def _add_signature(
     _record_audit(session, actor, meeting, "signed", sentence, sha256=proposal.sha256, assurance=assurance)
 
 
-def list_awaited_roles(proposal: CorrectionProposal) -> list[CorrectorRole]:
-    if proposal.is_minor:
-        return [CorrectorRole.DIRECTOR]
-    return list_missing_correctors({signature.role for signature in proposal.signatures})
-
-
-def find_awaited_role(
-    session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal
-) -> CorrectorRole | None:
-    """Return the role in which a proposed rättelse waits for this person."""
-    if any(signature.person_id == actor.person_id for signature in proposal.signatures):
-        return None
-    correctors = map_correctors(session, meeting, proposal.target)
-    own_roles = (role for seat, role in correctors.items() if seat.person_id == actor.person_id)
-    return next((role for role in own_roles if role in list_awaited_roles(proposal)), None)
-
-
 def _lock_proposal(session: Session, meeting: Meeting, number: int, sha256: str) -> CorrectionProposal:
     """Return the rättelse that waits at a §, if it is the one that was read."""
     agenda_queries.lock_meeting(session, meeting.id)
@@ -521,24 +415,6 @@ def _prepare_again(
     return prepared
 
 
-def map_paper_signers(
-    session: Session, meeting: Meeting, proposal: CorrectionProposal
-) -> dict[seat_queries.SeatRow, CorrectorRole]:
-    """Map those who may give the missing signatures of a rättelse to their roles."""
-    if not proposal.is_minor:
-        signed_ids = {signature.person_id for signature in proposal.signatures}
-        correctors = map_correctors(session, meeting, proposal.target).items()
-        awaited = list_awaited_roles(proposal)
-        return {seat: role for seat, role in correctors if role in awaited and seat.person_id not in signed_ids}
-    seats = [
-        *seat_queries.list_office_seats(session, clock.today()),
-        *seat_queries.list_seats_on(session, body_id=meeting.body_id, day=clock.today()),
-    ]
-    roles = {Role.DIRECTOR: CorrectorRole.DIRECTOR, Role.CHAIR: CorrectorRole.CHAIR}
-    recused_ids = _list_recused_ids(session, meeting, proposal.paragraph)
-    return {seat: roles[seat.role] for seat in seats if seat.role in roles and seat.person_id not in recused_ids}
-
-
 def register_paper(
     session: Session,
     *,
@@ -554,7 +430,7 @@ def register_paper(
 ) -> Correction:
     """Make a rättelse from a scan with all its missing signatures, and notify those who are said to have signed."""
     proposal = _lock_proposal(session, meeting, number, sha256)
-    printout = db.or_404(proposal.printout)
+    printout = db.require(proposal.printout)
     prepared = _prepare_again(session, actor, meeting, proposal)
     allowed = map_paper_signers(session, meeting, proposal)
     signers = {seat: role for seat, role in allowed.items() if seat.person_id in person_ids}
@@ -613,7 +489,7 @@ def _make_proposed(
 def _describe_for_board(session: Session, correction: Correction) -> str:
     """Say who made a rättelse and, unless its § is secret, what it changed."""
     byline = f"gjord den {correction.signed_on or clock.today()} av {correction.made_by}"
-    if not _may_quote(session, correction):
+    if not may_quote(session, correction):
         return byline
     return f"{byline}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
 
@@ -650,14 +526,6 @@ def _close_unmade(
         is_replaced=is_replaced,
         link=f"{settings().base_url}/sammantraden/{meeting.day.slug}/rattelser",
     )
-
-
-def may_call_off(session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal) -> bool:
-    """Return whether this person has signed a proposed rättelse, is asked to, or may write one on paper."""
-    if proposal.printout_id and (Role.DIRECTOR in actor.roles or (Role.CHAIR, meeting.body_id) in actor.seats):
-        return True
-    has_signed = any(signature.person_id == actor.person_id for signature in proposal.signatures)
-    return has_signed or find_awaited_role(session, actor, meeting, proposal) is not None
 
 
 def _make_correction(
@@ -738,66 +606,6 @@ def _register_correction(
     _record_audit(session, actor, meeting, "made", log_sentence, **details)
 
 
-def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[ParagraphNote]:
-    """Return the rättelser of §§ as the minutes, their extracts and lists show them."""
-    rows_by_paragraph = queries.map_corrections_by_paragraph(session, paragraph_ids)
-    return _build_notes(session, [row for rows in rows_by_paragraph.values() for row in rows])
-
-
-def map_meeting_notes(session: Session, meeting_id: int) -> dict[int, list[ParagraphNote]]:
-    """Return a meeting's rättelser by the number of their §, or under ``FIRST_PAGE``."""
-    rows = queries.list_meeting_corrections(session, meeting_id)
-    notes: dict[int, list[ParagraphNote]] = {}
-    for row, note in zip(rows, _build_notes(session, rows), strict=True):
-        notes.setdefault(row.target, []).append(note)
-    return notes
-
-
-def list_extract_texts(session: Session, meeting_id: int, numbers: Sequence[int]) -> list[str]:
-    """Return the rättelser of some §§, and of the first page, which every extract repeats."""
-    notes = map_meeting_notes(session, meeting_id)
-    texts = []
-    for note in notes.get(FIRST_PAGE, ()):
-        correction = queries.get_correction(session, meeting_id=meeting_id, number=note.number)
-        is_quoted = _may_quote(session, correction)
-        texts.append(note.text if is_quoted else f"{note.title} gäller {FIRST_PAGE_LABEL} och återges inte här.")
-    return texts + [note.text for number in sorted(set(numbers)) for note in notes.get(number, ())]
-
-
-def _may_quote(session: Session, correction: Correction) -> bool:
-    """Say whether a rättelse may be quoted elsewhere. The first page can name a guest of any secret §."""
-    paragraphs = minutes.list_paragraphs(session, correction.meeting_id) if correction.first_page else []
-    return not any(secrecy.list_grounds(session, row) for row in [correction, *paragraphs])
-
-
-def _build_notes(session: Session, rows: Sequence[queries.CorrectionRow]) -> list[ParagraphNote]:
-    if not rows:
-        return []
-    charter = settings_queries.get_charter(session)
-    return [
-        ParagraphNote(
-            paragraph_id=row.paragraph_id,
-            number=row.number,
-            title=format_correction_title(row.number),
-            text=_describe_row(row, paragraph_label(charter, row)),
-        )
-        for row in rows
-    ]
-
-
-def _describe_row(row: queries.CorrectionRow, label_text: str) -> str:
-    correction = CorrectionRequest(row.was, row.should_be, row.reason)
-    return describe_correction(label_text, row.held_on, correction, made_by=row.made_by, made_on=row.made_on)
-
-
-def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
-    """Return the label of the § that a rättelse corrects."""
-    if row.is_first_page:
-        return FIRST_PAGE_LABEL
-    year = row.held_on.year
-    return format_label(charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year)
-
-
 def verify_corrections(session: Session) -> list[Verification]:
     """Verify that every rättelse's file still has the bytes that were signed (rules UNL, O4)."""
     rows = queries.list_all_corrections(session)
@@ -807,11 +615,3 @@ def verify_corrections(session: Session) -> list[Verification]:
         if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )
     return [Verification(pluralize(len(rows), "1 rättelse", "rättelser"), findings)]
-
-
-def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
-    if matter.correction_id is None:
-        return ""
-    correction = session.get_one(Correction, matter.correction_id)
-    label = FIRST_PAGE_LABEL if correction.first_page else f"§ {correction.paragraph.number}"
-    return f"Rättelse av {label} den {correction.meeting.held_on.isoformat()}"
