@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import lru_cache
 from typing import cast
+from urllib.parse import unquote
 from xml.etree.ElementTree import Element
 
 import lxml.html
@@ -105,7 +106,7 @@ def _check_ids(elements: Elements) -> Iterator[str]:
             for name in attributes[attribute].split():
                 if name not in ids:
                     yield f"{attribute} points at {name!r}, which is not there"
-        if tag == "a" and (href := attributes.get("href", "")).startswith("#") and href[1:] not in ids:
+        if tag == "a" and (href := attributes.get("href", "")).startswith("#") and unquote(href[1:]) not in ids:
             yield f"a link points at {href!r}, which is not there"
         if tag == "label" and (target := attributes.get("for")) and target not in ids:
             yield f"a label points at {target!r}, which is not there"
