@@ -227,7 +227,7 @@ def test_extension_cannot_be_corrected_into_a_request_for_money(office, db_sessi
 
     page = correct(office, change, 422, ore_2018_1="40 000")
 
-    assert "En förlängning kan inte bli en ansökan om ytterligare medel" in page.words
+    assert "Uppgifterna gör ansökan till ett annat slags ändring" in page.words
     assert change.applied_ore == 0
 
 

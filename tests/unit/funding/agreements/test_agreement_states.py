@@ -13,6 +13,7 @@ from app.kernel.core.errors import DomainError
 _S, _E = AgreementState, AgreementEvent
 ALLOWED = {
     (_S.DRAFT, _E.OFFER): _S.OFFERED,
+    (_S.DRAFT, _E.APPLY_BY_LETTER): _S.SIGNED,
     (_S.DRAFT, _E.GIVE_UP): _S.GIVEN_UP,
     (_S.OFFERED, _E.RECALL): _S.DRAFT,
     (_S.OFFERED, _E.SIGN): _S.SIGNED,

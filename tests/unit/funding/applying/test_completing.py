@@ -100,7 +100,7 @@ class TestMails:
     letter = CompletionEmail(DUE, [("Budget", "Lokaler saknas."), ("Bilagor", "Intyget.")], "Ring.", "LÄNK")
 
     def render_request(self, request):
-        application = SimpleNamespace(name="Språket", moved_in=False)
+        application = SimpleNamespace(name="Språket", moved_in=False, is_board_initiated=False)
         return render_email(
             "funding/applying/email/completion_request.txt",
             application=application,
