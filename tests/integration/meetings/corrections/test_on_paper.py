@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
-from app.association.register.models import RecordFile
+from app.association.register.models import Record, RecordFile
 from app.documents.files.services import read_content
 from app.documents.pdf import to_pdf
 from app.documents.signed_papers.domain import Outcome
@@ -20,7 +20,10 @@ from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries.agenda import list_annexes, load_agenda
 from app.meetings.agenda.services.offers import accept_offer, list_offers
 from app.meetings.corrections.models import Correction, CorrectionProposal
-from app.meetings.minutes.queries import load_minutes
+from app.meetings.minutes.queries import find_current_version, load_minutes
+from app.records.record_requests.services.answering import list_files
+from app.site.messages.domain import Enclosures
+from app.site.messages.services.enclosing import choose_case_files
 from tests.factories import cycle, immediately
 from tests.factories.deciding import mark_secret
 from tests.factories.signatures import small_pdf
@@ -160,6 +163,18 @@ def test_rule_unl_signed_minutes_are_downloaded_unchanged_with_their_rattelse(db
     correction = db_session.scalars(select(Correction)).one()
     with ZipFile(BytesIO(office.get(f"{DAY}/{path}").data)) as archive:
         assert [archive.read(name) for name in archive.namelist()] == [as_signed, read_content(correction.file_version)]
+
+
+def test_rule_unl_a_message_and_an_answer_to_a_request_enclose_the_rattelse(db_session, world, office, url, meeting):
+    correct_heading(office, url, world)
+    signed = find_current_version(db_session, meeting.id).file_version
+    record = db_session.scalars(
+        select(Record).join(Record.files).where(RecordFile.file_version_id == signed.id)
+    ).first()
+    both = [signed, db_session.scalars(select(Correction)).one().file_version]
+
+    assert choose_case_files(db_session, meeting.case_id, Enclosures(file_ids=[signed.id])) == both
+    assert list_files(record) == both
 
 
 @pytest.mark.parametrize("is_corrected_first", [True, False])

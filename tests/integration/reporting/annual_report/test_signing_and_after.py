@@ -1,11 +1,14 @@
 """From the adopted årsredovisning to the last member's answer."""
 
+from dataclasses import replace
 from datetime import date
 from io import BytesIO
 
 import pytest
 
 from app.association.accounts import queries as accounts
+from app.association.organisation.queries.settings import get_charter
+from app.association.organisation.services.association import change_settings
 from app.association.register import queries as register
 from app.decisions.matters.services import find_matter
 from app.documents.sealing import services as sealing
@@ -345,6 +348,16 @@ def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_ses
     assert document.published_on is None
     office.post(address, data=office.get(REPORT).form(address))
     assert document.published_on is not None
+
+
+@pytest.mark.parametrize("signs_on_paper", [False, True])
+def test_a_board_that_signs_on_paper_is_neither_asked_nor_reminded(db_session, world, outbox, signs_on_paper):
+    change_settings(db_session, actor=None, charter=replace(get_charter(db_session), signs_on_paper=signs_on_paper))
+
+    document = make.create_adopted_report(db_session, world)
+
+    asked = [mail for mail in outbox() if (mail.subject_type, mail.subject_id) == (document.__tablename__, document.id)]
+    assert (bool(asked), bool(notifications.list_awaited(db_session, document.adopted_on))) == (not signs_on_paper,) * 2
 
 
 def test_only_signer_is_notified_of_paper_signature(db_session, world, outbox):
