@@ -16,11 +16,16 @@ from tests.factories.changes import Story
 
 AS_RELEASE_7_STORED_IT = (
     "UPDATE application SET people_from_id = NULL WHERE id = :change",
-    "INSERT INTO application_collaborator (application_id, person_id, part, added_at, added_by) "
-    "SELECT :change, person_id, part, added_at, added_by FROM application_collaborator WHERE application_id = :first",
-    "INSERT INTO application_section (application_id, key, content, saved_at, saved_by, version_id) "
-    "SELECT :change, key, content, saved_at, saved_by, 1 FROM application_section "
-    "WHERE application_id = :first AND key IN ('organisation', 'contacts')",
+    (
+        "INSERT INTO application_collaborator (application_id, person_id, part, added_at, added_by) "
+        "SELECT :change, person_id, part, added_at, added_by "
+        "FROM application_collaborator WHERE application_id = :first"
+    ),
+    (
+        "INSERT INTO application_section (application_id, key, content, saved_at, saved_by, version_id) "
+        "SELECT :change, key, content, saved_at, saved_by, 1 FROM application_section "
+        "WHERE application_id = :first AND key IN ('organisation', 'contacts')"
+    ),
 )
 
 

@@ -11,6 +11,7 @@ from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Me
 from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.goals import THINGS, VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
 from app.funding.figures.domain.secrecy import mask_names
+from app.funding.initiatives.queries import describe_owners
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.domain import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
@@ -71,7 +72,7 @@ def build_report_context(
         "datum": today.isoformat(),
         "dnr": initiative.case_number,
         "rubrik": f"{period.title}: {initiative.name}",
-        "huvudman": initiative.owner,
+        "huvudman": describe_owners(initiative, period.starts_on, period.ends_on),
         "period": period.span + (since_start_text if period.final and period.number > 1 else ""),
         "att_notera": list_report_warnings(sheet, today),
         "lamnad_av": by,

@@ -180,8 +180,8 @@ def describe_money_left_behind(session: Session, current: InForce, grant: Grant,
         return ""
     return (
         f"oförbrukade medel från tidigare år följer inte med förlängningen: {join_words(amounts)}. "
-        "Ska de användas behöver ansökan sänka det årets belopp och höja ett senare års lika mycket. "
-        "Styrelsen kan också flytta dem senare, efter en ansökan om Flytt till andra år."
+        "Ska de användas behöver ändringen sänka det årets belopp och höja ett senare års lika mycket. "
+        "Styrelsen kan också flytta dem senare."
     )
 
 

@@ -23,18 +23,29 @@ SENTENCES = {
     "board_initiative.other_amount": (
         "Att-satsen nämner {named}, som inte stämmer med beloppen. Skriv varje års hela belopp så som det ska bli."
     ),
+    "board_initiative.carried_out": "Att-satsen är redan angiven för insatsen, i ärende {number}.",
     "board_initiative.locked": (
         "Beslutet är låst eller har fått verkan. Det ändras genom en rättelse eller ett nytt beslut."
     ),
     "board_initiative.no_purpose": "Välj minst ett syfte.",
 }
 _BEFORE_END = r"(?:\b(?:till|till och med|t\.?o\.?m\.?)(?: den)? |\b(?:av)?sluta\b(?:(?! och |senast).)*)"
-_INCREASE = re.compile(r"ytterligare\D{1,15}[\d\s.,]+\w+")
+_AMOUNT = r"(?: högst| sammanlagt| totalt)?\s[\d\s.,]+\w+"
+_RAISING = re.compile(r"ytterligare|\b(?:(?:ut)?öka|höja)\b")
+_LOWERING = re.compile(r"\b(?:minska|sänka|reducera|dra ne[dr])\b")
 
 
 def require_real_days(clauses: Sequence[str]) -> None:
     for words in list_impossible_days(clauses):
         raise DomainError("board_initiative.impossible_day", field="clause_positions", words=words)
+
+
+def select_own_words(clause: str, name: str, other_names: Sequence[str]) -> str:
+    """Return what follows a grant's name, if the att-sats has each grant's figures after its name; else all."""
+    others = "|".join(map(re.escape, other_names))
+    lead = re.split(f"{re.escape(name)}|{others}", clause)[0]
+    own = re.search(rf"{re.escape(name)}(.*?\d.*?)(?={others}|$)", clause)
+    return own[1] if own and not re.search(r"\d", lead) else clause
 
 
 def require_named_end(clauses: Sequence[str], before: Grant, after: Grant, decided_on: date) -> None:
@@ -50,13 +61,23 @@ def require_named_end(clauses: Sequence[str], before: Grant, after: Grant, decid
 
 
 def require_named_amount(clauses: Sequence[str], before: Grant, after: Grant) -> None:
-    """Refuse amounts that explain none of those which the att-satser name. "Ytterligare" names an increase."""
+    """Refuse amounts that explain none of those which the att-satser name.
+
+    "Minska med" and "ytterligare" name a difference, and "minska till" a new amount. Other words may name either.
+    """
     difference = compute_difference(before, after)
     changed = {after.total - before.total, *difference.values(), *sum_by_year(difference).values()}
-    named = list_named_amounts(words for clause in clauses for words in _INCREASE.findall(clause))
-    explained = changed
-    if not named:
-        named = list_named_amounts(clauses)
-        explained = {*map(abs, changed), after.total, *after.amounts.values(), *sum_by_year(after.amounts).values()}
+    amounts = {after.total, *after.amounts.values(), *sum_by_year(after.amounts).values()}
+    changing = [clause for clause in clauses if _RAISING.search(clause) or _LOWERING.search(clause)]
+    if named := _list_amounts_after(r"ytterligare\D{0,15}?|med", changing):
+        explained = {abs(ore) for ore in changed if any(map((_RAISING if ore > 0 else _LOWERING).search, changing))}
+    elif named := _list_amounts_after("till", changing):
+        explained = amounts
+    else:
+        named, explained = list_named_amounts(clauses), {*map(abs, changed), *amounts}
     if named and explained.isdisjoint(named):
         raise DomainError("board_initiative.other_amount", named=join_words(map(format_kronor, named)))
+
+
+def _list_amounts_after(word: str, clauses: Sequence[str]) -> list[int]:
+    return list_named_amounts(found for clause in clauses for found in re.findall(rf"\b(?:{word}){_AMOUNT}", clause))

@@ -5,6 +5,7 @@ call ``build_initiative_home`` and ``find_case_home`` as Jinja globals.
 """
 
 from dataclasses import dataclass, replace
+from datetime import date
 from typing import TYPE_CHECKING
 
 from flask import url_for
@@ -15,6 +16,7 @@ from app.funding.applications.models import Application
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.routes import find_readable_initiative, get_status
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, url_if_allowed
 
@@ -40,9 +42,14 @@ def build_initiative_home(initiative: Initiative) -> GrantHome:
     application = initiative.application
     if application and not queries.filter_readable_ids(db.session(), require_actor(), [application.id]):
         application = None
-    owner = "Eget projekt" if initiative.is_own else initiative.owner
+    owner = "Eget projekt" if initiative.is_own else _describe_owner(initiative)
     tabs = _map_tabs(initiative, application, initiative.case)
     return GrantHome(initiative.name, get_status(initiative), owner, initiative.case, tabs, is_initiative=True)
+
+
+def _describe_owner(initiative: Initiative) -> str:
+    """Name the owner, and one that is to take over."""
+    return initiatives.describe_owners(initiative, clock.today(), date.max)
 
 
 def build_application_home(
@@ -67,7 +74,7 @@ def build_application_home(
     tabs = _map_tabs(initiative, application, application.case)
     home = GrantHome(application.title, status, application.applicant, application.case, tabs, is_signed)
     if initiative and initiative.application_id == application.id:  # the initiative's original application
-        return replace(home, heading=initiative.name, owner=initiative.owner)
+        return replace(home, heading=initiative.name, owner=_describe_owner(initiative))
     return home
 
 

@@ -5,6 +5,7 @@ proposes it to the board, or enters what a signed § has already decided in word
 """
 
 from dataclasses import replace
+from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -21,6 +22,7 @@ from app.funding.applications.models import Application
 from app.funding.applying.services import corrections, submissions
 from app.funding.casework.domain import board_initiative as rules
 from app.funding.casework.domain.registration import Destination, Registration, Routing, choose_topic
+from app.funding.casework.queries.board_initiative import list_earlier_entries
 from app.funding.casework.queries.registration import is_decision_locked
 from app.funding.casework.services import intake
 from app.funding.casework.services.registration import create_draft, save_answers
@@ -98,14 +100,32 @@ def carry_out(
     case_id = queries.get_case_id(application)
     record_id = stating.share_paragraph(session, actor=actor, case_id=case_id, paragraph=paragraph, positions=positions)
     matter, signed = stating.load_signed(session, case_id, record_id)
-    if len(list_named_cases(list_funding_cases(session), clauses)) <= 1:  # else a figure may be another grant's
-        before, after = _compute_terms(session, application)
-        rules.require_named_end(clauses, before, after, signed.meeting_on)
-        rules.require_named_amount(clauses, before, after)
+    before, after = _compute_terms(session, application)
+    if earlier := list_earlier_entries(session, application, paragraph.id, positions):
+        link, last = earlier[-1]  # a second entry may correct its day, but its money only after a rättelse
+        if not application.extends_id or (after.amounts != before.amounts and not shared.is_outdated(session, link)):
+            raise DomainError("board_initiative.carried_out", field="clause_positions", number=last.case_number)
+        before, _ = _compute_terms(session, earlier[0][1])  # the words count from the grant as it was then
+    _require_named_terms(session, application.name, clauses, (before, after), signed.meeting_on)
     matter.on_placed(actor, signed.meeting_on)
     ruling = matter.find_proposed_ruling()
     stating.state_ruling(session, actor=actor, case_id=case_id, record_id=record_id, ruling=ruling)
     return application
+
+
+def _require_named_terms(
+    session: Session, name: str, clauses: list[str], terms: tuple[Grant, Grant], decided_on: date
+) -> None:
+    """Refuse terms that the att-satser do not give. If they name several grants, an amount may be another's."""
+    before, after = terms
+    names = [case.name for case in list_named_cases(list_funding_cases(session), clauses)]
+    if len(names) <= 1:
+        rules.require_named_end(clauses, before, after, decided_on)
+        rules.require_named_amount(clauses, before, after)
+    elif after.ends_on != before.ends_on:
+        others = [other for other in names if other != name]
+        own_words = [rules.select_own_words(clause, name, others) for clause in clauses]
+        rules.require_named_end(own_words, before, after, decided_on)
 
 
 def _compute_terms(session: Session, application: Application) -> tuple[Grant, Grant]:

@@ -113,6 +113,7 @@ def _render_report_page(
     return form.render(
         "funding/reports/report.html",
         initiative=schedule.initiative,
+        owners=initiatives.describe_owners(schedule.initiative, period.starts_on, period.ends_on),
         period=period,
         row=row,
         extension=extension or ExtensionForm(formdata=None, prefix=_EXTENSION),

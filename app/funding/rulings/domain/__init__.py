@@ -55,6 +55,7 @@ Cell = tuple[int, int]
 Amounts = Mapping[Cell, int]
 
 WHOLE_AMOUNT = "Medfinansiering"
+_MAX_YEARS_BEYOND_PROPOSAL = 3
 APPLIED_PREFIX = "applied_"  # of the field that corrects what was applied for in a year
 SHARED_COSTS = "Del av övriga kostnader"
 SHARED = 1000
@@ -389,6 +390,8 @@ def normalise_end_date(
     before, chosen = subject.change.before, ruling.ends_on or subject.new_end
     earliest = max(min(before.ends_on, subject.new_end), subject.starts_on or date.min)
     latest = max(before.ends_on, subject.new_end)
+    if subject.is_board_initiated and subject.new_end > before.ends_on:  # no application limits the board
+        latest = date(latest.year + _MAX_YEARS_BEYOND_PROPOSAL, 12, 31)
     if not earliest <= chosen <= latest:
         raise DomainError("grant.end_outside", field="ends_on", first=earliest, last=latest)
     years_after_end = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]

@@ -11,6 +11,7 @@ from app.funding.rulings import domain
 from app.funding.rulings.domain import APPLIED_PREFIX, AppliedLine, Ruling, Subject
 from app.kernel.core.money import format_kronor
 
+_PROPOSED = "Föreslaget {}. För ett högre belopp väljer du Rätta eller ta bort på ärendets sida."
 _VERDICTS = {
     DecisionKind.GRANT: Verdict.ADOPT,
     DecisionKind.GRANT_IN_PART: Verdict.ADOPT,
@@ -35,7 +36,7 @@ def list_fields(subject: Subject, lines: Sequence[AppliedLine]) -> tuple[TermFie
             f"{texts[position]} {year}",
             TermType.MONEY,
             _GRANTS,
-            f"Sökt {format_kronor(ore)}",
+            (_PROPOSED if subject.is_board_initiated else "Sökt {}").format(format_kronor(ore)),
             default=ore,
             row=position,
         )

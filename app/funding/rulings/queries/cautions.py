@@ -35,6 +35,7 @@ def list_ruling_cautions(
         return []
     after = compute_grant_after(change, subject, ruling, lines)
     cautions = [_BELOW_PAID.format(**details) for details in current.list_shortfalls(change, after)]
-    if sentence := describe_change_leaving_money(session, current, change, after):
+    is_moved_by_office = application.is_board_initiated and after.amounts != change.before.amounts
+    if not is_moved_by_office and (sentence := describe_change_leaving_money(session, current, change, after)):
         cautions.append(sentence)
     return cautions

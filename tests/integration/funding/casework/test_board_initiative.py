@@ -242,6 +242,70 @@ def test_values_that_the_words_do_not_have_are_refused(db_session, world, office
     assert field is None or clerk.page.tree.xpath(f"//a[starts-with(@href, '#{field}')]")
 
 
+CUT = f"minska medlen till {BRON} för 2017 med 20 000 kr"
+
+
+@pytest.mark.parametrize(
+    ("clause", "right", "slips"),
+    [
+        (CUT, "70 000", ["20 000", "110 000"]),
+        (f"minska medlen till {BRON} för 2017 till 20 000 kr", "20 000", ["70 000"]),
+        (f"höja medlen till {BRON} för 2017 med högst 20 000 kr", "110 000", ["20 000", "70 000"]),
+        (f"tilldela {BRON} ytterligare medel om 20 000 kr", "110 000", ["20 000"]),
+    ],
+)
+def test_a_difference_is_not_taken_for_the_new_amount(db_session, world, office, running, clause, right, slips):
+    _, paragraph = sign_in_words(db_session, world, "Andra medel", clause)
+
+    for typed in slips:
+        open_form(office, running[BRON], paragraph).submit("Lämna för bekräftelse", ore_2017_1=typed)
+        assert list_changes(db_session) == []
+    open_form(office, running[BRON], paragraph).submit("Lämna för bekräftelse", ore_2017_1=right)
+
+    assert len(list_changes(db_session)) == 1
+
+
+def test_the_same_words_change_the_money_once_and_again_only_by_a_rattelse(db_session, world, office, as_user, running):
+    name_contacts(office, running)
+    meeting, paragraph = sign_in_words(db_session, world, "Mindre medel", CUT)
+
+    def carry_out(typed):
+        clerk = open_form(office, running[BRON], paragraph).submit("Lämna för bekräftelse", ore_2017_1=typed)
+        if clerk.page.status_code != 422:
+            confirm(as_user(world.chair))
+            send_letters_alone(clerk.open(f"/sammantraden/{meeting.day.slug}/efter"), 1)
+        return read_kronor(db_session, running[BRON])[2017]
+
+    assert [carry_out("70 000"), carry_out("50 000")] == [70_000, 70_000]
+    grants.correct_words(db_session, world, meeting, paragraph, "20 000", "25 000")
+    assert [carry_out("45 000"), carry_out("65 000")] == [70_000, 65_000]
+
+
+def test_each_grant_gets_its_own_day_from_one_att_sats(db_session, world, office, running):
+    clause = f"förlänga {MYRAN} till 2017-06-30, {BRON} till 2017-08-31 och {KOMPASSEN} till den 30 september 2017"
+    _, paragraph = sign_in_words(db_session, world, "Mer tid", clause)
+
+    for name, right_day in ENDS.items():
+        for day in [*sorted({*ENDS.values(), "2017-07-30"} - {right_day}), right_day]:
+            open_form(office, running[name], paragraph).submit("Lämna för bekräftelse", ends_on=day)
+
+    assert {change.name: str(change.ends_on) for change in list_changes(db_session)} == ENDS
+
+
+def test_the_board_gives_more_time_than_the_office_proposed(db_session, world, office, running):
+    meeting = create_meeting(db_session, world)
+    Visitor(office, f"{START}/andring/{running[BRON].case_id}").submit("Spara", ends_on="2017-06-30", reason="Tid.")
+    change = find_last_application(db_session)
+
+    board.summon_and_open(db_session, world, meeting)
+    board.enter_ruling(db_session, world, change, DecisionKind.GRANT, ends_on=date(2017, 8, 31))
+    board.close_and_attest(db_session, world, meeting)
+    grants.sign_agreement(db_session, world, change, owner_signatory="Rut Ek", our_signatory="Maj Ek")
+
+    assert running[BRON].ends_on == date(2017, 8, 31)
+    assert audit.list_findings(db_session) == []
+
+
 def test_an_unconfirmed_change_is_replaced_or_removed_by_the_same_form(db_session, world, office, as_user, running):
     _, paragraph = sign_in_words(db_session, world, "Mer tid", f"förlänga {BRON} med tre månader och {MYRAN} med två")
     open_form(office, running[KOMPASSEN], paragraph).submit("Lämna", ends_on="2017-06-30")

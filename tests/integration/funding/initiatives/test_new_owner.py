@@ -57,6 +57,7 @@ def test_the_new_owner_takes_over_on_its_first_day(story, outbox):
     assert "Ni tar över som insatsägare den 1 januari 2018, och" in told[TOVE["email"]]
 
     story.on("2017-12-31")
+    assert f"därefter {NEW}" in story.office.get(f"/insatser/{story.initiative.id}").words
     assert describe_side(story) == (OLD, ["Fatima Hadad"])
     assert story.owner.get(f"/insatser/{story.initiative.id}/rekvirera").status_code == 200
     story.session.commit()
@@ -66,6 +67,8 @@ def test_the_new_owner_takes_over_on_its_first_day(story, outbox):
     story.on("2018-01-01")
     assert describe_side(story) == (NEW, ["Tove Lind"])
     assert story.owner.get(f"/insatser/{story.initiative.id}/rekvirera").status_code == 404
+    lead = story.office.get(f"/insatser/{story.initiative.id}/rapporter/1").words
+    assert (f"{OLD}, 2017-" in lead, f"{NEW}, 2017-" in lead) == (True, False)
     form = story.office.get(f"/insatser/{story.initiative.id}/rekvirera").tree
     assert not "".join(form.xpath("//input[starts-with(@name, 'line-2017')]/@value"))
 
