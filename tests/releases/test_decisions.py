@@ -131,6 +131,7 @@ class Installation:
         values = {
             "papper-person_ids": signers,
             "papper-file": (io.BytesIO(scan.getvalue()), "underskrifter.png"),
+            "papper-attested_on": clock.today().isoformat(),
             "papper-checked": "y",
         }
         response = self.office.post(form.get("action") or path, data=form_values(form) | values)

@@ -24,10 +24,11 @@ class Difference:
 
 @dataclass(frozen=True, slots=True)
 class Passage:
-    """Text that was retyped from a § of signed minutes."""
+    """Text that was retyped from a § of signed minutes, or with the number 0 from their first page."""
 
     paragraph: int
     text: str
+    is_decision: bool = False
 
 
 @dataclass(frozen=True, slots=True)

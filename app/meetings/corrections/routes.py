@@ -289,7 +289,9 @@ def _find_proposal(meeting: Meeting, number: int) -> CorrectionProposal | None:
 
 
 def _build_paper_form(meeting: Meeting, proposal: CorrectionProposal, **form_kwargs: Any) -> PaperForm:
-    form = PaperForm(prefix="papper-", sha256=proposal.sha256, signed_on=clock.today(), **form_kwargs)
+    is_printed_today = proposal.printout and clock.local_date(proposal.printout.created_at) == clock.today()
+    signed_on = clock.today() if is_printed_today else None  # then no other day is possible
+    form = PaperForm(prefix="papper-", sha256=proposal.sha256, signed_on=signed_on, **form_kwargs)
     roles = signers.map_paper_signers(db.session(), meeting, proposal)
     form.person_ids.choices = {
         str(seat.person_id): f"{seat.name}, som {CORRECTOR_WORDS[role]}" for seat, role in roles.items()

@@ -10,7 +10,7 @@ from app.documents.signed_papers.domain import Passage
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.corrections.domain import list_paragraph_texts
-from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, sittings
+from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, shortcuts, sittings
 from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
 from app.meetings.minutes.domain.proposals import list_printed_proposal
@@ -18,7 +18,8 @@ from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatu
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
-_RETYPED_PARTS = ("nummer", "rubrik", "bakgrund", "anteckningar")  # Klubba words the others by itself
+_RETYPED_PARTS = ("nummer", "rubrik", "bakgrund", "beslut", "anteckningar")  # Klubba words the others by itself
+_STOCK_SENTENCES = {shortcuts.NO_INFORMATION, shortcuts.NO_OTHER_QUESTIONS, shortcuts.ROLL_CALL}
 
 
 def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
@@ -311,12 +312,10 @@ def _strip_colon(lead_in: str) -> str:
 
 
 def list_retyped_passages(frozen: Mapping[str, Any]) -> list[Passage]:
-    """List what the signed minutes must say if a transcript is true: first the decisions, then the rest of each §."""
-    rows = frozen["paragrafer"]
-    decisions = [Passage(row["tal"], text) for row in rows for text in list_paragraph_texts({"": row["beslut"]})]
-    others = [
-        Passage(row["tal"], text)
-        for row in rows
-        for text in list_paragraph_texts({key: row.get(key) for key in _RETYPED_PARTS})
-    ]
-    return decisions + others
+    """List what the signed minutes must say if a transcript is true: who decided, and the texts of each §."""
+    passages = [Passage(0, person["namn"]) for person in frozen["beslutande"]]
+    for row in frozen["paragrafer"]:
+        for key in _RETYPED_PARTS:
+            texts = [text for text in list_paragraph_texts({key: row.get(key)}) if text not in _STOCK_SENTENCES]
+            passages += [Passage(row["tal"], text, is_decision=key == "beslut") for text in texts]
+    return passages

@@ -64,7 +64,7 @@ SENTENCES = {
     "accounts.wrong_login": ("Fel e-postadress eller lösenord. Kontrollera båda och försök igen."),
     "accounts.too_many_failures": (
         "För många misslyckade inloggningsförsök har gjorts. Försök igen kl. {until}. "
-        "Har du glömt lösenordet kan kansliet skicka en ny inbjudan."
+        "Väljer du ett nytt lösenord under Glömt lösenordet kan du logga in direkt."
     ),
     "accounts.wrong_password": ("Lösenordet stämmer inte. Skriv samma lösenord som när du loggar in."),
     "accounts.published_login": (

@@ -68,19 +68,23 @@ def _seat_valid_on(day: date) -> ColumnElement[bool]:
 
 
 def _counts_in_body(day: date) -> ColumnElement[bool]:
-    """Join a seat to its own body. The board's chairs also sit in a presidium that nobody is named to on the day."""
-    named, board = Seat.__table__.alias().c, Body.__table__.alias().c
+    """Join a seat to its own body. The board's chairs also sit in a presidium that nobody else is named to."""
+    named, chair, board = Seat.__table__.alias().c, Seat.__table__.alias().c, Body.__table__.alias().c
+
+    def chairs_board(seat: Any) -> ColumnElement[bool]:
+        board_ids = select(board.id).where(board.kind == BodyKind.BOARD)
+        return and_(seat.role.in_([Role.CHAIR, Role.VICE_CHAIR]), seat.body_id.in_(board_ids))
+
+    chair_ids = select(chair.person_id).where(chairs_board(chair), chair.valid_from <= day)
+    chair_ids = chair_ids.where(not_ended_before(chair.valid_to, day))
     is_named = sa.exists().where(
-        named.body_id == Body.id, named.valid_from <= day, not_ended_before(select_last_day(named), day)
+        named.body_id == Body.id,
+        named.valid_from <= day,
+        not_ended_before(select_last_day(named), day),
+        or_(named.person_id == Seat.person_id, named.person_id.not_in(chair_ids)),  # she has a seat, or others have
     )
-    follows_board = and_(
-        Body.kind == BodyKind.PRESIDIUM,
-        Seat.role.in_([Role.CHAIR, Role.VICE_CHAIR]),
-        Seat.body_id.in_(select(board.id).where(board.kind == BodyKind.BOARD)),
-        not_ended_before(Body.ended_on, day),
-        ~is_named.correlate(Body),
-    )
-    return or_(Body.id == Seat.body_id, follows_board)
+    is_presidium = and_(Body.kind == BodyKind.PRESIDIUM, not_ended_before(Body.ended_on, day))
+    return or_(Body.id == Seat.body_id, and_(is_presidium, chairs_board(Seat), ~is_named.correlate(Body, Seat)))
 
 
 def _select_seats(

@@ -25,6 +25,8 @@ from app.kernel.mail.templating import render_email
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
+_AGREEMENT = "Överenskommelse att underteckna"
+
 
 def list_misaddressed(session: Session) -> Iterator[Misaddressed]:
     """Yield the documents that were recently attached to an e-mail to somebody who is no longer a recipient."""
@@ -55,7 +57,7 @@ def _list_documents(session: Session, application: Application) -> Iterator[tupl
         yield "Beslutsmeddelande", letter.file_version
     agreement = find_agreement(session, application.id)
     if agreement and agreement.state is AgreementState.OFFERED and agreement.file_version:
-        yield "Överenskommelse att underteckna", agreement.file_version
+        yield _AGREEMENT, agreement.file_version
 
 
 def _send(
@@ -71,7 +73,8 @@ def _send(
     """Attach the same files to a new e-mail, since the first one may have had its recipient's personal link."""
     require_no_doubt(session, application.id)
     link = notifications.build_application_url(application)
-    email = render_email("funding/casework/email/sent_again.txt", application=application, name=name, link=link)
+    values = {"application": application, "name": name, "link": link, "is_agreement": name == _AGREEMENT}
+    email = render_email("funding/casework/email/sent_again.txt", **values)
     notifications.queue_emails(session, application, email, to=recipients, attachments=attachments)
     register_in_case(session, actor, application, RecordDirection.OUT, f"{name}, till ny adress", [file.id])
     record_audit(session, actor, application, "sent_again", f"skickade {name.lower()} till en ny adress")

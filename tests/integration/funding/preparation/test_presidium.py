@@ -88,6 +88,16 @@ def test_a_presidium_follows_an_election(db_session, world, director, presidium)
     assert list_member_ids(db_session, presidium, date(2017, 4, 1)) == [regular, vice_chair]
 
 
+def test_seats_for_the_boards_chairs_name_nobody_else(db_session, world, presidium):
+    chair, vice_chair, regular = (user.person for user in world.board_users[:3])
+
+    create_seat(db_session, chair, Role.CHAIR, body=presidium)
+    create_seat(db_session, regular, Role.REGULAR, body=presidium, valid_from=date(2017, 4, 1))
+
+    assert list_member_ids(db_session, presidium, date(2017, 3, 31)) == [chair.id, vice_chair.id]
+    assert list_member_ids(db_session, presidium, date(2017, 4, 1)) == [chair.id, regular.id]
+
+
 def test_a_meeting_that_was_planned_with_minutes_is_replaced(db_session, world, office, presidium, outbox):
     planned = meetings.create_meeting(db_session, world, body_id=presidium.id)
     add_item(

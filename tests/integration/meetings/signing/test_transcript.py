@@ -51,9 +51,10 @@ def print_original(version, was="", instead=""):
     """Return a PDF with the transcript's texts, in a layout of its own."""
     content = BytesIO()
     page = Canvas(content, invariant=1, pagesize=(1200, 842))
-    passages = sorted(list_retyped_passages(version.data), key=lambda passage: passage.paragraph)
-    for index, passage in enumerate(passages):
-        page.drawString(40, 800 - 16 * index, passage.text.replace(was, instead))
+    passages = list_retyped_passages(version.data)
+    text = "\n".join(f"att {each.text}" if each.is_decision else each.text for each in passages)
+    for index, line in enumerate(text.replace(was, instead).splitlines()):
+        page.drawString(40, 800 - 16 * index, line)
     page.save()
     return content.getvalue()
 

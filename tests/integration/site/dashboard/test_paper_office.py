@@ -64,9 +64,11 @@ def hold(director, meeting):
     director.press(".*ås protokollet och numrera")
 
 
-def register_minutes(director, meeting):
+def register_minutes(director, meeting, signed_on):
     director.open(f"{meeting}/justering")
-    director.press("Registrera att alla har undertecknat", **{"papper-file": scan("Protokoll")})
+    assert director.page.tree.xpath("string(//input[@name='papper-attested_on']/@value)") in {"", signed_on}
+    paper = {"papper-file": scan("Protokoll"), "papper-attested_on": signed_on}
+    director.press("Registrera att alla har undertecknat", **paper)
 
 
 def sign_agreement(director, application):
@@ -114,7 +116,7 @@ def test_an_office_on_paper_gets_through_two_meetings_a_grant_and_a_rattelse(new
     go_to("2027-02-24T12:10")
     hold(director, FIRST)
     go_to("2027-03-08T09:00")  # when signers would be reminded
-    register_minutes(director, FIRST)
+    register_minutes(director, FIRST, "2027-03-03")
 
     plan(director, "2027-03-24")
     director.open("/ansokningar/registrera")
@@ -123,7 +125,7 @@ def test_an_office_on_paper_gets_through_two_meetings_a_grant_and_a_rattelse(new
     summon(director, SECOND)
     go_to("2027-03-24T12:10")
     hold(director, SECOND)
-    register_minutes(director, SECOND)
+    register_minutes(director, SECOND, "2027-03-24")
     application = db_session.scalars(select(Application)).one()
     sign_agreement(director, application)
 
