@@ -136,6 +136,12 @@ def _select_owner_side_applications() -> Subquery:
     return select(application_id, Initiative.id.label("initiative_id")).subquery()
 
 
+def map_by_owner_application(session: Session, initiative_ids: Collection[int]) -> dict[int, int]:
+    """Map the id of each grant's :func:`get_current_owner_application` to the grant's."""
+    sides = _select_owner_side_applications()
+    return dict(session.execute(select(sides).where(sides.c.initiative_id.in_(initiative_ids))).all())
+
+
 def list_owner_side(session: Session, initiative: Initiative) -> list[models.Collaborator]:
     """List the people on the owner's side."""
     return memo.memoize(

@@ -310,8 +310,8 @@ def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> 
         key: {row.person.email: row.person.name for row in rows}
         for key, rows in _list_writers(session, initiative_rows).items()
     }
-    without_writers = [row for row in initiative_rows if not (people[row.id] or row.is_own)]
-    latest = {initiatives.get_current_owner_application(row).id: row.id for row in without_writers}
+    without_writers = [row.id for row in initiative_rows if not (people[row.id] or row.is_own)]
+    latest = initiatives.map_by_owner_application(session, without_writers) if without_writers else {}
     answers = applications.map_answers_by_application(session, list(latest)) if latest else {}
     for application_id, sections in answers.items():
         contacts = sections.get("contacts", {}).get("people") or ()

@@ -267,7 +267,7 @@ def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, off
 
     sent = office.post(page.request.path, data={"people": page.form()["people"][:2]})
     assert sent.words.count("Länk till") == len(outbox()) == 2
-    assert office.get(page.request.path).form()["people"] == page.form()["people"][2]
+    assert office.get(page.request.path).form()["people"] == page.form()["people"][2:]
 
 
 def test_new_person_form_suggests_the_next_seat(db_session, office):
