@@ -226,7 +226,8 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         attachments=attachments,
         annex=annex,
     )
-    mailed = notifications.queue_emails(session, application, email, attachments=[*attachments, *annex])
+    to = notifications.list_agreement_recipients(session, application)
+    mailed = notifications.queue_emails(session, application, email, to=to, attachments=[*attachments, *annex])
     content = "Överenskommelse för underskrift"
     services.register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     log_text = "skickade överenskommelsen för underskrift"

@@ -287,8 +287,7 @@ class Application(Base):
     @property
     def about(self) -> str:
         """The Swedish heading for its subject, such as "Ansökan om förlängning"."""
-        subject = changes.get_subject_word(self.topic)
-        return subject.capitalize() if self.is_board_initiated else f"Ansökan om {subject}"
+        return changes.format_subject(self.topic, is_board_initiated=self.is_board_initiated)
 
     @property
     def noun(self) -> str:

@@ -61,6 +61,14 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
     return people
 
 
+def list_agreement_recipients(session: Session, application: Application) -> list[Recipient]:
+    """List those with an address who get an agreement to sign. An owner that leaves is no party to it."""
+    people = (
+        list_contacts(session, application) if application.names_successor else list_recipients(session, application)
+    )
+    return [person for person in people if person.email]
+
+
 def _drop_leavers(session: Session, people: list[Recipient]) -> list[Recipient]:
     return [person for person in people if not person.email or may_email(session, person.email)]
 

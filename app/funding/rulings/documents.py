@@ -22,8 +22,15 @@ from app.funding.applications.domain.sentences import format_years, stress_amoun
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_addressee
 from app.funding.rulings import models, queries
-from app.funding.rulings.domain import BOARD_INITIATED_SENTENCE, GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
-from app.funding.rulings.queries.cases import list_own_clauses
+from app.funding.rulings.domain import (
+    BOARD_INITIATED_SENTENCE,
+    GRANTING,
+    OUTCOME_SENTENCES,
+    OUTCOMES,
+    Ruling,
+    iter_change_clauses,
+)
+from app.funding.rulings.queries.cases import list_earlier_entries, list_own_clauses
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
 from app.kernel.database import memo
@@ -118,7 +125,7 @@ def build_letter_context(
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
     delegate = queries.find_delegate(session, paragraph.record_id)
     heading = f"Beslut om {'insatsen' if application.is_board_initiated else 'er ansökan,'} {application.name}"
-    clauses = list_own_clauses(session, row, paragraph)
+    clauses = _list_letter_clauses(session, row, paragraph)
     reasons = "" if states_reasons(clauses, ruling.reasons) else ruling.reasons
     return {
         **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),
@@ -144,6 +151,19 @@ def build_letter_context(
     }
 
 
+def _list_letter_clauses(
+    session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision
+) -> list[str]:
+    """List the att-satser. If Klubba words a § that is carried out again, it starts from the grant before that §."""
+    clauses, application = list_own_clauses(session, decision, paragraph), decision.application
+    earlier = list_earlier_entries(session, application)
+    first, change = earlier[0][1].form.change if earlier else None, application.form.change
+    if first and change and clauses != queries.get_clauses(decision, paragraph):
+        after = queries.get_grant_after_change(session, application, change)
+        return list(iter_change_clauses(first, after, application.name))
+    return clauses
+
+
 def _describe_grant(ruling: Ruling, clauses: Sequence[str]) -> Block:
     """State the total, and the amounts by year unless the att-satser do."""
     years = [year for year, ore in ruling.by_year.items() if ore]
@@ -161,6 +181,8 @@ def _format_opening(session: Session, decision: models.ApplicationDecision, para
     kind = DecisionKind.GRANT_IN_PART if decision.ends_on else decision.kind
     opening = BOARD_INITIATED_SENTENCE if decision.application.is_board_initiated else _OPENINGS[kind]
     opening = opening.format(body=strip_abbreviation(paragraph.body_name))
+    if earlier := list_earlier_entries(session, decision.application):
+        opening += f" Det här rättar och ersätter beskedet om samma beslut i ärende {earlier[-1][1].case_number}."
     if not decision.cause:
         return opening
     replaced = "det tidigare beslutet i ärendet"

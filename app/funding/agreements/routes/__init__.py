@@ -133,11 +133,6 @@ def choose_letter(application: Application, _: Access) -> ViewResponse:
     return routes.redirect_to_page("applications.letter", application.id, message)
 
 
-def _list_recipients(application: Application) -> list[notifications.Recipient]:
-    """List the application's recipients who have an e-mail address."""
-    return [row for row in notifications.list_recipients(db.session(), application) if row.email]
-
-
 def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: bool) -> SendCheck:
     """Run the pre-send check; recipients need a login only if the attachment is held back."""
     names = {person.email: person.name for person in recipients} if is_held_back else None
@@ -244,7 +239,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         if action == "offer":
             return _offer_what_was_saved(application, shown_version)
         return routes.redirect_to_page("applications.agreement", application.id, "Överenskommelsen är sparad.")
-    recipients = _list_recipients(application)
+    recipients = notifications.list_agreement_recipients(session, application)
     unapproved_findings = _list_unapproved_findings(application, context)
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     only_names_are_left = {find_part(point.field) for point in open_points} == set(form.parts) == {"underskrifter"}

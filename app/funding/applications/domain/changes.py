@@ -79,7 +79,7 @@ SENTENCES = {
     ),
     "change.awaits_takeover": "Insatsen byter insatsägare {day}, och kan ändras igen från den dagen.",
     "change.under_way": (
-        "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller återta den."
+        "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller kontakta kansliet."
     ),
     "change.outdated": (
         "Insatsen har ändrats sedan utkastet påbörjades. Återta utkastet och börja om från "
@@ -106,6 +106,12 @@ SENTENCES = {
     ),
     "change.declined": "Sökanden har avstått från det som beviljades.",
 }
+
+
+def format_subject(topic: str | None, *, is_board_initiated: bool) -> str:
+    """Return a heading such as "Ansökan om förlängning", or "Förlängning" if nobody has applied."""
+    word = get_subject_word(topic)
+    return word.capitalize() if is_board_initiated else f"Ansökan om {word}"
 
 
 def get_subject_word(topic: str | None) -> str:

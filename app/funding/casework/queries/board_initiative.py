@@ -1,19 +1,12 @@
 """Find the signed §§ whose words may change a grant, for the page that carries one out."""
 
-from collections.abc import Sequence
-
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_board
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.funding_cases import is_about_terms
-from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import describe_paragraph, shared, unruled
-from app.funding.applications.domain import ApplicationOutcome
-from app.funding.applications.models import Application
-from app.funding.applications.queries import find_application_for_case
-from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 
@@ -38,18 +31,3 @@ def find_signed_paragraph(session: Session, paragraph_id: int) -> Paragraph | No
     paragraph = session.get(Paragraph, paragraph_id)
     signed = unruled.list_paragraphs(session, get_board(session).id, paragraph.meeting_id) if paragraph else ()
     return next((row for row, _ in signed if row is paragraph), None)
-
-
-def list_earlier_entries(
-    session: Session, application: Application, paragraph_id: int, positions: Sequence[int]
-) -> list[tuple[SignedRuling, Application]]:
-    """List the other cases that carry out any of these att-satser on the same grant, whose changes share its name."""
-    links = shared.list_shared(session, SignedRuling.paragraph_id == paragraph_id)
-    entries = [(link, db.require(find_application_for_case(session, link.case_id))) for link in links]
-    return [
-        (link, other)
-        for link, other in entries
-        if other is not application and other.name == application.name
-        if other.outcome is not ApplicationOutcome.REJECTED and not other.declined_on
-        if not set(positions).isdisjoint(link.clause_positions or ())
-    ]

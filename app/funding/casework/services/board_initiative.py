@@ -22,7 +22,6 @@ from app.funding.applications.models import Application
 from app.funding.applying.services import corrections, submissions
 from app.funding.casework.domain import board_initiative as rules
 from app.funding.casework.domain.registration import Destination, Registration, Routing, choose_topic
-from app.funding.casework.queries.board_initiative import list_earlier_entries
 from app.funding.casework.queries.registration import is_decision_locked
 from app.funding.casework.services import intake
 from app.funding.casework.services.registration import create_draft, save_answers
@@ -30,7 +29,7 @@ from app.funding.casework.services.routing import send_on
 from app.funding.preparation.services import agenda
 from app.funding.preparation.services.refreshing import refreshing_agendas
 from app.funding.rulings.queries import list_applied_lines
-from app.funding.rulings.queries.cases import list_funding_cases
+from app.funding.rulings.queries.cases import list_earlier_entries, list_funding_cases
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -101,7 +100,7 @@ def carry_out(
     record_id = stating.share_paragraph(session, actor=actor, case_id=case_id, paragraph=paragraph, positions=positions)
     matter, signed = stating.load_signed(session, case_id, record_id)
     before, after = _compute_terms(session, application)
-    if earlier := list_earlier_entries(session, application, paragraph.id, positions):
+    if earlier := list_earlier_entries(session, application):
         link, last = earlier[-1]  # a second entry may correct its day, but its money only after a rättelse
         if not application.extends_id or (after.amounts != before.amounts and not shared.is_outdated(session, link)):
             raise DomainError("board_initiative.carried_out", field="clause_positions", number=last.case_number)

@@ -98,6 +98,7 @@ def _select_ready_for_board() -> Statement:
     )
     return (
         select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("proposed"))
+        .add_columns(Application.is_board_initiated)
         .where(
             (Application.state == ApplicationState.READY_FOR_BOARD)
             | ((Application.state == ApplicationState.IN_PREPARATION) & has_position),
@@ -111,7 +112,11 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
     """List applications ready for the board or with a group position, oldest first."""
     rows = execute(session, _select_ready_for_board())
     return [
-        ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.proposed)
+        ReadyRow(
+            row.case_id,
+            f"{changes.format_subject(row.topic, is_board_initiated=row.is_board_initiated)}, {row.name}",
+            row.proposed,
+        )
         for row in rows
         if row.case_id is not None
     ]

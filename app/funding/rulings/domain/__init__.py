@@ -86,8 +86,8 @@ SENTENCES = {
         "Ansök om en ändring från insatsens sida."
     ),
     "revision.change_carried_out": (
-        "Överenskommelsen om ändringen är undertecknad, så insatsens period och insatsägare kan "
-        "inte ändras genom det här beslutet. Ansök om en ny ändring från insatsens sida."
+        "Ändringen gäller redan, så insatsens period och insatsägare kan inte ändras genom det här beslutet. "
+        "Gör en ny ändring från insatsens sida, enligt samma paragraf om den är rättad."
     ),
     "revision.start_too_late": "Ange en dag senast {last}. Insatsen måste ha börjat under det första år som får medel.",
     "revision.request_waits": "Rekvisition {number} ska betalas till {payee}. Betala, återta eller stoppa den först.",
@@ -456,7 +456,7 @@ def _build_att_clauses(ruling: Ruling, subject: Subject, lines: Sequence[Applied
         after = compute_grant_after(subject.change, subject, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
         rejection = [PARTIAL_REJECTIONS[1]] if in_part and not subject.is_board_initiated else []
-        return (*_iter_change_clauses(subject.change, after, subject.name), *rejection)
+        return (*iter_change_clauses(subject.change, after, subject.name), *rejection)
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
         DecisionKind.GRANT_IN_PART: _iter_grant_clauses,
@@ -467,7 +467,7 @@ def _build_att_clauses(ruling: Ruling, subject: Subject, lines: Sequence[Applied
     return tuple(writers[ruling.kind](ruling, subject, lines))
 
 
-def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str]:
+def iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str]:
     """Yield self-contained att-satser for a change, each giving the old and new terms."""
     before, subject = change.before, f"insatsen {name}"
     if change.topic is Topic.CANCEL:

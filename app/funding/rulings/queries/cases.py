@@ -5,13 +5,16 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain.funding_cases import FundingCase, list_mentioned_cases, omit_own_grant
 from app.association.register.models import Case
-from app.decisions.matters.queries import list_applied
+from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.queries import list_applied, shared
 from app.decisions.matters.queries.recusals import map_related_cases
-from app.funding.applications.domain import GRANTED, UNDECIDED
+from app.funding.applications.domain import GRANTED, UNDECIDED, ApplicationOutcome
 from app.funding.applications.models import Application
+from app.funding.applications.queries import find_application_for_case
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.queries import get_clauses
 from app.kernel.core import clock
+from app.kernel.database import db
 
 
 def list_funding_cases(session: Session) -> list[FundingCase]:
@@ -62,3 +65,19 @@ def list_own_clauses(session: Session, decision: ApplicationDecision, paragraph:
     if own == typed:
         return clauses
     return list(ruled or own)  # 0.1.0 and 0.2.0 stored no ruling
+
+
+def list_earlier_entries(session: Session, application: Application) -> list[tuple[SignedRuling, Application]]:
+    """List the other cases that carry out one of this case's att-satser on the same grant, which has the same name."""
+    own = shared.find_shared(session, application.case_id or 0)
+    if own is None:
+        return []
+    links = shared.list_shared(session, SignedRuling.paragraph_id == own.paragraph_id)
+    entries = [(link, db.require(find_application_for_case(session, link.case_id))) for link in links]
+    return [
+        (link, other)
+        for link, other in entries
+        if other.id < application.id and other.name == application.name
+        if other.outcome is not ApplicationOutcome.REJECTED and not other.declined_on
+        if set(own.clause_positions or ()) & set(link.clause_positions or ())
+    ]

@@ -99,7 +99,7 @@ def _mark_settled(session: Session, meeting: Meeting, sent: SentPapers) -> tuple
         if item.case_number in withdrawn and (item in gone or item.id in ruled_ids):
             return item._replace(settled=WITHDRAWN_SENTENCE, is_withdrawn=True)
         if item.case_number in taken_off:
-            return item._replace(settled="Ansökan har tagits från dagordningen.", is_taken_off=True)
+            return item._replace(settled="Ärendet har tagits från dagordningen.", is_taken_off=True)
         return item._replace(settled=sentences.get(item.case_number, "")) if item in gone else item
 
     return tuple(map(mark, sent.items))

@@ -208,7 +208,7 @@ def test_a_resumed_one_is_still_marked_as_off_the_agenda(as_user, db_session, wo
     intake.resume_application(db_session, actor=cycle.office(world), application_id=application.id)
 
     words = as_user(world.chair).get(f"{DAY}/las-handlingar").words
-    assert "Ansökan har tagits från dagordningen." in words
+    assert "Ärendet har tagits från dagordningen." in words
     assert WITHDRAWN not in words
 
 

@@ -292,6 +292,26 @@ def test_each_grant_gets_its_own_day_from_one_att_sats(db_session, world, office
     assert {change.name: str(change.ends_on) for change in list_changes(db_session)} == ENDS
 
 
+def test_the_letter_after_a_rattelse_words_the_decision_from_the_start(db_session, world, office, as_user, running):
+    name_contacts(office, running)
+    clause = f"förlänga {BRON} till 2017-08-31 och {MYRAN} till 2017-06-30"
+    meeting, paragraph = sign_in_words(db_session, world, "Mer tid", clause)
+
+    for day in ("2017-08-31", "2017-07-31"):
+        if day not in clause:
+            grants.correct_words(db_session, world, meeting, paragraph, "2017-08-31", day)
+        clerk = open_form(office, running[BRON], paragraph).submit("Lämna för bekräftelse", ends_on=day)
+        confirm(as_user(world.chair))
+        send_letters_alone(clerk.open(f"/sammantraden/{meeting.day.slug}/efter"), 1)
+
+    first, second = list_changes(db_session)
+    letter = find_sent_letter(db_session, second.id).file_version.data
+    assert running[BRON].ends_on == date(2017, 7, 31)
+    assert first.case_number in letter["inledning"]
+    assert letter["beslut"][0].startswith("förlänga")
+    assert ("31 mars" in letter["beslut"][0], "31 juli" in letter["beslut"][0]) == (True, True)
+
+
 def test_the_board_gives_more_time_than_the_office_proposed(db_session, world, office, running):
     meeting = create_meeting(db_session, world)
     Visitor(office, f"{START}/andring/{running[BRON].case_id}").submit("Spara", ends_on="2017-06-30", reason="Tid.")
