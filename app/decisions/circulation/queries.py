@@ -26,9 +26,8 @@ from app.meetings.signing.models import AttestedDocument
 
 def map_recipients(session: Session, meeting: Meeting, today: date) -> dict[Audience, list[Recipient]]:
     """Return those who hold the seats today, or did at the meeting. Only the board's minutes go outside the body."""
-    seats = seat_queries.list_all_seats_on(session, today)
-    then = seat_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
-    seats += [seat for seat in then if may_email(session, seat.email)]
+    seats = seat_queries.list_seats_now_or_at_meeting(session, today, body_id=meeting.body_id, held_on=meeting.held_on)
+    seats = [seat for seat in seats if (seat.valid_to or today) >= today or may_email(session, seat.email)]
     people = {seat.person_id: Recipient(seat.name, seat.email, person_id=seat.person_id) for seat in seats}
     in_body = {seat.person_id: people[seat.person_id] for seat in seats if seat.body_id == meeting.body_id}
     if meeting.body.kind is not BodyKind.BOARD:

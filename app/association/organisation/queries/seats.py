@@ -150,6 +150,11 @@ def list_all_seats_on(session: Session, day: date) -> list[SeatRow]:
     return _fetch_seats(session, _seat_valid_on(day))
 
 
+def list_seats_now_or_at_meeting(session: Session, today: date, *, body_id: int, held_on: date) -> list[SeatRow]:
+    """Return :func:`list_all_seats_on` for today, and the seats that one body had on the day of a meeting."""
+    return _fetch_seats(session, _seat_valid_on(today) | ((Seat.body_id == body_id) & _seat_valid_on(held_on)))
+
+
 def list_body_seats(session: Session, *, body_id: int) -> list[SeatRow]:
     """Return every seat that a body has had, has or will have."""
     return _fetch_seats(session, Seat.body_id == body_id)

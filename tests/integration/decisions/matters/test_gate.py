@@ -38,6 +38,7 @@ DOORS = {
     "matters.confirm": "sign_as_text_and_state",
     "correction.sign": "correct",
     "correction.countersign": "correct",
+    "correction.register_paper": "correct",
     "delegation.new": "decide_by_delegate",
     "record_requests.decide": "decide_by_delegate",  # on the request's own case, so without a ruling
     "per_capsulam.answer": "answer_per_capsulam",

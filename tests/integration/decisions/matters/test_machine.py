@@ -276,3 +276,16 @@ def test_more_money_without_an_application_keeps_the_invariants(db_session, cloc
     office.check()
     office.read_documents()
     assert [case.is_agreed for case in office.cases] == [True, True]
+
+
+def test_an_adjourned_meeting_that_voted_without_a_quorum_has_a_way_out(db_session, clock, new_client):
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    play(office, ["propose", "place", "send", ("hold", {"away": 3, "substitutes_come": False}), "adjourn"])
+    play(
+        office, [("move", {"kind": "tabling", "percent": 60}), ("move", {"kind": "tabling of the rest", "percent": 80})]
+    )
+    play(office, [("find", {"second_wins": False}), ("vote", {"second_wins": False, "yes_wins": False, "again": True})])
+    play(office, [("move", {"kind": "tabling of the ruling", "percent": 80})])
+
+    assert office.do("lock") is not None
+    play(office, [("mend_and_lock", {"yes": True})])

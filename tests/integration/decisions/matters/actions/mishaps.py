@@ -20,7 +20,7 @@ from app.meetings.minutes.domain.terms import SignerAbsence
 from app.meetings.minutes.services import adjourning, not_held, redating, stand_ins, taking_back, untreated
 from app.meetings.minutes.services.session import set_times
 from tests.factories.people import create_login, create_person, create_seat
-from tests.integration.decisions.matters.actions.deciding import take_back_assignment
+from tests.integration.decisions.matters.actions.deciding import take_back_assignment, undo
 from tests.integration.decisions.matters.actions.preparing import mark_present
 from tests.integration.decisions.matters.actions.registry import (
     BEFORE_OPENING,
@@ -162,6 +162,15 @@ def leave_untreated_and_lock(office, meeting):
         paragraph.is_untreated = not (paragraph.is_tabled or paragraph.is_dropped)
 
 
+def _take_back_answers_and_lock(office, meeting):
+    """An untreated § cannot keep a question that was carried, and the lock says so."""
+    for paragraph in office.paragraphs:
+        while paragraph.meeting is meeting and paragraph.is_open and (paragraph.answers or paragraph.is_tabled):
+            undo(office, paragraph)
+            office.session.commit()
+    leave_untreated_and_lock(office, meeting)
+
+
 def give_up(office, meeting):
     """A meeting without a quorum has a way out, once its uppdrag are taken back (I15)."""
     for paragraph in office.paragraphs:
@@ -169,7 +178,7 @@ def give_up(office, meeting):
             take_back_assignment(office, paragraph)
             office.session.commit()
     refusals = []
-    for way_out in (leave_untreated_and_lock, abandon):
+    for way_out in (leave_untreated_and_lock, abandon, _take_back_answers_and_lock):
         try:
             return way_out(office, meeting)
         except DomainError as error:
