@@ -127,6 +127,7 @@ def _forget_minutes(office, meeting):
         for writer in [writer for writer, page in pages.items() if page[0].meeting is meeting]:
             del pages[writer]
     meeting.is_blocked, meeting.resumed_on = False, None
+    meeting.words_id = None
 
 
 @action(2, meetings_in(*WRITING))
