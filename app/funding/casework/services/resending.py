@@ -73,8 +73,13 @@ def _send(
     """Attach the same files to a new e-mail, since the first one may have had its recipient's personal link."""
     require_no_doubt(session, application.id)
     link = notifications.build_application_url(application)
-    values = {"application": application, "name": name, "link": link, "is_agreement": name == _AGREEMENT}
-    email = render_email("funding/casework/email/sent_again.txt", **values)
+    email = render_email(
+        "funding/casework/email/sent_again.txt",
+        application=application,
+        name=name,
+        link=link,
+        is_agreement=name == _AGREEMENT,
+    )
     notifications.queue_emails(session, application, email, to=recipients, attachments=attachments)
     register_in_case(session, actor, application, RecordDirection.OUT, f"{name}, till ny adress", [file.id])
     record_audit(session, actor, application, "sent_again", f"skickade {name.lower()} till en ny adress")
