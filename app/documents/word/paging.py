@@ -1,7 +1,7 @@
-"""Divide rendered minutes into Word sections, so that each page's header shows the number of its §.
+"""Divide rendered minutes into Word sections, so that each page shows the number of its §.
 
-A long § gets a section of its own. Consecutive short §§ share one, whose header shows their range, and each of them is
-marked to be kept on one page. Lengths are only estimated, but a wrong estimate cannot leave a page without a number. A
+A long § gets a section of its own, with its number in the header. Consecutive short §§ share one without a number: each
+of them is marked to be kept on one page, where its heading has the number. Lengths are estimated on the safe side. A
 STYLEREF field would need no sections, but LibreOffice 7.4 does not compute it, and Word takes the § that begins on the
 page.
 
@@ -9,7 +9,7 @@ The module edits the rendered XML as text. It applies only to a template that ha
 """
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from itertools import count
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
 from app.documents.word import ooxml, text_width
-from app.documents.word.vocabulary import TEXT_TAG, RenderState, TemplateStyles, Value, as_text, escape
+from app.documents.word.vocabulary import TEXT_TAG, RenderState, TemplateStyles, as_text, escape
 
 RUNNING_HEAD = "Paragraf i sidhuvud"
 
@@ -51,7 +51,6 @@ class _Paragraph(NamedTuple):
 
     number: str  # as printed: "§ 5"
     xml: str
-    serial: Value  # the bare number: 5
 
 
 class _Body(NamedTuple):
@@ -63,7 +62,7 @@ class _Body(NamedTuple):
 
 
 class _Section(NamedTuple):
-    numbers: str  # for its header; empty for the front page
+    number: str  # for its header; empty for the front page, and for several §§
     xml: str
 
 
@@ -79,9 +78,9 @@ def break_pages(state: RenderState) -> dict[str, RunningHead]:
     state.out = []
     for index, section in enumerate(sections):
         properties = template_properties if index == 0 else _ONLY_AT_START.sub("", template_properties)
-        if section.numbers:
+        if section.number:
             # Point the section at its own copies of the template's headers.
-            head_xml = f"<w:p><w:pPr>{style}</w:pPr><w:r>{TEXT_TAG}{escape(section.numbers)}</w:t></w:r></w:p>"
+            head_xml = f"<w:p><w:pPr>{style}</w:pPr><w:r>{TEXT_TAG}{escape(section.number)}</w:t></w:r></w:p>"
             prefix = f"paragraf{index}"
             for _, template_id in _HEADER_AFTER_FIRST_PAGE.findall(properties):
                 heads[prefix + template_id] = RunningHead(template_id, head_xml)
@@ -101,7 +100,7 @@ def _split_body(state: RenderState) -> _Body | None:
     for start, end, item in state.paragraph_spans:  # each §'s range in ``state.out``, and its data
         xml = "".join(state.out[start:end])
         if number_style in xml:  # a table of contents repeats the §§ without this style
-            paragraphs.append(_Paragraph(as_text(item.get("nummer")), xml, item.get("tal")))
+            paragraphs.append(_Paragraph(as_text(item.get("nummer")), xml))
             spans.append(range(start, end))
     if not spans:
         return None
@@ -128,22 +127,16 @@ def _group_into_sections(body: _Body, styles: TemplateStyles, page_height: float
             groups.append([])
         groups[-1].append(paragraph._replace(xml=_keep_together(paragraph.xml)) if is_short else paragraph)
         follows_short = is_short
-    sections = [_Section(_format_numbers(group), "".join(paragraph.xml for paragraph in group)) for group in groups]
+    sections = [
+        _Section(group[0].number if len(group) == 1 else "", "".join(paragraph.xml for paragraph in group))
+        for group in groups
+    ]
 
     front, opening = _split_front(body.before)
     if _PAGE_BREAK in body.items[0].xml.partition("</w:p>")[0]:  # the first § begins a page of its own
         front, opening = front + opening, ""
     sections[0] = sections[0]._replace(xml=opening + sections[0].xml)
     return [_Section("", front), *sections] if front else sections
-
-
-def _format_numbers(paragraphs: Sequence[_Paragraph]) -> str:
-    """Return "§ 5" or "§§ 5–9", or each number if an extract leaves some out."""
-    first, last = paragraphs[0], paragraphs[-1]
-    has_gap = isinstance(first.serial, int) and last.serial != first.serial + len(paragraphs) - 1
-    if first is last or has_gap:
-        return ", ".join(paragraph.number for paragraph in paragraphs)
-    return f"{first.number.replace('§', '§§', 1)}–{last.number.removeprefix('§').strip()}"
 
 
 def _split_front(xml: str) -> tuple[str, str]:

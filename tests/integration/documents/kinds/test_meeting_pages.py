@@ -66,7 +66,7 @@ def test_every_page_shows_its_paragraphs(is_branded, tmp_path):
 
     for page in pages:
         if numbers := list_numbers("text", page):
-            assert numbers <= list_headed(page)
+            assert list_headed(page) in (numbers, set())
             assert numbers in (list_headed(page), list_numbers("Rubrik", page) & numbers)
         assert "Justering (sign)" in page
         assert page.count("Styrelsen beslutar:") == page.count("besluta om text")
@@ -166,9 +166,8 @@ def test_the_number_of_a_paragraph_is_bold_in_word(kind):
 
 
 def list_headed(page):
-    """Return the §§ that a page's header names."""
-    match = re.search(r"^ {20,}§§? ?(\d+)(?:–(\d+))?$", page, re.MULTILINE)
-    return {str(number) for number in range(int(match[1]), int(match[2] or match[1]) + 1)} if match else set()
+    """Return the § that a page's header names, as a set."""
+    return set(re.findall(r"^ {20,}§ ?(\d+)$", page, re.MULTILINE)[:1])
 
 
 def build_varied_minutes(seed):
@@ -183,25 +182,21 @@ def build_varied_minutes(seed):
 
 
 @printed
-def test_a_page_shows_its_paragraph_whatever_the_estimate_says(monkeypatch, tmp_path):
-    files = {"estimated": build_varied_minutes(64)}
-    monkeypatch.setattr(paging, "_fits", lambda *_: True)
-    files["misjudged"] = build_varied_minutes(65)
+def test_a_page_shows_its_paragraph_in_the_header_or_in_a_heading(tmp_path):
+    files = {str(seed): build_varied_minutes(seed) for seed in (64, 65)}
 
-    for name, pdf in printing.convert_unchecked(tmp_path, files).items():
+    for pdf in printing.convert_unchecked(tmp_path, files).values():
         cover, *pages = printing.read_text(pdf, "-layout").replace("\u00a0", " ").split("\f")[:-1]
         assert not list_headed(cover)
         for page in pages:
-            numbers, headed = list_numbers("text", page), list_headed(page)
-            assert numbers <= headed
-            if name == "estimated" and len(headed) > 1:
-                assert numbers <= list_numbers("Rubrik", page)
+            assert list_numbers("text", page) <= (list_headed(page) or list_numbers("Rubrik", page))
 
 
-@pytest.mark.parametrize(("numbers", "head"), [((4, 5, 6), "§§ 4–6"), ((4, 6), "§ 4, § 6")])
-def test_the_header_of_an_extract_names_no_paragraph_that_it_lacks(numbers, head):
+@pytest.mark.parametrize(("numbers", "heads"), [((4,), ["§ 4"]), ((4, 5, 6), [])])
+def test_the_header_has_a_number_only_where_one_paragraph_fills_the_pages(numbers, heads):
     content = fill(PROTOKOLLSUTDRAG, paragrafer=[build_paragraph(n, 0) | {"tal": n} for n in numbers])
-    assert open_docx(content).sections[0].header.paragraphs[-1].text == head
+    header = open_docx(content).sections[0].header
+    assert [row.text for row in header.paragraphs if row.style.name == paging.RUNNING_HEAD] == heads
 
 
 def test_reasons_and_conditions_have_bold_labels():
