@@ -30,11 +30,16 @@ class ClosingText(NamedTuple):
 
 
 def place_closing(paragraphs: Sequence[ParagraphText], sentence: str) -> ClosingText:
-    """Put the sentence in the standard closing § if that is empty, else after the last §'s notes. There must be a §."""
+    """Put the sentence in the standard closing § if that is empty, else after the last §'s notes. There must be a §.
+
+    A § about a matter never gets it, since it would follow into the extract. The front page has the time anyway.
+    """
     for offset, paragraph in enumerate(paragraphs):
         if paragraph.standing is StandingPart.CLOSING and not paragraph.background:
             return ClosingText(offset, sentence, paragraph.notes)
     last = paragraphs[-1]
+    if last.standing is StandingPart.NONE:
+        return ClosingText(len(paragraphs) - 1, last.background, last.notes)
     if isinstance(last.notes, RichText):  # a str with formatting, which concatenation would lose; stycke is paragraph
         return ClosingText(len(paragraphs) - 1, last.background, last.notes.append({"stycke": sentence}))
     return ClosingText(len(paragraphs) - 1, last.background, f"{last.notes}\n{sentence}".strip())

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import date, time
 
+from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.assumed import with_closing
 from app.meetings.minutes.domain.facts import DayBreak
 from app.meetings.minutes.domain.sittings import check_sittings
@@ -32,8 +33,16 @@ def test_an_adjournment_cannot_begin_before_the_opening():
     assert list_problems(replace(facts, opened_at=time(13))) == [("freeze.break_outside", 2)]
 
 
-def test_the_chair_is_not_said_to_close_a_meeting_that_never_resumed():
+def test_a_paragraph_about_a_matter_does_not_get_the_closing_sentence():
     facts = minutes(board(), paragraphs=[paragraph(1), paragraph(2, notes="Kaffe.")])
+
+    assert with_closing(facts, time(12), None).paragraphs == facts.paragraphs
+
+
+def test_the_chair_is_not_said_to_close_a_meeting_that_never_resumed():
+    facts = minutes(
+        board(), paragraphs=[paragraph(1), paragraph(2, notes="Kaffe.", standing=StandingPart.OTHER_QUESTIONS)]
+    )
 
     assert with_closing(facts, time(12), None).at(2).notes == "Kaffe.\nOrdföranden avslutar sammanträdet kl. 12.00."
     assert with_closing(replace(facts, called_off=CALLED_OFF), time(12), None).at(2).notes == "Kaffe."
