@@ -195,13 +195,16 @@ def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
 
 
 def build_notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Build a warning about decisions and records that are on no agenda yet (F17/K16, PC)."""
+    """Build a warning about decisions, rättelser and records that are on no agenda yet (F17/K16, PC)."""
     if meeting.state not in AGENDA_OPEN or not actor.may(domain.REGISTER_DELEGATED):
         return Panel()
     rows = agenda_queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
     record_count = sum(1 for row in rows if row.record_id)
-    count = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION) - record_count
+    correction_count = sum(1 for row in rows if row.correction_id)
+    count = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION) - record_count - correction_count
     subjects = [f"{pluralize(count, 'Ett beslut', 'beslut')} utanför sammanträde"] if count else []
+    if correction_count:
+        subjects.append(pluralize(correction_count, "En rättelse", "rättelser"))
     if record_count and meeting.state in UNSENT:
         subjects.append(pluralize(record_count, "En handling", "handlingar"))
     href = url_for("meetings.agenda", day=meeting.day, _anchor="att-ta-upp")
