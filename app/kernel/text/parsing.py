@@ -208,7 +208,7 @@ _AMOUNT = re.compile(
     r"(?:[,.](?P<part>\d+)|:(?P<old>\d\d))?"
 )
 _TRAILING_WORDS = re.compile(r"(?:\d|:-|kr)\s*(?P<words>(?:/|\+|per|inkl|exkl|om)\D*)$")
-_MONEY_HINT = "Skriv beloppet i kronor med siffror, till exempel 600 000 eller 1 250,50."
+_MONEY_HINT = "Skriv beloppet i kronor med siffror, till exempel 600 000."
 _MAX_ORE = 10_000_000_000_000
 _AMBIGUOUS_BELOW_ORE = 1_000  # below this, decimals without "kr" may mean millions
 

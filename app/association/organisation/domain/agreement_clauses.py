@@ -40,8 +40,8 @@ REPAYMENT = """\
 Efter slutrapporten kan bara använda medel rekvireras. När rapporten är godkänd slutregleras insatsen efter de \
 kostnader som förbundet har godtagit. Medel som då inte är utbetalda stannar hos förbundet.
 Insatsägaren betalar tillbaka medel som inte har använts, som avser kostnader som inte godtas eller som har betalats \
-ut med för högt belopp. Förbundet anger belopp och sista betalningsdag i ett återkrav. Vid slutregleringen får \
-förbundet kvitta mot godtagna kostnader som inte är betalda.
+ut med för högt belopp. Förbundet anger belopp och sista betalningsdag i ett återkrav. Förbundet får i stället \
+dra av beloppet från kommande utbetalningar, eller kvitta det mot godtagna kostnader som inte är betalda.
 Medel som är utbetalda men inte använda när ett år är färdigredovisat får förbundet räkna av från ett senare års \
 utbetalningar, i stället för att återkräva dem."""
 

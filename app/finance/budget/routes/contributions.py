@@ -128,7 +128,8 @@ def ask(year: int) -> ViewResponse:
             payment_request=payment_request,
         ):
             without_email_count = sum(not email for _, email in payment_request.by_member.values())
-            message = f"Begäran är diarieförd för {pluralize(len(payment_request.by_member), 'medlem', 'medlemmar')}"
+            names = [share.name for share in shares if share.member_id in payment_request.by_member]
+            message = f"Begäran är diarieförd för {pluralize(len(names), names[0], 'medlemmar')}"
             manual_note = (
                 f". {without_email_count} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
             )

@@ -37,6 +37,10 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
         ("net_cost", "initiatives", "administration", "other_income"),
         ("result", "net_cost", "fees", "financial"),
     ],
+    "amounts": [  # an initiative's; its key follows a hyphen
+        ("used", "granted", "later", "returned", "unused", "beyond"),
+        ("cost", "used", "overspent", "disallowed", "waived"),
+    ],
     "investments": [("closing", "opening", "invested", "depreciation")],
     "income_statement": [
         ("net_cost", "income", "cost", "depreciation"),
@@ -211,7 +215,7 @@ def _describe_terms(total: CellRef, parts: Sequence[CellRef]) -> str:
 def _list_sum_definitions(table: Table) -> Sequence[tuple[str, ...]]:
     """Return (total key, *part keys) tuples; by default "total" sums all plain rows."""
     plain_keys = (row.key for row in table.rows if row.weight is RowWeight.PLAIN)
-    return _SUMS.get(table.key) or [("total", *plain_keys)]
+    return _SUMS.get(table.key.partition("-")[0]) or [("total", *plain_keys)]
 
 
 def _check_table_sums(cells: Cells, table: Table) -> Iterator[FailedCheck]:

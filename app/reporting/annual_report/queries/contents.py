@@ -110,7 +110,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
         )
         texts = initiatives.collect_texts(sections, _list_accepted_reports(schedule), last_day)
         reported = [schedule.until(last_day)]
-        late_start = report_queries.describe_late_starts(reported, last_day.year)
+        reach = report_queries.describe_reach(reported, last_day.year, last_day)
         unaccepted = report_queries.describe_unaccepted(reported, last_day.year)
         facts.append(
             initiatives.InitiativeFacts(
@@ -125,7 +125,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
                 has_secret_papers=is_marked,
                 activity=build_initiative_activity(initiative),
                 is_own=initiative.is_own,
-                participants_note=f"{late_start} {unaccepted}".strip(),
+                participants_note=f"{reach} {unaccepted}".strip(),
             )
         )
     return sorted(facts, key=lambda initiative: (initiative.name.casefold(), initiative.id))

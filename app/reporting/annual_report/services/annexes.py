@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
 from app.finance.ledger.queries import list_accruals, read_ledger
-from app.finance.statements.domain import Statements, operations, thousands
+from app.finance.statements.domain import Statements, checks, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.queries import read_entries
@@ -39,7 +39,9 @@ def build_initiative_pages(
         # A masked § could be read back from its amount.
         if (activity := own_projects.get(facts.id) or ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
             table = operations.build_initiative_amounts_table(ledger, document.year, activity, balances.get(activity))
-            amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
+            amounts[facts.id] = (
+                thousands.convert_table(table) if document.in_thousands else checks.add_rounding_note(table)
+            )
     return initiatives.build_pages(
         initiative_facts,
         computed.exhibits.get("initiatives", ()),
