@@ -125,7 +125,9 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
 
 
 SUMMONED = ("ledamoter", "ersattare", "ovriga", "for_kannedom")
-SUMMONS_FIELDS = {"kallelse": ["forhinder", *(f"{group}.organisation" for group in SUMMONED), "arenden.sekretess"]}
+SUMMONS_FIELDS = {
+    "kallelse": ["forhinder", *(f"{group}.organisation" for group in SUMMONED), "arenden.sekretess", "ansokningar"]
+}
 SECRECY_FIELDS = {name: ["paragrafer.sekretess"] for name in ("protokoll", "protokollsutdrag", "omedelbar_justering")}
 AGREEMENT_OPENING = ["forbund.orgnr", "forbund.postadress", "kontakter", "atagande"]
 AGREEMENT_CLAUSES = ["allmanna_villkor", "utbetalningsvillkor", "bilaga"]

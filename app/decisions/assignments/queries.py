@@ -1,5 +1,6 @@
 """Queries about commissions, with a deterministic order."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
@@ -18,7 +19,7 @@ from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow, is_
 from app.decisions.assignments.models import Commission
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from app.kernel.database import audit_log, db, memo
+from app.kernel.database import audit_log, db, memo, secrecy
 from app.kernel.database.prepared import BoundStatement, Statement, prepared
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.corrections import queries as corrections
@@ -156,6 +157,13 @@ def list_unreported(session: Session) -> list[CommissionRow]:
 @prepared
 def _select_unreported() -> Statement:
     return _select_commissions().where(Commission.reported_on.is_(None), _IS_ATTESTED)
+
+
+def list_open_to(session: Session, name: str) -> list[CommissionRow]:
+    """List the attested, unreported commissions that the decision gives to a name. Secret ones are left out."""
+    rows = [row for row in list_unreported(session) if re.search(rf"(?i)\b{re.escape(name)}(e?n)?\b", row.to_words)]
+    secret_ids = secrecy.map_grounds(session, Commission, [row.id for row in rows])
+    return [row for row in rows if row.id not in secret_ids]
 
 
 def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:

@@ -210,7 +210,9 @@ class ApplicationPlayer:
         if plan.recused:
             opinion_args = self._build_opinion_args(round_, plan.recused)
             with frozen_on(day):
-                opinions.recuse(**opinion_args, ground=Ground.PARTY, text="Organisationen är sökande.")
+                opinions.submit_opinion(
+                    self.session, **opinion_args, ground=Ground.PARTY, text="Organisationen är sökande."
+                )
 
     def put_on_agenda(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
@@ -306,9 +308,9 @@ class ApplicationPlayer:
             partial_ore = round_.application.applied_ore * 3 // 4 // 100 * 100
             ore = partial_ore if stance is Stance.GRANT_IN_PART else None
             text = (remarks or {}).get(key, _REASONS[stance])
+            opinion_args = self._build_opinion_args(round_, key)
             with frozen_on(day):
-                opinions.save_opinion(**self._build_opinion_args(round_, key), stance=stance, ore=ore, text=text)
-                opinions.send_opinion(**self._build_opinion_args(round_, key))
+                opinions.submit_opinion(self.session, **opinion_args, stance=stance, ore=ore, text=text)
 
     def _build_opinion_args(self, round_: Preparation, key: str) -> dict[str, Any]:
         """Build the service arguments for a group member's own organisation's opinion."""
@@ -318,12 +320,7 @@ class ApplicationPlayer:
             opinion for opinion in round_.opinions if opinion.member_organisation.name == person.organisation
         )
         actor = build_actor(person, Role.MEMBER, round_.body_id)
-        return {
-            "session": self.session,
-            "actor": actor,
-            "opinion_id": own_opinion.id,
-            "version": own_opinion.version_id,
-        }
+        return {"actor": actor, "opinion_id": own_opinion.id}
 
     def record_group_position(
         self, application: Application, stance: Stance, day: date, present: Iterable[str], *, share: int = 100

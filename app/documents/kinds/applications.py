@@ -318,7 +318,7 @@ BEREDNINGSUNDERLAG = DocumentKind(
         "stallningstagande": optional("Gruppens ställningstagande i en mening."),
         "stallningstagande_skal": prose("Gruppens skäl."),
         "utan_beredning": optional("En mening när ansökan inte har beretts i någon grupp."),
-        "medel": prose("Tabellen över ramen för ansökans år, med förklaring."),
+        "medel": prose("Tabellen över ramen, med förklaring. Tomt med standardmallarna, där den står i kallelsen."),
         "ram": Rows(
             "Ansökans år med andra ansökningar avräknade, för äldre mallar. Använd hellre medel.",
             {

@@ -183,6 +183,7 @@ KALLELSE = DocumentKind(
             },
             Empty.GAP,
         ),
+        "ansokningar": prose("En tabell med sökt, tillstyrkt och föreslaget belopp, och vad som blir kvar av ramen."),
     },
     required=(
         "forbund.namn",

@@ -321,11 +321,6 @@ class Application(Base):
         return self.is_board_initiated and self.outcome is None
 
     @property
-    def borrows_contacts(self) -> bool:
-        """Whether it is a short change, whose form has no pages about the owner and its contacts."""
-        return self.topic not in {None, changes.Topic.OWNER}
-
-    @property
     def names_successor(self) -> bool:
         """Whether it is an unsigned change of owner: it names the new owner, and has the old one's people."""
         return self.topic is changes.Topic.OWNER and self.people_from_id is not None
@@ -847,6 +842,11 @@ class Preparation(Base):
     def open(self) -> bool:
         """Whether the round is still open."""
         return self.closed_at is None
+
+    @property
+    def is_in_progress(self) -> bool:
+        """Whether the group is preparing the application. A withdrawal leaves a round ``open``, to be resumed."""
+        return self.open and self.application.state is domain.ApplicationState.IN_PREPARATION
 
     def awaits_group(self, today: date) -> bool:
         """Say whether the office can only wait: for outstanding opinions, or for the meeting."""

@@ -1,6 +1,5 @@
 """Who may do what with applications: each permission is an OR of ANDs."""
 
-from app.funding.applications import domain
 from app.funding.applications.domain import Access, WriterPart
 from app.kernel.core.actor import (
     Actor,
@@ -59,7 +58,7 @@ def is_submitted(_actor: Actor | None, obj: object | None) -> bool:
 
 def has_reached_board(_actor: Actor | None, obj: object | None) -> bool:
     """Match an application that has been on the board's agenda."""
-    return not isinstance(obj, Access) or obj.state in domain.BOARD_VISIBLE_STATES
+    return not isinstance(obj, Access) or obj.has_reached_board
 
 
 def is_in_assigned_group(actor: Actor | None, obj: object | None) -> bool:

@@ -189,11 +189,6 @@ def list_changeable_applications(session: Session, actor: Actor) -> list[Applica
     return list(first_by_id.values())
 
 
-def check_change_submittable(session: Session, draft: Application, current: InForce | None) -> DomainError | None:
-    """Return the error that now blocks submitting a draft change, or None."""
-    return find_change_obstacle(session, draft, current) if draft.state is ApplicationState.DRAFT else None
-
-
 def find_change_obstacle(session: Session, draft: Application, current: InForce | None) -> DomainError | None:
     """Return the error that keeps a change from being taken up now, whether it is sent or resumed."""
     if draft.extends is None:

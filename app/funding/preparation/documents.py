@@ -49,18 +49,22 @@ from app.funding.rulings.documents import (
 from app.funding.rulings.domain import Ruling, build_clauses, describe_application, summarize_ruling
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear, tabulate_frame
 from app.funding.rulings.domain.positions import Position
+from app.funding.rulings.queries.agenda import find_difference, find_placement
 from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.queries.positions import get_position
 from app.kernel.core import clock, money
+from app.kernel.core.errors import DomainError
+from app.kernel.database import secrecy
 from app.kernel.text.clauses import REASONS_LABEL
 from app.kernel.text.notation import Notation
 from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
 from app.kernel.text.swedish import format_day, join_words
+from app.meetings.agenda.queries.sent import WITHDRAWN_SENTENCE
 
 _MAX_CELL_CHARS = 280  # In the brief; the whole text is in the case.
 _WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount
-_MAX_HEADER_NUMBERS = 3  # Each application also has its number under its heading.
+_ENDINGS = {ApplicationState.WITHDRAWN: WITHDRAWN_SENTENCE, ApplicationState.DISMISSED: "Ärendet är avskrivet."}
 _OTHER_HEADING = re.compile(r"(ev\S* )?(övrigt|övriga (frågor|punkter|ärenden))( \(.*\))?[.:]?", re.IGNORECASE)
 
 
@@ -70,25 +74,25 @@ def build_group_report_context(
     """Build the GRUPPRAPPORT template data for a group's meeting.
 
     Without ``years`` the money left is as the stored report has it: later decisions do not outdate a report.
+    It is left out if the rows that it was counted from have changed.
     """
     stored = (meeting.file_version.data if meeting.file_version else None) or {}
     rounds = queries.list_meeting_rounds(session, meeting.id)
-    applications = sorted({preparation.application for preparation in rounds}, key=lambda application: application.id)
-    numbers = [application.case_number for application in applications if application.case_number]
-    case_numbers = f"{numbers[0]} m.fl." if len(numbers) > _MAX_HEADER_NUMBERS else ", ".join(numbers)
     group, day = meeting.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
-    writers = meeting_queries.map_writer_names(session, [application.id for application in applications])
+    writers = meeting_queries.map_writer_names(session, [round_.application_id for round_ in rounds])
     points = summons_queries.list_points(session, meeting.id)
-    if years is None:  # the first block of the summary is the table of applications
+    sums = _build_report_sums(session, rounds)
+    if years is None and stored.get("sammanstallning", [])[:1] == sums[:1]:  # the same table of applications
         table = [block for block in stored.get("sammanstallning", [])[1:] if "tabell" in block]
         explanation = stored.get("medel_kvar", "")
     else:
-        table, explanation = _build_money(session, {row.year: row.left for row in years}, "gruppens förslag inräknade")
+        left = {row.year: row.left for row in years or ()}
+        table, explanation = _build_money(session, left, "gruppens förslag inräknade")
     return {
-        **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
+        **build_header(session, "Grupprapport", heading, meeting.case_number, issuer=group, day=day),
         **_describe_meeting(meeting),
-        "sammanstallning": _build_report_sums(session, rounds) + table,
+        "sammanstallning": sums + table,
         "medel_kvar": explanation,
         "arenden": [
             _build_report_item(number, round_, writers[round_.application_id], meeting.present)
@@ -159,7 +163,8 @@ def is_report_current(meeting: GroupMeeting, context: Context) -> bool:
     if not stored or len(stored["arenden"]) != len(context["arenden"]):
         return False
     items = [{key: new[key] for key in old} for old, new in zip(stored["arenden"], context["arenden"], strict=True)]
-    return bool(stored == {key: context.get(key) for key in stored} | {"arenden": items})
+    # Earlier releases gave the report its applications' numbers.
+    return bool(stored == {key: context.get(key) for key in stored} | {"arenden": items, "dnr": stored["dnr"]})
 
 
 def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[Any]:
@@ -169,9 +174,14 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
         return []
     applied = queries.map_seen_years(session, latest)
     rows = [["Ansökan", "Ställningstagande", "Sökt", "Gruppen föreslår"]]
-    total = 0
+    applied_total = total = 0
     by_year: Counter[int] = Counter()
     for round_ in latest:
+        name = " ".join(round_.application.name.split())
+        if round_.application.state in _ENDINGS:
+            rows.append([name, domain.OFFICE_WORDS[round_.application.state], "–", "–"])
+            continue
+        applied_total += round_.seen_ore
         is_whole = round_.position is Stance.GRANT
         ore = round_.seen_ore if is_whole else round_.position_ore or 0
         total += ore
@@ -181,9 +191,7 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
             by_year.update(share.years or round_.share.years)
         stance = domain.STANCE_WORDS[round_.position] if round_.position else "Har inte tagit ställning"
         proposed = "–" if round_.position in {None, Stance.REFER_BACK} else money.format_kronor(ore)
-        name = " ".join(round_.application.name.split())
         rows.append([name, stance, money.format_kronor(round_.seen_ore), proposed])
-    applied_total = sum(round_.seen_ore for round_ in latest)
     rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
     blocks: list[Any] = [_build_table(rows)]
     if total and by_year.total() == total:  # an older partial grant has no amounts by year
@@ -229,13 +237,14 @@ def _parse_attendee(line: str) -> dict[str, str]:
 def _build_report_item(number: int, preparation: Preparation, writers: Sequence[str], present: str) -> Context:
     answers = preparation.seen_answers
     application = preparation.application
-    clause = format_position_clause(preparation, application.name)
+    ending = _ENDINGS.get(application.state)
+    clause = "" if ending else format_position_clause(preparation, application.name)
     applied = describe_applied_amount(preparation.seen_ore)
     return {
         "nr": str(number),
         "rubrik": application.name,
         "dnr": application.case_number,
-        "sokande": f"{application.organisation} söker {applied}.",
+        "sokande": f"{application.organisation} {'sökte' if ending else 'söker'} {applied}.",
         "om": describe_in_sentences(answers),
         "yttranden_antal": f"Yttranden: {preparation.stance_counts}." if preparation.tally.answered else "",
         "yttranden": [_describe_opinion(row) for row in preparation.opinions if row.state is OpinionState.SENT],
@@ -253,8 +262,8 @@ def _build_report_item(number: int, preparation: Preparation, writers: Sequence[
         + describe_participating_writers(writers, present.splitlines(), preparation.opinion_givers),
         "stallning_inledning": f"{preparation.group} föreslår styrelsen" if clause else "",
         "stallning": [clause] if clause else [],
-        "skal": parse_prose(preparation.reasons, pasted=True),
-        "utan_stallning": "" if clause else f"{preparation.group} har inte tagit ställning.",
+        "skal": [] if ending else parse_prose(preparation.reasons, pasted=True),
+        "utan_stallning": "" if clause else ending or preparation.sentence,
     }
 
 
@@ -306,13 +315,15 @@ def build_brief_context(
     """
     preparation = queries.find_latest_round(session, application.id)
     answers = application_queries.get_effective_answers(session, application.id)
-    years = queries.list_applied_years(session, application.id)
+    years = queries.map_applied_years(session, [application.id])[application.id]
     about = describe_in_sentences(answers)
     summary = (
-        _build_summary(session, application, answers)
+        (_build_summary(session, application, answers) or ([] if about else _quote_background(session, application)))
         + _build_results(session, application)
         + _describe_call(application)
     )
+    completions = application_queries.list_completion_requests(session, application.id)
+    early_opinions = preparation.describe_early_opinions(completions) if preparation else ""
     group_name = preparation.group if preparation else ""
     left = {row.year: row.after_proposal if proposed else row.after_full_grant for row in frame}
     table, explanation = _build_money(session, left, "förslaget inräknat" if proposed else "hela ansökan inräknad")
@@ -321,10 +332,14 @@ def build_brief_context(
         "om": about,
         **_compare_with_summary(about, summary),
         "ansoker": describe_application(ruling_queries.build_subject(application), application.applied_ore),
-        "uppgifter": _build_fact_rows(application, answers) + _build_completion_row(session, preparation),
+        "uppgifter": _build_fact_rows(application, answers) + build_labelled_rows([("Komplettering", early_opinions)]),
         "sammanfattning": summary,
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
-        **_build_preparation_context(preparation),
+        "grupp": group_name,
+        "sammanrakning": preparation.summary if preparation else "",
+        "yttranden": [_build_opinion_row(opinion) for opinion in preparation.listed_opinions] if preparation else [],
+        "stallningstagande": _format_position(preparation) if preparation else "",
+        "utan_beredning": "" if preparation else "Ansökan har inte beretts i någon grupp.",
         "stallningstagande_skal": parse_prose(preparation.reasons if preparation else "", pasted=True)
         + _build_history(session, application),
         "medel": [*table, {"stycke": explanation}] if table else [],
@@ -367,6 +382,16 @@ def _build_summary(session: Session, application: Application, answers: dict[str
     return blocks
 
 
+def _quote_background(session: Session, application: Application) -> list[Any]:
+    """Describe an application that came as a file with what the office has written in its open agenda item."""
+    placement = find_placement(session, application)
+    if placement is None or secrecy.list_grounds(session, placement.item):
+        return []
+    asks = describe_application(ruling_queries.build_subject(application), application.applied_ore)
+    said_elsewhere = {asks, *load_history(session, application).summarize()}
+    return [block for block in placement.item.background.blocks if block.get("stycke") not in said_elsewhere]
+
+
 def _build_results(session: Session, application: Application) -> list[Any]:
     blocks = [{"stycke": paragraph} for paragraph in describe_results_so_far(session, application)]
     return [{"mellanrubrik": "Insatsen hittills"}, *blocks] if blocks else []
@@ -405,13 +430,6 @@ def _describe_call(application: Application) -> list[Any]:
     return blocks
 
 
-def _build_completion_row(session: Session, round_: Preparation | None) -> list[dict[str, str]]:
-    if round_ is None:
-        return []
-    completions = application_queries.list_completion_requests(session, round_.application_id)
-    return build_labelled_rows([("Komplettering", round_.describe_early_opinions(completions))])
-
-
 def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[dict[str, str]]:
     initiative = answers.get("initiative", {})
     target_group = read_value(answers.get("target_group", {}), "description") or ""
@@ -429,27 +447,9 @@ def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[
     return build_labelled_rows(pairs)
 
 
-def _build_amount_rows(years: Sequence[tuple[int, int]], total: int) -> list[dict[str, str]]:
-    rows = [{"ar": str(year), "sokt": money.format_kronor(ore)} for year, ore in years]
+def _build_amount_rows(years: Mapping[int, int], total: int) -> list[dict[str, str]]:
+    rows = [{"ar": str(year), "sokt": money.format_kronor(ore)} for year, ore in years.items()]
     return [*rows, {"ar": "Summa", "sokt": money.format_kronor(total)}] if rows else []
-
-
-def _build_preparation_context(preparation: Preparation | None) -> Context:
-    if preparation is None:
-        return {
-            "grupp": "",
-            "sammanrakning": "",
-            "yttranden": [],
-            "stallningstagande": "",
-            "utan_beredning": "Ansökan har inte beretts i någon grupp.",
-        }
-    return {
-        "grupp": preparation.group,
-        "sammanrakning": preparation.summary,
-        "yttranden": [_build_opinion_row(opinion) for opinion in preparation.listed_opinions],
-        "stallningstagande": _format_position(preparation),
-        "utan_beredning": "",
-    }
 
 
 def _format_position(round_: Preparation) -> str:
@@ -494,19 +494,15 @@ def _shorten_for_cell(text: str, see: str = "Hela yttrandet finns i ärendet.") 
 
 
 def _build_brief_frame_row(year: FrameImpact) -> dict[str, str]:
-    return {
-        "ar": str(year.year),
-        "ram": _format_optional_kronor(year.frame),
-        "kvar": _format_optional_kronor(year.before),
-        "foreslaget": _format_optional_kronor(year.proposed),
-        "enligt_forslaget": _format_optional_kronor(year.after_proposal),
-        "efter": _format_optional_kronor(year.after_full_grant),
-        "anmarkning": year.warning,
+    amounts = {
+        "ram": year.frame,
+        "kvar": year.before,
+        "foreslaget": year.proposed,
+        "enligt_forslaget": year.after_proposal,
+        "efter": year.after_full_grant,
     }
-
-
-def _format_optional_kronor(ore: int | None) -> str:
-    return "" if ore is None else money.format_kronor(ore)
+    texts = {name: "" if ore is None else money.format_kronor(ore) for name, ore in amounts.items()}
+    return {"ar": str(year.year), **texts, "anmarkning": year.warning}
 
 
 def build_report_title(meeting: GroupMeeting) -> str:
@@ -527,19 +523,16 @@ def _clean_name(name: str) -> str:
     return clean_filename_part(name)[:60].strip()
 
 
-def build_official_letter_context(
-    session: Session,
-    application: Application,
-    ruling: Ruling,
-    *,
-    frame: Sequence[FrameYear],
-    placed: Ruling | None = None,
-) -> Context:
-    """Build the TJANSTESKRIVELSE template data for the office's letter to the board.
+def build_official_letter(session: Session, application: Application) -> Context:
+    """Build the TJANSTESKRIVELSE template data for the office's letter to the board, from the saved proposal.
 
-    ``placed`` is what the agenda proposes, if that is something else.
+    Raises:
+        DomainError: ``application.no_proposal``.
     """
-    on_agenda = (placed or ruling) if application.state is ApplicationState.ON_AGENDA else None
+    proposal = ruling_queries.find_proposal(session, application.id)
+    if proposal is None:
+        raise DomainError("application.no_proposal")
+    ruling = ruling_queries.read_ruling(proposal)
     lines = ruling_queries.list_applied_lines(session, application.id)
     answers = application_queries.get_answers(session, application.id)
     preparation = queries.find_latest_round(session, application.id)
@@ -564,7 +557,7 @@ def build_official_letter_context(
             join_texts((position_text, preparation.reasons if preparation else ""), Notation.PASTED), pasted=True
         )
         + _build_history(session, application),
-        "ram": _build_frame_rows(frame, ruling, on_agenda),
+        "ram": _build_frame_rows(session, application, ruling),
         "skal": [] if has_reasons else parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _get_proposal_lead_in(session),
         "forslag": list(clauses),
@@ -572,12 +565,13 @@ def build_official_letter_context(
     }
 
 
-def _build_frame_rows(frame: Sequence[FrameYear], ruling: Ruling, on_agenda: Ruling | None) -> list[dict[str, str]]:
-    """Build a row, from frame to remainder, for each year that the ruling draws on.
-
-    ``on_agenda`` is what the amount on agendas already includes for the application.
-    """
-    counted = on_agenda.by_year if on_agenda else None
+def _build_frame_rows(session: Session, application: Application, ruling: Ruling) -> list[dict[str, str]]:
+    """Build a row, from frame to remainder, for each year that the ruling draws on."""
+    counted = None  # what the amount on agendas already includes for the application
+    if application.state is ApplicationState.ON_AGENDA:
+        difference = find_difference(session, application)
+        counted = (difference.placed if difference else ruling).by_year
+    frame = load_frame_years(session, application=application, ruling=ruling)
     return [_build_frame_row(row, ore, counted) for row in frame if (ore := ruling.by_year.get(row.year))]
 
 

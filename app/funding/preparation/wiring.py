@@ -13,6 +13,8 @@ from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain, notifications
 from app.funding.preparation.queries import select_attached_file_ids
 from app.funding.preparation.queries import summonses as summons_queries
+from app.funding.preparation.queries.for_board import list_waiting_matters
+from app.funding.preparation.queries.round_table import build_round_table
 from app.funding.preparation.routes import (
     agenda,
     assigning,
@@ -34,11 +36,13 @@ from app.funding.preparation.services.handover import attach_report, list_outdat
 from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
+from app.funding.preparation.services.planning import add_attested_commissions
 from app.funding.preparation.services.refreshing import follow_names_after_unlocking
 from app.funding.preparation.services.summoning import list_misaddressed
 from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.kernel.mail.outbox import quotes_secret
+from app.meetings.agenda.documents import round_table
 from app.meetings.agenda.services import (
     annex_offers,
     calendar_entries,
@@ -48,7 +52,7 @@ from app.meetings.agenda.services import (
     unscheduled,
 )
 from app.meetings.calendar.services import feed_events
-from app.meetings.minutes.services import unlocked
+from app.meetings.minutes.services import attested, attested_immediately, unlocked
 
 
 def init_app(app: Flask) -> None:
@@ -64,13 +68,16 @@ def init_app(app: Flask) -> None:
     )
     app.register_blueprint(by_link.pages)
     register_hooks.matter_of_case.subscribe(find_application_matter)
-    register_hooks.matters_waiting.subscribe(agenda_services.list_waiting_matters)
+    register_hooks.matters_waiting.subscribe(list_waiting_matters)
     register_hooks.recusal_hints.subscribe(round_services.map_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
     outdated_annexes.provide(list_outdated_annexes)
+    round_table.provide(build_round_table)
     summons_leaving.subscribe(renew_briefs)
     summons_leaving.subscribe(renew_reports)
+    attested.subscribe(add_attested_commissions)
+    attested_immediately.subscribe(add_attested_commissions)
     unlocked.subscribe(follow_names_after_unlocking)
     outgoing_files.subscribe(select_attached_file_ids)
     outgoing_files.subscribe(summons_queries.select_point_file_ids)

@@ -13,6 +13,7 @@ from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
+from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.domain.change_notices import Audience
@@ -22,7 +23,12 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convened, Convenee
 from app.meetings.agenda.queries.occasions import get_present_occasion, map_last_notified
-from app.meetings.agenda.queries.sent import find_sent_context_json, format_time_and_place
+from app.meetings.agenda.queries.sent import (
+    WITHDRAWN_SENTENCE,
+    find_sent_context_json,
+    format_time_and_place,
+    withdrawn_cases,
+)
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Association
@@ -31,6 +37,9 @@ Context = dict[str, Any]
 _CHANGE_LABELS = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
 HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gäller inte längre."
 _PUBLIC_MEETING_NOTICE = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
+
+round_table: QuestionHook[[Session, int, Sequence[ItemRow]], list[Any]] = QuestionHook()
+"""Answers with the table of the applications among a meeting's items, as running text."""
 
 
 def build_summons_context(
@@ -48,6 +57,7 @@ def build_summons_context(
     if body.kind is not BodyKind.BOARD:
         charter = charter.adapt_to_body(body.name)
     annexes = item_queries.list_annexes(session, meeting.id)
+    items = item_queries.load_agenda(session, meeting.id, annexes)
     today = clock.today().isoformat()
     context: Context = {
         "forbund": build_letterhead(association),
@@ -62,11 +72,8 @@ def build_summons_context(
         "sammankallande": format_convener(session, meeting, association),
         "forhinder": _describe_how_to_decline(association),
         **_build_convened_columns(sending.load_convened(session, meeting)),
-        "arenden": _build_item_contexts(
-            item_queries.load_agenda(session, meeting.id, annexes),
-            charter.proposal_words.strip().rstrip(":"),
-            meeting.starts_at,
-        ),
+        "arenden": _build_item_contexts(items, charter.proposal_words.strip().rstrip(":"), meeting.starts_at),
+        "ansokningar": round_table(session, meeting.id, items) if any(item.case_number for item in items) else [],
         "ovriga_bilagor": [_build_annex_context(annex) for annex in annexes if annex.item_id is None],
     }
     if budget_items := item_queries.list_budget_item_ids(session, meeting):
@@ -81,7 +88,12 @@ def build_summons_context(
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
         told_context = {**previous_context, "tid": _add_undone_notices(session, meeting, previous_context["tid"])}
-        context["andringar"] = changes.describe_changes(told_context, leaving_context, is_old_secret=is_old_secret)
+        gone = {item["dnr"] for item in previous_context["arenden"]} - {"", *(item.case_number for item in items)}
+        withdrawn = withdrawn_cases(session, gone) if gone else {}
+        reasons = {number: WITHDRAWN_SENTENCE for number in withdrawn if withdrawn[number]}
+        context["andringar"] = changes.describe_changes(
+            told_context, leaving_context, reasons, is_old_secret=is_old_secret
+        )
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
             context["andringar"].insert(0, HELD_AFTER_ALL)
     return context

@@ -20,11 +20,9 @@ from app.finance.budget.models import Budget
 from app.funding.applications.models import GroupMeeting
 from app.funding.initiatives.models import Initiative
 from app.funding.preparation.models import GroupSending
-from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core import todo
 from app.kernel.core.clock import local_date, now
 from app.kernel.core.days import is_day_off
-from app.kernel.core.money import format_kronor
 from app.kernel.core.settings import settings
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.domain import MeetingState
@@ -74,9 +72,8 @@ def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(
     )
     assert audit.list_findings(db_session) == []
 
-    briefs = db_session.scalars(select(FileVersion.data).join(Document).where(Document.kind == "beredningsunderlag"))
-    printed = {row["ram"] for brief in briefs for row in brief["ram"] if row["ar"] == str(today.year + 1)}
-    assert printed == {format_kronor(find_frame(db_session, today.year + 1).ore)}
+    summonses = db_session.scalars(select(FileVersion.data).join(Document).where(Document.kind == "kallelse"))
+    assert any("Kvar av ramen" in block["stycke"] for summons in summonses for block in summons["ansokningar"])
 
     assert len([text for text in own_tasks if text.startswith("Attestera rekvisition")]) == 1
     assert "Gå igenom 3 meddelanden i Inkommet" in own_tasks

@@ -17,6 +17,7 @@ from app.documents.files.services.quota import store_applicant_upload
 from app.documents.files.services.rendering import (
     RenderedFile,
     find_code,
+    has_own_template,
     is_field_omitted,
     list_omitted_texts,
     mark_copy,

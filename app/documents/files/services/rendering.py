@@ -118,11 +118,15 @@ def render_delivered(kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
     return render(docx, context, properties=properties, vocabulary=kind.vocabulary, read_picture=_read_picture).content
 
 
+def has_own_template(session: Session, kind: DocumentKind) -> bool:
+    return read_custom_template(queries.get_current_stationery(session), kind) is not None
+
+
 def list_omitted_texts(
     session: Session, kind: DocumentKind, context: Mapping[str, Value], *, among: Value
 ) -> list[str]:
     """Return the texts in ``among`` that the delivered template prints and the office's omits."""
-    if read_custom_template(queries.get_current_stationery(session), kind) is None:
+    if not has_own_template(session, kind):
         return []
     properties = kind.properties(context, clock.now())
     custom = render_document(session, kind, context, properties, mark=marks.EXAMPLE)

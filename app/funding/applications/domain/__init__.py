@@ -337,6 +337,11 @@ class Access:
     body_ids: frozenset[int] = frozenset()
     pages_to_complete: frozenset[str] = frozenset()
     has_case: bool = True
+    was_before_board: bool = False  # when it was withdrawn, or earlier
+
+    @property
+    def has_reached_board(self) -> bool:
+        return self.state in BOARD_VISIBLE_STATES or self.was_before_board
 
     @property
     def handed_in(self) -> bool:

@@ -14,6 +14,7 @@ from app.funding.applications.domain import Access, ApplicationKind, CompletionS
 from app.funding.applications.domain.differences import FieldChange, compare_with_granted
 from app.funding.applications.domain.in_short import end_sentence
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, FormerCollaborator, Submission
+from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, execute, prepared
@@ -31,6 +32,11 @@ IS_OFFICE_PROPOSAL = Application.is_board_initiated & Application.outcome.is_(No
 
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
 """A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
+
+_WITHDRAWN_FROM_BOARD = (Application.state == domain.ApplicationState.WITHDRAWN) & Application.id.in_(
+    select(ApplicationDecision.application_id).where(ApplicationDecision.meeting_on.is_not(None))
+)
+"""An application that was withdrawn while it was on an agenda, or after the board had postponed it."""
 
 ADMITS_GROUP = models.Preparation.closed_at.is_(None) | models.Preparation.position.is_not(None)
 """A round that lets its group read the application: any but one that has closed without a position."""
@@ -78,6 +84,8 @@ def load_access(session: Session, application: Application) -> Access:
         state=application.state,
         on_paper=application.on_paper,
         has_case=application.case_id is not None,
+        was_before_board=application.state is domain.ApplicationState.WITHDRAWN
+        and bool(session.scalar(select(_WITHDRAWN_FROM_BOARD).where(Application.id == application.id))),
         completion_open=open_completion is not None,
         parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
         former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
@@ -298,7 +306,7 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     if is_auditor(actor, None):
         conditions.append(registered)
     if is_board(actor, None):
-        conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
+        conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES) | _WITHDRAWN_FROM_BOARD)
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
         assigned = select(models.Preparation.application_id).where(ADMITS_GROUP)
         assigned = assigned.where(models.Preparation.body_id.in_(body_ids))

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
 from app.association.register.domain import RecordDirection
-from app.documents.files import services as file_services
+from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.documents.kinds import KOMPLETTERING
 from app.funding.applications import notifications, services
@@ -74,19 +74,21 @@ def _restore_attachments(
 ) -> bool:
     """Reset the attachments to those submitted; return whether any changed."""
     submitted_hashes = {file_entry["sha256"] for file_entry in submitted_files}
-    files = application_queries.list_all_attachments(session, application.id)
-    attached = [file for file in files if file.removed_at is None]
+    ever_attached = application_queries.list_all_attachments(session, application.id)
+    attached = [file for file in ever_attached if file.removed_at is None]
     added = [file for file in attached if file.file_version.sha256 not in submitted_hashes]
     missing_hashes = submitted_hashes - {file.file_version.sha256 for file in attached}
     # The same file may have been removed and added more than once; restore its latest row.
-    to_restore = {file.file_version.sha256: file for file in files if file.file_version.sha256 in missing_hashes}
-    to_restore = {sha256: file for sha256, file in to_restore.items() if not file.detachment}
+    to_restore = {file.file_version.sha256: file for file in ever_attached}
+    to_restore = {
+        sha256: file for sha256, file in to_restore.items() if sha256 in missing_hashes and not file.detachment
+    }
     for file in added:
         file.removed_at = clock.now()
     for file in to_restore.values():
         file.removed_at = None
     session.flush()
-    file_services.files_detached(session, None, [file.file_version_id for file in added])
+    files.files_detached(session, None, [file.file_version_id for file in added])
     return bool(added or to_restore)
 
 
@@ -192,21 +194,12 @@ def _send_request(session: Session, actor: Actor, completion: CompletionRequest,
     content = f"Begäran om komplettering, svar senast {due_on}"
     register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     attachments = notifications.screen_attachment(session, application, file)
+    values = {"application": application, "request": build_email_content(completion), "attachments": attachments}
     if after_idea:
-        email = render_email(
-            "funding/applying/email/full_application_request.txt",
-            application=application,
-            request=build_email_content(completion),
-            attachments=attachments,
-        )
+        email = render_email("funding/applying/email/full_application_request.txt", **values)
     else:
-        email = render_email(
-            "funding/applying/email/completion_request.txt",
-            application=application,
-            request=build_email_content(completion),
-            lead_in=completions.format_lead_in(format_day(completion.due_on)),
-            attachments=attachments,
-        )
+        lead_in = completions.format_lead_in(format_day(completion.due_on))
+        email = render_email("funding/applying/email/completion_request.txt", lead_in=lead_in, **values)
     notifications.queue_emails(session, application, email, attachments=attachments)
 
 
@@ -365,4 +358,6 @@ def mark_read(session: Session, *, actor: Actor, application_id: int, number: in
     if completion.read_at is None:
         completion.read_at = clock.now()
         _record_audit(session, actor, completion, "read", "granskade kompletteringen")
+        path = notifications.build_application_path(completion.application, f"/skillnad/{completion.answer_number}")
+        arrivals.forget_arrivals(session, actor=actor, path=path)
     return completion

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.register.services.readers import Exposure, Rows, Withdrawal
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import BOARD_VISIBLE_STATES, Access
+from app.funding.applications.domain import Access
 from app.funding.applications.models import Application, ApplicationFile, DetachedAttachment
 from app.funding.applications.services import record_audit
 from app.funding.applying import queries
@@ -92,7 +92,7 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     exposures = []
     for application in queries.list_applications_with(session, rows.get("application", ()), file_ids):
         access = application_queries.load_access(session, application)
-        readers = f"{_name_readers(application, access)} kan fortfarande läsa den."
+        readers = f"{_name_readers(access)} kan fortfarande läsa den."
         url_values = {"application_id": application.id}
         attachments = [
             attachment
@@ -114,10 +114,10 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     return exposures
 
 
-def _name_readers(application: Application, access: Access) -> str:
+def _name_readers(access: Access) -> str:
     readers = ["Den sökande"]
     if access.body_ids:  # the preparatory groups that it is assigned to
         readers.append("gruppen som bereder ansökan")
-    if application.state in BOARD_VISIBLE_STATES:
+    if access.has_reached_board:
         readers.append("styrelsen")
     return join_words([*readers, "revisorerna"])

@@ -38,7 +38,6 @@ from app.funding.applications.services import (
 )
 from app.funding.applying import documents, domain, queries
 from app.funding.applying.domain import ExpectedSchedule, checks, completions, limits
-from app.funding.applying.queries import check_change_submittable
 from app.funding.applying.services import questions
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments.queries.costs import read_balance
@@ -180,7 +179,8 @@ def _check_change(
 ) -> Iterable[FormProblem]:
     """Yield the problems of an application that changes or extends a grant, compared with that grant's terms."""
     in_force = find_in_force_in_chain(session, application)  # the terms that apply now, after any earlier changes
-    if obstacle := check_change_submittable(session, application, in_force):
+    is_draft = application.state is ApplicationState.DRAFT
+    if is_draft and (obstacle := queries.find_change_obstacle(session, application, in_force)):
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:  # the short form, for other dates, amounts or another owner
         requested = changes.compute_requested_grant(change, content)
@@ -481,26 +481,28 @@ def withdraw_application(
         _validate_report(application, reported)
     if error := check_withdrawal_allowed(session, actor, application, reported.received_on if reported else None):
         raise error
-    if application.case_id is not None and application.state in application_domain.UNDECIDED:
-        if actor.may(HANDLE_APPLICATION) and leaving_out.can_record_withdrawal(session, application.case_id):
-            leaving_out.record_withdrawal(session, actor=actor, case_id=application.case_id)
-        agenda_services.take_case_off_agenda(session, actor, application.case_id)
+    case_id = application.case_id
+    is_office = actor.may(HANDLE_APPLICATION)
+    may_have_paragraph = is_office and application.state in application_domain.UNDECIDED
+    if case_id and may_have_paragraph and leaving_out.can_record_withdrawal(session, case_id):
+        leaving_out.record_withdrawal(session, actor=actor, case_id=case_id)
     if completion := application_queries.find_open_completion_request(session, application.id):
         log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
     event = application_domain.ApplicationEvent.WITHDRAW
     log_text = f"registrerade att den sökande återtog ansökan {reported.words}" if reported else "återtog ansökan"
-    advance_application(session, actor, application, event, log_text, reason=reason)
+    why = f": {reason}" if reason else ""
+    advance_application(session, actor, application, event, log_text + why, reason=reason)
     attachments_left = application_queries.list_attachments(session, application.id)
     file_services.files_detached(session, actor, [row.file_version_id for row in attachments_left])
-    if application.case_id is None:
+    if case_id is None:
         return
+    # Only now, or it would first be said to wait for the board again. An applicant does not edit the agenda.
+    agenda_services.take_case_off_agenda(session, actor if is_office else None, case_id)
     content = f"Återtagande av ansökan {reported.words}" if reported else "Återtagande av ansökan"
-    if reason:
-        content += f": {reason}"
     registrar = actor if reported else _get_registrar(actor, application)
     dated = reported.received_on if reported else None
-    register_in_case(session, registrar, application, RecordDirection.IN, content, dated=dated)
+    register_in_case(session, registrar, application, RecordDirection.IN, content + why, dated=dated)
     email = render_email(
         "funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name, reported=reported
     )

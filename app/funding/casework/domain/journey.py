@@ -64,6 +64,9 @@ def build_office_steps(progress: ProgressFacts) -> tuple[Step, ...]:
     days |= {"Utkast": progress.begun_on, "Styrelsen": progress.board_on or days["Beslut"] or days["Styrelsen"]}
     days["Överenskommelse"] = progress.agreed_on
     if progress.state in {_S.WITHDRAWN, _S.DISMISSED}:
+        # A step that was only begun is not done.
+        days["Beredning"] = days["Beredning"] if _E.MAKE_READY in progress.taken else None
+        days["Styrelsen"] = progress.taken.get(_E.TABLE) or progress.taken.get(_E.REFER_BACK)
         return tuple(_build_ended_step(label, days[label]) for label, _ in _STEPS)
     return tuple(_build_office_step(progress, number, days[label]) for number, (label, _) in enumerate(_STEPS))
 
@@ -87,13 +90,6 @@ def _build_office_step(progress: ProgressFacts, index: int, day: date | None) ->
         return Step(label, "coming")
     shown_day = day if index in {0, _BOARD} else None
     return Step(label, "current", shown_day, "Komplettering" if progress.completion_open else "")
-
-
-class Viewpoint(StrEnum):
-    """The role in which somebody views an application."""
-
-    OFFICE = "office"
-    READER = "reader"
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,13 +218,11 @@ _SIGNED = NextStep(
 )
 
 
-def list_next_steps(facts: NextStepFacts, viewpoint: Viewpoint) -> tuple[NextStep, ...]:
-    """List the viewer's next action, then its alternatives; empty for mere readers.
+def list_next_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
+    """List the office's next action, then its alternatives.
 
     While a request for completion is open, nothing else moves on.
     """
-    if viewpoint is Viewpoint.READER:
-        return ()
     if facts.completion_open and facts.state in domain.PENDING:
         return (_WAIT,)
     office_steps = _list_office_steps(facts)

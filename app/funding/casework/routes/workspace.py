@@ -23,13 +23,7 @@ from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.domain.checks import PARTIES_CODE
 from app.funding.applying.domain.completions import map_all_section_titles, map_section_titles
 from app.funding.applying.services import submissions
-from app.funding.casework.domain.journey import (
-    NextStepFacts,
-    ProgressFacts,
-    Viewpoint,
-    build_office_steps,
-    list_next_steps,
-)
+from app.funding.casework.domain.journey import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
 from app.funding.casework.queries import workspace as workspace_queries
 from app.funding.casework.queries.workspace import HandlingProgress
 from app.funding.casework.routes.applicant_page import (
@@ -60,7 +54,7 @@ from app.kernel.http.web import ViewResponse
 from app.kernel.text.stepper import Step
 
 if TYPE_CHECKING:
-    from app.funding.preparation.forms import OpinionForm
+    from app.funding.preparation.forms import StanceForm
 
 
 _BREAK = ("Överenskommelse", "Överens\u00adkommelse")  # where the longest word may be broken
@@ -90,14 +84,14 @@ def _build_next_step_links(
     latest: Preparation | None,
 ) -> list[dict[str, object]]:
     """Build links for the next step and its alternatives, as far as the user is allowed."""
-    open_completion, unread_completion = (
-        _find_open_completion(completion_requests),
-        _find_unread_completion(completion_requests),
-    )
-    viewpoint = _get_viewpoint(require_actor(), access)
+    actor = require_actor()
+    writes_for_applicant = access.on_paper and actor.may(policies.WRITE_APPLICATION, access)
+    if not (writes_for_applicant or actor.may(policies.HANDLE_APPLICATION, access)):
+        return []
+    open_completion = _find_open_completion(completion_requests)
+    unread_completion = next((row for row in completion_requests if row.answered_at and not row.read_at), None)
     today = clock.today()
-    is_in_preparation = application.state is ApplicationState.IN_PREPARATION
-    open_round = latest if is_in_preparation and latest and latest.open else None
+    open_round = latest if latest and latest.is_in_progress else None
     facts = NextStepFacts(
         state=application.state,
         completion_open=access.completion_open,
@@ -122,7 +116,7 @@ def _build_next_step_links(
         "applications.difference": unread_completion.answer_number if unread_completion else None,
     }
     links = []
-    for step in list_next_steps(facts, viewpoint):
+    for step in list_next_steps(facts):
         number = numbers.get(step.endpoint)
         href = url_if_allowed(step.endpoint, access, application_id=application.id, number=number)
         if href:
@@ -134,21 +128,6 @@ def _build_next_step_links(
 def _awaits_confirmation(application: Application) -> bool:
     link = application.is_board_initiated and find_shared(db.session(), queries.get_case_id(application))
     return bool(link and not link.applied_at)
-
-
-def _get_viewpoint(actor: Actor, access: Access) -> Viewpoint:
-    if actor.may(policies.HANDLE_APPLICATION, access):
-        return Viewpoint.OFFICE
-    if access.on_paper and actor.may(policies.WRITE_APPLICATION, access):
-        return Viewpoint.OFFICE
-    return Viewpoint.READER
-
-
-def _find_unread_completion(completion_requests: Sequence[CompletionRequest]) -> CompletionRequest | None:
-    """Return the latest answer that the office has not looked at."""
-    return next(
-        (completion for completion in completion_requests if completion.answered_at and not completion.read_at), None
-    )
 
 
 def _find_open_completion(completion_requests: Sequence[CompletionRequest]) -> CompletionRequest | None:
@@ -275,21 +254,14 @@ def build_matter_panel(session: Session, case_id: int, actor: Actor) -> CasePane
         return CasePanel()
     name = f"{application.name}, {application.organisation}"
     links = [PanelLink(name, url_for("applications.workspace", application_id=application.id))]
-    if actor.may(policies.HANDLE_APPLICATION, access):
-        links += _build_office_links(session, application)
-    return CasePanel(application.about, tuple(links))
-
-
-def _build_office_links(session: Session, application: Application) -> list[PanelLink]:
-    proposal = ruling_queries.find_proposal(session, application.id)
-    links = []
-    if proposal is not None:
+    may_handle = actor.may(policies.HANDLE_APPLICATION, access)
+    if may_handle and (proposal := ruling_queries.find_proposal(session, application.id)):
         href = url_for("applications.proposal", application_id=application.id)
         note = summarize_ruling(ruling_queries.read_ruling(proposal))
         if difference := placed_queries.find_difference(session, application):
             note = f"{summarize_ruling(difference.placed)}. Kansliet har därefter sparat ett annat förslag."
         links.append(PanelLink("Förslaget", href, note=note))
-    return links
+    return CasePanel(application.about, tuple(links))
 
 
 @routes.pages.get(routes.ONE)
@@ -309,7 +281,7 @@ def workspace(application_id: int) -> ViewResponse:
     return render_reviewers_page(application, access)
 
 
-def render_reviewers_page(application: Application, access: Access, posted_opinion: OpinionForm | None = None) -> str:
+def render_reviewers_page(application: Application, access: Access, posted_opinion: StanceForm | None = None) -> str:
     """Render the application as one open document, with the user's task beside it."""
     session, actor = db.session(), require_actor()
     can_handle = actor.may(policies.HANDLE_APPLICATION, access)

@@ -247,10 +247,15 @@ class GroupMeetingForm(NumbersForm, EditForm):
     def for_meeting(
         cls, meeting: GroupMeeting, seats: Sequence[SeatRow], points: Sequence[GroupPoint] = (), **options: Any
     ) -> Self:
-        """Build the form from a meeting; with nobody recorded as present, all but the absent are ticked."""
+        """Build the form from a meeting; with nobody recorded as present, all but the absent are ticked.
+
+        The director is then proposed as the one who led it.
+        """
         names, present, absent = attendance.read_attendance(meeting, seats)
         seated = [name for name in names if (name in present if present else name not in absent)]
-        others = "\n".join(line for line in present if line not in names)
+        others = (
+            "\n".join(line for line in present if line not in names) if present else attendance.propose_leader(meeting)
+        )
         fields = {
             f"note{point.id}": ProseField(f"Anteckning till punkt {point.position}", limit=20_000) for point in points
         }

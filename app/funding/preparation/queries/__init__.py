@@ -282,16 +282,6 @@ def list_requested_opinions(session: Session, person_id: int, day: date) -> list
     return db.fetch_all(session, RequestedOpinionRow, statement)
 
 
-def list_applied_years(session: Session, application_id: int) -> list[tuple[int, int]]:
-    """Return what is applied for as (year, öre), the first year first."""
-    rows = session.execute(
-        select(AppliedYear.year, AppliedYear.ore)
-        .where(AppliedYear.application_id == application_id)
-        .order_by(AppliedYear.year)
-    )
-    return [(year, ore) for year, ore in rows]
-
-
 def map_employers(session: Session, person_ids: Collection[int]) -> dict[int, str]:
     """Return where people work, by person id."""
     rows = session.execute(select(Person.id, Person.organisation).where(Person.id.in_(person_ids)))

@@ -5,11 +5,11 @@ document that presents the application to the board.
 """
 
 from collections.abc import Collection
-from dataclasses import dataclass
 
 from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
+from app.association.register.domain import AgendaMatter
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
@@ -63,15 +63,6 @@ def list_case_ids_with_document(session: Session, document_id: int) -> list[int]
     return list(rows)
 
 
-@dataclass(frozen=True, slots=True)
-class ReadyRow:
-    """An application that is ready for the board, and whether the office has proposed anything."""
-
-    case_id: int
-    heading: str
-    proposed: bool
-
-
 def _count_ended_rounds() -> ColumnElement[int]:
     """Count the times that the board has tabled or referred back the enclosing query's application."""
     return (
@@ -108,15 +99,13 @@ def _select_ready_for_board() -> Statement:
     )
 
 
-def list_ready_for_board(session: Session) -> list[ReadyRow]:
-    """List applications ready for the board or with a group position, oldest first."""
-    rows = execute(session, _select_ready_for_board())
-    return [
-        ReadyRow(
-            row.case_id,
-            f"{changes.format_subject(row.topic, is_board_initiated=row.is_board_initiated)}, {row.name}",
-            row.proposed,
+def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
+    """List agenda matters for the applications that are ready for the board or have a position, oldest first."""
+    return tuple(
+        AgendaMatter(
+            case_id=row.case_id,
+            heading=f"{changes.format_subject(row.topic, is_board_initiated=row.is_board_initiated)}, {row.name}",
+            lacks="" if row.proposed else "Förslag saknas",
         )
-        for row in rows
-        if row.case_id is not None
-    ]
+        for row in execute(session, _select_ready_for_board())
+    )

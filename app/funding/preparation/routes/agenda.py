@@ -9,9 +9,9 @@ from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page, render_and_download
-from app.funding.preparation import queries
+from app.funding.preparation import documents, queries
 from app.funding.preparation.forms import AgendaForm
-from app.funding.preparation.services import agenda, briefs
+from app.funding.preparation.services import agenda
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.agenda import find_difference
@@ -26,7 +26,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 @application_view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
 def proposal_document(application: Application, _: Access) -> ViewResponse:
     """Download the official letter to the board in Word, from the saved proposal."""
-    context = briefs.build_official_letter(db.session(), application)
+    context = documents.build_official_letter(db.session(), application)
     return render_and_download(kinds.TJANSTESKRIVELSE, context, marks.mark_printout(clock.now()))
 
 
@@ -65,8 +65,7 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     ruling = ruling_queries.read_ruling(proposal) if proposal else None
     frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
     latest_round = queries.find_latest_round(session, application.id)
-    in_preparation = application.state is ApplicationState.IN_PREPARATION
-    open_round = latest_round if in_preparation and latest_round and latest_round.open else None
+    open_round = latest_round if latest_round and latest_round.is_in_progress else None
     has_position = open_round is not None and open_round.position is not None
     return form.render(
         "funding/preparation/put_on_agenda.html",

@@ -1,6 +1,5 @@
 """Pages for group members: the opinions requested of them, and saving and sending one."""
 
-from functools import partial
 from http import HTTPStatus
 
 from flask import flash, make_response, redirect, render_template, request
@@ -18,17 +17,11 @@ from app.funding.applications.routes import (
 )
 from app.funding.casework.routes.workspace import render_reviewers_page
 from app.funding.preparation import queries
-from app.funding.preparation.domain import Ground
-from app.funding.preparation.forms import OpinionForm
+from app.funding.preparation.domain import validate_stance
+from app.funding.preparation.forms import OpinionForm, SendOpinionForm
 from app.funding.preparation.routes.own_opinion import choose_opinion, list_stops
 from app.funding.preparation.routes.reading import find_next_stop
-from app.funding.preparation.services.opinions import (
-    recuse,
-    save_opinion,
-    send_opinion,
-    take_back_opinion,
-    validate_complete_opinion,
-)
+from app.funding.preparation.services.opinions import save_opinion, send_opinion
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
@@ -70,15 +63,27 @@ def opinion(application: Application, access: domain.Access) -> ViewResponse:
     chosen = choose_opinion(own_opinions)
     if request.method != "POST":
         return redirect_to_reviewers_page(access, medlem=chosen.member_organisation_id)
-    if request.form.get("do") == "change":
-        with db.transaction() as session:
-            take_back_opinion(session, actor=actor, opinion_id=chosen.id)
-        return redirect_to_reviewers_page(access, "uppgift", medlem=chosen.member_organisation_id)
+    if "replaces" in request.form:
+        return _replace(application, access, chosen)
+    return _save_draft(application, access, chosen)
+
+
+def _replace(application: Application, access: domain.Access, sent: Opinion) -> ViewResponse:
+    form = SendOpinionForm.for_opinion(sent)
+    if not form.send(require_actor(), sent):
+        return render_reviewers_page(application, access, form), form.error_status
+    flash("Det nya svaret ersätter det tidigare.", "success")
+    return redirect_to_reviewers_page(access, medlem=sent.member_organisation_id)
+
+
+def _save_draft(application: Application, access: domain.Access, chosen: Opinion) -> ViewResponse:
     form = OpinionForm.for_opinion(chosen)
     if form.validate_on_submit():
         for _ in form.save_attempts():
             save = form.with_number_explanation(notifications.get_screening_place(application), save_opinion)
-            saved_opinion = form.run_for_result(save, actor=actor, opinion_id=chosen.id, **form.service_kwargs)
+            saved_opinion = form.run_for_result(
+                save, actor=require_actor(), opinion_id=chosen.id, **form.service_kwargs
+            )
         if saved_opinion and request.form.get("do") == "send":
             _validate_before_sending(application, saved_opinion, form)
         if saved_opinion and not form.summary_errors:
@@ -93,7 +98,7 @@ def _validate_before_sending(application: Application, saved_opinion: Opinion, f
     form.rebase_on(saved_opinion.version_id)
     if not saved_opinion.ground:
         with form.catch_domain_errors():
-            validate_complete_opinion(saved_opinion, application)
+            validate_stance(saved_opinion.stance, saved_opinion.ore, saved_opinion.text, application.applied_ore)
 
 
 def _respond_after_saving(access: domain.Access, saved_opinion: Opinion, form: OpinionForm) -> ViewResponse:
@@ -118,12 +123,7 @@ def opinion_send(application: Application, access: domain.Access, opinion_id: in
     form = VersionForm(version=own_opinion.version_id)
     if form.is_stale():
         return redirect_to_page("applications.opinion_send", application.id, opinion_id=own_opinion.id)
-    service = (
-        partial(recuse, ground=Ground(own_opinion.ground), text=own_opinion.text)
-        if own_opinion.ground
-        else send_opinion
-    )
-    if not form.run_on_submit(service, opinion_id=own_opinion.id):
+    if not form.run_on_submit(send_opinion, opinion_id=own_opinion.id):
         back = build_reviewers_url(access, medlem=own_opinion.member_organisation_id)
         template = "funding/preparation/opinion_send.html"
         return form.render(template, application=application, opinion=own_opinion, back=back)

@@ -6,9 +6,8 @@ from sqlalchemy.orm import Session
 from app.funding.applications.domain import Access, OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.forms import OpinionForm
-from app.funding.preparation.routes.reading import OpinionTask, Stop, is_writable
-from app.funding.preparation.services.rounds import list_own_recusal_hints
+from app.funding.preparation.forms import OpinionForm, SendOpinionForm, StanceForm
+from app.funding.preparation.routes.reading import OpinionTask, Stop
 from app.kernel.core import clock
 from app.kernel.http.authz import require_actor
 
@@ -36,7 +35,7 @@ def list_stops(session: Session, round_: Preparation, chosen: Opinion) -> list[S
     ]
 
 
-def build_task(session: Session, access: Access, round_: Preparation, form: OpinionForm | None) -> OpinionTask | None:
+def build_task(session: Session, access: Access, round_: Preparation, form: StanceForm | None) -> OpinionTask | None:
     """Return the user's opinion in a round, with ``form`` if it was just posted; None if she has none."""
     person_id = require_actor().person_id
     own_opinions = queries.list_own_opinions(session, round_, person_id)
@@ -47,14 +46,12 @@ def build_task(session: Session, access: Access, round_: Preparation, form: Opin
     if not (is_asked or form or "medlem" in request.args):
         return None
     member_id = chosen.member_organisation_id
-    hints: tuple[str, ...] = ()
-    if is_writable(round_, chosen):
-        hints = list_own_recusal_hints(session, access=access, person_id=person_id, member=chosen.organisation)
     return OpinionTask(
         round=round_,
         opinion=chosen,
-        form=form or OpinionForm.for_opinion(chosen),
+        form=form or (OpinionForm if chosen.state is OpinionState.OPEN else SendOpinionForm).for_opinion(chosen),
         action=url_for("applications.opinion", application_id=round_.application_id, medlem=member_id),
         stops=list_stops(session, round_, chosen),
-        recusal_hints=hints,
+        access=access,
+        person_id=person_id,
     )

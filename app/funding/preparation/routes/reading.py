@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox.documents import list_previews
 from app.documents.files.domain import format_size
 from app.documents.files.services import read_content
-from app.funding.applications.domain import INHERITING, UNDECIDED, ApplicationState, OpinionState
+from app.funding.applications.domain import INHERITING, UNDECIDED, Access, ApplicationState, OpinionState
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content, DisplayTable
 from app.funding.applications.domain.in_short import get_one_sentence
@@ -21,6 +21,7 @@ from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.forms import StanceForm
 from app.funding.preparation.services.opinions import is_changeable, list_visible_events
+from app.funding.preparation.services.rounds import list_own_recusal_hints
 from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import describe_application
@@ -29,6 +30,7 @@ from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import Event, map_histories
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.database import db
 from app.kernel.text.emails import Attachment
 
 
@@ -149,12 +151,18 @@ class OpinionTask:
     form: StanceForm
     action: str
     stops: Sequence[Stop]
-    recusal_hints: Sequence[str]
+    access: Access
+    person_id: int
     draft_name: str = ""  # on the device, behind a personal link
 
     @property
+    def recusal_hints(self) -> Sequence[str]:
+        member = self.opinion.organisation
+        return list_own_recusal_hints(db.session(), access=self.access, person_id=self.person_id, member=member)
+
+    @property
     def is_writable(self) -> bool:
-        return is_writable(self.round, self.opinion)
+        return self.round.is_in_progress and self.opinion.state is OpinionState.OPEN
 
     @property
     def is_changeable(self) -> bool:
@@ -167,8 +175,3 @@ class OpinionTask:
     @property
     def next_stop(self) -> Stop | None:
         return find_next_stop(self.stops)
-
-
-def is_writable(round_: Preparation, opinion: Opinion) -> bool:
-    is_in_preparation = round_.application.state is ApplicationState.IN_PREPARATION
-    return round_.open and is_in_preparation and opinion.state is OpinionState.OPEN

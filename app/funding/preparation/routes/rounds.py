@@ -35,23 +35,15 @@ def _show_refusal(application: Application, form: Form) -> ViewResponse:
     return routes.redirect_to_page("applications.workspace", application.id)
 
 
-def _get_in_state_or_404(application_id: int, *states: ApplicationState) -> Application:
-    """Return an application for the office; 404 unless it is in one of the states."""
-    application, _ = routes.get_application_or_404(application_id, HANDLE_APPLICATION)
-    if application.state not in states:
-        raise NotFound
-    return application
-
-
-@routes.pages.route(f"{_PAGE}/utan", methods=GET_POST)
-@requires(HANDLE_APPLICATION)
-def preparation_skip(application_id: int) -> ViewResponse:
+@routes.application_view(f"{_PAGE}/utan", HANDLE_APPLICATION, GET_POST)
+def preparation_skip(application: Application, _: Access) -> ViewResponse:
     """Ask for a reason, then send the application to the board without preparation."""
-    application = _get_in_state_or_404(application_id, ApplicationState.REGISTERED)
+    if application.state is not ApplicationState.REGISTERED:
+        raise NotFound
     form = ReasonForm()
     if form.save_on_submit(services.skip_preparation, application):
         message = "Ansökan är klar för styrelsen, utan beredning."
-        return routes.redirect_to_page("applications.workspace", application_id, message)
+        return routes.redirect_to_page("applications.workspace", application.id, message)
     return form.render("funding/preparation/preparation_skip.html", application=application)
 
 

@@ -14,7 +14,6 @@ from app.funding.applications.domain import ApplicationEvent, ApplicationState, 
 from app.funding.applications.domain.in_short import end_sentence, get_one_sentence
 from app.funding.applications.domain.tailoring import FormPreset
 from app.funding.applications.models import Application
-from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import briefs, rounds
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
@@ -153,11 +152,3 @@ def build_default_background(session: Session, application: Application) -> str:
         *load_history(session, application).summarize(),
     )
     return join_texts(parts, Notation.MARKED)
-
-
-def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
-    """List agenda matters for the applications ready for the board, oldest first."""
-    return tuple(
-        AgendaMatter(case_id=row.case_id, heading=row.heading, lacks="" if row.proposed else "Förslag saknas")
-        for row in board_queries.list_ready_for_board(session)
-    )

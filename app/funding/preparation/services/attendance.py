@@ -10,12 +10,13 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session, object_session
 
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.seats import SeatRow
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 
@@ -51,6 +52,14 @@ def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> Attendan
         return [line if line in known else _match_renamed_seat(line, unrecorded) for line in lines]
 
     return AttendanceLines(seated, read_with_current_names(meeting.present), read_with_current_names(meeting.absent))
+
+
+def propose_leader(meeting: GroupMeeting) -> str:
+    """Return the director's line for a preparatory group's meeting that has been held, or ""."""
+    if meeting.body.kind is not BodyKind.PREPARATORY or meeting.held_on > clock.today():
+        return ""
+    office = seat_queries.list_office_seats(db.require(object_session(meeting)), meeting.held_on)
+    return next((f"{seat.name}, förbundschef, ledde mötet" for seat in office if seat.role is Role.DIRECTOR), "")
 
 
 def _format_attendee(seat: SeatRow) -> str:

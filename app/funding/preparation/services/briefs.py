@@ -1,7 +1,6 @@
 """Documents for the board: the brief, and the office's letter."""
 
-from collections.abc import Collection
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -28,23 +27,6 @@ from app.meetings.agenda.services import attach_stored_files
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
     from app.meetings.agenda.models import AgendaItem, Meeting
-
-
-def build_official_letter(session: Session, application: Application) -> Context:
-    """Build the template data for the office's letter to the board, without storing it.
-
-    Raises:
-        DomainError: ``application.no_proposal``.
-    """
-    proposal = ruling_queries.find_proposal(session, application.id)
-    if proposal is None:
-        raise DomainError("application.no_proposal")
-    ruling = ruling_queries.read_ruling(proposal)
-    frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
-    difference = placed_queries.find_difference(session, application)
-    return preparation_documents.build_official_letter_context(
-        session, application, ruling, frame=frame_years, placed=difference.placed if difference else None
-    )
 
 
 _DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
@@ -75,7 +57,13 @@ def build_brief(session: Session, application: Application) -> Context:
 def _compute_frame_impact(
     session: Session, application: Application, saved: Ruling | None, proposed: Ruling | None
 ) -> list[frame.FrameImpact]:
-    """Compute what is left in the application's years if the board follows every agenda (rule FRAME)."""
+    """Compute what is left in the application's years if the board follows every agenda (rule FRAME).
+
+    The summons has the table of money. The brief has it only where an office's own templates count on that.
+    """
+    has_own_brief = files.has_own_template(session, kinds.BEREDNINGSUNDERLAG)
+    if not (has_own_brief or files.is_field_omitted(session, kinds.KALLELSE, "ansokningar")):
+        return []
     whole = Ruling(DecisionKind.GRANT, get_full_amounts(ruling_queries.list_applied_lines(session, application.id)))
     years = frame_queries.load_frame_years(
         session, application=application, ruling=saved or whole, extra_years=whole.by_year
@@ -88,12 +76,19 @@ def _compute_frame_impact(
         counted = frame_queries.map_agenda_usage(session).get(application.id, {})
     else:
         counted = ruling_queries.sum_granted_by_year(session, [application.id])
-    return frame.compute_frame_impact(
-        years,
-        applied=frame_queries.compute_frame_usage(session, application, whole),
-        proposed=frame_queries.compute_frame_usage(session, application, proposed) if proposed else None,
-        counted=counted,
-    )
+    applied = frame_queries.compute_frame_usage(session, application, whole)
+    takes = frame_queries.compute_frame_usage(session, application, proposed) if proposed else {}
+    return [
+        frame.FrameImpact(
+            year=row.year,
+            frame=row.frame,
+            before=None if row.if_here is None else row.if_here + counted.get(row.year, 0),  # given back first
+            applied=applied.get(row.year, 0),
+            proposed=takes.get(row.year, 0) if proposed else None,
+        )
+        for row in years
+        if applied.get(row.year) or takes.get(row.year)
+    ]
 
 
 def find_sent_brief(session: Session, application: Application) -> FileVersion | None:
@@ -103,24 +98,18 @@ def find_sent_brief(session: Session, application: Application) -> FileVersion |
     return placed_queries.find_sent_brief(session, sent_item) if sent_item else None
 
 
-class _OutdatedBrief(NamedTuple):
-    attached: FileVersion
-    present_context: Context
-
-
-def _find_outdated_brief(session: Session, application: Application, item: AgendaItem) -> _OutdatedBrief | None:
+def _find_outdated_brief(session: Session, application: Application, item: AgendaItem) -> FileVersion | None:
     attached = placed_queries.find_attached_brief(session, item.id)
     stored = attached and board_queries.find_stored_brief(session, application.case_id or 0)
     if attached is None or stored is None or attached.document_id != stored.document_id:
         return None
-    context = build_brief(session, application)
-    return None if _says_the_same(attached, context) else _OutdatedBrief(attached, context)
+    return None if _says_the_same(attached, build_brief(session, application)) else attached
 
 
 def list_outdated_briefs(session: Session, meeting: Meeting) -> list[str]:
     """List the checksums of the briefs that ``renew_briefs`` would make anew."""
     return [
-        outdated.attached.sha256
+        outdated.sha256
         for item, application in placed_queries.list_application_items(session, meeting.id)
         if (outdated := _find_outdated_brief(session, application, item))
     ]
@@ -128,23 +117,16 @@ def list_outdated_briefs(session: Session, meeting: Meeting) -> list[str]:
 
 def renew_attached_brief(session: Session, actor: Actor | None, application: Application, item: AgendaItem) -> None:
     """Make an item's brief anew, if it has one and that would say anything else today."""
-    if outdated := _find_outdated_brief(session, application, item):
-        brief = _store_brief(session, actor, application, outdated.present_context)
+    if _find_outdated_brief(session, application, item):
+        brief = make_brief(session, actor=actor, application_id=application.id)
         papers = [("Beredningsunderlag", brief.id, "")]
         attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
 
 def renew_briefs(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Make the briefs of an agenda anew as its summons is sent, so that all show the same money left."""
+    """Make the briefs of an agenda anew as its summons is sent."""
     for item, application in placed_queries.list_application_items(session, meeting.id):
         renew_attached_brief(session, actor, application, item)
-
-
-def renew_unsent_briefs(session: Session, actor: Actor, meeting: Meeting, *, skip: Collection[int]) -> None:
-    """Make the briefs that no summons has sent anew, except those of the applications with these ids."""
-    for item, application in placed_queries.list_application_items(session, meeting.id):
-        if application.id not in skip and placed_queries.is_unsent(item):
-            renew_attached_brief(session, actor, application, item)
 
 
 def _says_the_same(brief: FileVersion, context: Context) -> bool:
@@ -155,7 +137,7 @@ def _says_the_same(brief: FileVersion, context: Context) -> bool:
     return (brief.data or {}) | ignored == context | ignored
 
 
-def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVersion:
+def make_brief(session: Session, *, actor: Actor | None, application_id: int) -> FileVersion:
     """Make the brief in Word and register it in the case: the annex that the board gets.
 
     The same content is not made twice: then the stored version is returned. A later one is a new
@@ -165,13 +147,9 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
         DomainError: ``preparation.no_case`` before the application has a case.
     """
     application = application_queries.get_application(session, application_id)
-    if application.case_id is None:
+    if (case_id := application.case_id) is None:
         raise DomainError("preparation.no_case")
-    return _store_brief(session, actor, application, build_brief(session, application))
-
-
-def _store_brief(session: Session, actor: Actor | None, application: Application, context: Context) -> FileVersion:
-    case_id = application_queries.get_case_id(application)
+    context = build_brief(session, application)
     earlier = board_queries.find_stored_brief(session, case_id)
     if earlier is not None and earlier.data == context:
         return earlier

@@ -13,7 +13,8 @@ from app.funding.applications.models import Application, GroupMeeting, Preparati
 from app.funding.preparation import documents, queries
 from app.funding.preparation.models import ReportMatter
 from app.funding.preparation.queries import group_meetings as meeting_queries
-from app.funding.preparation.services import agenda, briefs, meetings, recipients, rounds, sheet, summoning
+from app.funding.preparation.services import briefs, meetings, recipients, rounds, sheet, summoning
+from app.funding.preparation.services.matter import ApplicationMatter
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.domain.positions import draft_proposal, needs_division
@@ -64,9 +65,10 @@ def hand_over(
     if board_meeting_id is not None and all(row.meeting_id != board_meeting_id for row in list_board_meetings(session)):
         raise DomainError("board.no_such_meeting")
     meeting = meeting_queries.lock_group_meeting(session, meeting_id)
-    handover = Handover(excess=sheet.load_sheet(session, meeting, actor).excess)
+    loaded = sheet.load_sheet(session, meeting, actor)
+    handover = Handover(excess=loaded.excess)
     ready = []
-    for round_ in _list_pending_rounds(session, meeting):
+    for round_ in (column.round for column in loaded.pending):
         if round_.position is None:
             handover.without_position.append(round_.application.name)
         elif application_queries.find_open_completion_request(session, round_.application_id):
@@ -79,11 +81,6 @@ def hand_over(
     deliver_report(session, actor=actor, meeting_id=meeting_id, board_meeting_id=board_meeting_id, again=bool(ready))
     for round_ in ready:
         _send_on(session, actor, round_, board_meeting_id, replaces=round_.id in replacing)
-    if board_meeting_id is not None and ready:  # last, so that every brief has counted all the proposals
-        for round_ in ready:
-            _attach_papers(session, actor, round_.application, board_meeting_id)
-        board_meeting = agenda_queries.get_meeting(session, board_meeting_id)
-        briefs.renew_unsent_briefs(session, actor, board_meeting, skip=[round_.application_id for round_ in ready])
     return handover
 
 
@@ -94,35 +91,12 @@ def _send_on(
     try:
         _propose(session, actor, round_, replaces=replaces)
         if board_meeting_id is not None:
-            agenda.put_on_agenda(
-                session,
-                actor=actor,
-                application_id=round_.application_id,
-                meeting_id=board_meeting_id,
-                background=agenda.build_default_background(session, round_.application),
-            )
+            ApplicationMatter(session, round_.application).call_up(actor, board_meeting_id)
         elif round_.open:
             rounds.close_round(session, actor=actor, application_id=round_.application_id)
     except DomainError as error:
         reasons = " ".join(format_reasons(error))
         raise DomainError("group.not_proposed", name=round_.application.name, reasons=reasons) from error
-
-
-def _attach_papers(session: Session, actor: Actor, application: Application, board_meeting_id: int) -> None:
-    case_id = application_queries.get_case_id(application)
-    item = db.require(agenda_queries.find_item_about_case(session, meeting_id=board_meeting_id, case_id=case_id))
-    papers = (
-        agenda.make_brief_paper(session, actor, application),
-        *agenda.list_application_papers(session, application),
-    )
-    files = [(paper.title, paper.file_version_id, "") for paper in papers]
-    agenda_services.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=files)
-
-
-def _list_pending_rounds(session: Session, meeting: GroupMeeting) -> list[Preparation]:
-    meeting_rounds = queries.list_meeting_rounds(session, meeting.id)
-    latest_ids = queries.get_latest_round_ids(session, [round_.application_id for round_ in meeting_rounds])
-    return [round_ for round_ in meeting_rounds if round_.id in latest_ids and sheet.is_pending(round_)]
 
 
 def _propose(session: Session, actor: Actor, round_: Preparation, *, replaces: bool) -> None:

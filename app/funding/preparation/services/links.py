@@ -4,7 +4,7 @@ import secrets
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
@@ -20,9 +20,9 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import Access, OpinionState
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.domain import Ground, LinkHolder
+from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.models import OpinionLink
-from app.funding.preparation.services import opinions, recipients
+from app.funding.preparation.services import recipients
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import secrecy
@@ -159,23 +159,6 @@ def list_files(session: Session, access: Access) -> tuple[list[ApplicationFile],
         [file for file in files if file.file_version.sha256 not in withheld],
         [file for file in files if file.file_version.sha256 in withheld],
     )
-
-
-def submit_opinion(
-    session: Session, /, *, link: LinkAccess, opinion: Opinion, ground: Ground | None, **values: Any
-) -> None:
-    """Save and lock an opinion, or with ``ground`` a recusal, and have a receipt sent to the link's owner.
-
-    It takes the values and raises the errors of ``save_opinion``.
-    """
-    common: dict[str, Any] = {"actor": link.holder, "opinion_id": opinion.id}
-    opinions.save_opinion(session, **common, version=opinion.version_id, ground=ground, **values)
-    session.flush()
-    if ground:
-        opinions.recuse(session, **common, version=opinion.version_id, ground=ground, text=opinion.text)
-    else:
-        opinions.send_opinion(session, **common, version=opinion.version_id)
-    opinion.awaits_receipt = True
 
 
 def list_link_kinds() -> list[LinkKind]:

@@ -28,6 +28,7 @@ from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import recipients, requests, summoning
 from app.funding.preparation.services.opinions import require_open_round
 from app.funding.preparation.services.planning import (
+    add_commissions,
     add_points,
     make_calendar_uid,
     require_not_cancelled,
@@ -39,7 +40,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, editing, wordings
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templating import queue_rendered, render_email
 from app.kernel.text.stored_text import spell_out_links
 from app.meetings.agenda.services.carrying import list_own_items
 from app.meetings.agenda.services.summoning import cancel_meeting
@@ -155,30 +156,28 @@ def move_meeting(
     for round_ in queries.list_meeting_rounds(session, meeting.id):
         _fit_round_to_day(round_, held_on, earlier_day, "held_on")
     _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier)
-    if held_on < clock.today() or meeting.is_cancelled:
-        return 0
+    return (
+        0
+        if held_on < clock.today() or meeting.is_cancelled
+        else _notify_of_move(session, actor, meeting, earlier_day, draft)
+    )
+
+
+def _notify_of_move(
+    session: Session, actor: Actor, meeting: GroupMeeting, earlier_day: date, draft: summoning.Draft | None
+) -> int:
+    """E-mail the group, and return to how many. The text must name no application."""
     if draft and draft.is_sent and draft.names and not map_unreviewed(session, draft.text, about=meeting):
         return summoning.send_summons(session, actor=actor, meeting_id=meeting.id)
     email = render_email(
         "funding/preparation/email/meeting_moved.txt",
         group=meeting.name,
         earlier_day=earlier_day,
-        day=held_on,
-        link="" if draft else _build_url(meeting),
+        day=meeting.held_on,
+        link="" if draft else absolute_url(f"/ansokningar/grupper/{meeting.id}"),
     )
-    return _notify_group(session, meeting, email, recipients.map_summoned(session, meeting))
-
-
-def _build_url(meeting: GroupMeeting) -> str:
-    return absolute_url(f"/ansokningar/grupper/{meeting.id}")
-
-
-def _notify_group(
-    session: Session, meeting: GroupMeeting, email: Email, holders: Mapping[str, str] | None = None
-) -> int:
-    """E-mail the group, and return to how many. The text must name no application."""
     names = {} if meeting.is_consultation else recipients.map_group_recipients(session, meeting.body_id)
-    names.update(holders or {})
+    names |= recipients.map_summoned(session, meeting)
     sender = get_sender_name(session)
     for address, name in names.items():
         queue_rendered(
@@ -232,6 +231,8 @@ def _add_meeting(session: Session, actor: Actor, body: Body, held_on: date, occa
     session.add(meeting)
     log_text = f"skapade mötet i {meeting.name} den {held_on.isoformat()}"
     _record_audit(session, actor, meeting, "create", log_text)
+    if meeting in meeting_queries.list_meetings_since(session, [body.id], clock.today())[:1]:
+        add_commissions(session, actor, body)
     return meeting
 
 
@@ -329,8 +330,8 @@ def build_report(session: Session, actor: Actor, meeting: GroupMeeting) -> Conte
 def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersion:
     """Make the group's report in Word and register it in the case of every matter treated.
 
-    A meeting without matters gets a case of its own. A later report is a new version of the same
-    document.
+    It has the number of the meeting's own case, and is registered there too. A later report is a new version of the
+    same document.
 
     Raises:
         DomainError: ``group.nobody_present``, ``group.in_future``.
@@ -340,6 +341,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:
         raise DomainError("group.nobody_present")
+    case_ids = {summoning.get_or_open_case_id(session, actor, meeting)}
     context = build_report(session, actor, meeting)
     version = meeting.file_version = files.render_and_store(
         session,
@@ -349,7 +351,9 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         filename=preparation_documents.build_report_filename(meeting),
         after=meeting.file_version,
     )
-    for case_id in _get_or_open_report_cases(session, actor, meeting, version):
+    case_ids.update(get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id))
+    case_ids.update(board_queries.list_case_ids_with_document(session, version.document_id))
+    for case_id in sorted(case_ids):
         register_records.register_record(
             session,
             actor=actor,
@@ -362,10 +366,3 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         )
     _record_audit(session, actor, meeting, "report", "gjorde rapporten från gruppens möte")
     return version
-
-
-def _get_or_open_report_cases(session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion) -> list[int]:
-    """Return the case ids to register a report in; open a case if there is none."""
-    case_ids = {get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id)}
-    case_ids.update(board_queries.list_case_ids_with_document(session, version.document_id))
-    return sorted(case_ids) or [summoning.get_or_open_case_id(session, actor, meeting)]

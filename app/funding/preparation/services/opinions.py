@@ -1,12 +1,13 @@
 """Opinions of member organisations, sent once, then locked (PREP)."""
 
 from collections.abc import Collection, Iterable
+from typing import Any
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
 from app.funding.applications import domain, notifications, policies
-from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
+from app.funding.applications.domain import Access, OpinionState, Stance
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
 from app.funding.preparation import queries
@@ -34,11 +35,7 @@ def require_open_round(preparation: Preparation | None) -> Preparation:
     Raises:
         DomainError: ``preparation.none_open``.
     """
-    if (
-        preparation is None
-        or preparation.closed_at is not None
-        or preparation.application.state is not ApplicationState.IN_PREPARATION
-    ):
+    if preparation is None or not preparation.is_in_progress:
         raise DomainError("preparation.none_open")
     return preparation
 
@@ -88,65 +85,63 @@ def save_opinion(
 
 
 def send_opinion(session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int) -> Opinion:
-    """Lock a saved opinion; the others' become visible (PREP).
+    """Lock a saved opinion, and the others' become visible (PREP); or with a ground, a recusal (rule K12, rule K13).
 
     Raises:
         DomainError: ``opinion.changed``; as :func:`save_opinion`, and on ``stance``, ``ore`` or
             ``text`` when something is missing.
     """
     opinion, application = _get_writable_opinion(session, actor, opinion_id)
-    _require_unchanged(opinion, version)
-    opinion.ore = validate_complete_opinion(opinion, application)
-    opinion.ground = ""
-    _lock_opinion(session, actor, opinion, application, OpinionEvent.SEND)
-    return opinion
-
-
-def validate_complete_opinion(opinion: Opinion, application: Application) -> int | None:
-    """Validate that an opinion can be sent, and return its amount.
-
-    Raises:
-        DomainError: on ``stance``, ``ore`` or ``text`` when something is missing.
-    """
-    return validate_stance(opinion.stance, opinion.ore, opinion.text, application.applied_ore)
-
-
-def recuse(
-    session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int, ground: Ground | None, text: str = ""
-) -> Opinion:
-    """Lock the opinion as a recusal (rule K12, rule K13).
-
-    Raises:
-        DomainError: ``opinion.changed``, ``opinion.ground_missing`` on ``ground``; else as
-            :func:`save_opinion`.
-    """
-    opinion, application = _get_writable_opinion(session, actor, opinion_id)
-    _require_unchanged(opinion, version)
-    if ground is None:
-        raise DomainError("opinion.ground_missing", field="ground")
-    require_no_personal_numbers(session, notifications.get_screening_place(application), IN_OPINION, text=text)
-    opinion.stance, opinion.ore = None, None
-    opinion.ground, opinion.text = Ground(ground), text.strip()
-    _lock_opinion(session, actor, opinion, application, OpinionEvent.RECUSE)
+    if opinion.version_id != version:  # it is not the one that the sender has seen
+        raise DomainError("opinion.changed")
+    member = opinion.organisation
+    if opinion.ground:
+        opinion.stance, opinion.ore = None, None
+        event, log_text = OpinionEvent.RECUSE, f"anmälde jäv för {member}"
+    else:
+        opinion.ore = validate_stance(opinion.stance, opinion.ore, opinion.text, application.applied_ore)
+        event, log_text = OpinionEvent.SEND, f"lämnade {format_genitive(member)} yttrande"
+    opinion.given_by_id, opinion.given_by = actor.person_id, actor.name
+    opinion.sent_at = clock.now()
+    user, log_text = _attribute_log_entry(actor, log_text)  # the log omits the content
+    audit_log.Transitioner(OPINION_MACHINE)(session, user, opinion, event, log_text)
+    record_audit(session, user, application, f"opinion_{event}", log_text, member=member)
     return opinion
 
 
 def is_changeable(round_: Preparation, opinion: Opinion) -> bool:
-    """Return whether a member may take its opinion back. Only the office undoes a recusal, or its own entry."""
-    is_prepared = round_.open and round_.application.state is ApplicationState.IN_PREPARATION
-    return is_prepared and round_.position is None and opinion.state is OpinionState.SENT and not opinion.by_office
+    """Return whether a member may change its opinion. Only the office undoes a recusal, or its own entry."""
+    return (
+        round_.is_in_progress
+        and round_.position is None
+        and opinion.state is OpinionState.SENT
+        and not opinion.by_office
+    )
 
 
-def take_back_opinion(session: Session, *, actor: Actor | LinkHolder, opinion_id: int) -> None:
-    """Let a member change its sent opinion. Raises ``opinion.not_yours`` or ``opinion.not_changeable``."""
-    sent, round_ = _get_own_opinion(session, actor, opinion_id)
-    if sent.state is OpinionState.OPEN:  # a second click
-        return
-    if sent.replaced_at or not is_changeable(round_, sent):
-        raise DomainError("opinion.not_changeable")
-    replace_with_draft(session, round_, sent)
-    user, log_text = _attribute_log_entry(actor, f"öppnade yttrandet från {sent.organisation} för att ändra det")
-    record_audit(session, user, round_.application, "opinion_reopened", log_text)
+def submit_opinion(
+    session: Session,
+    /,
+    *,
+    actor: Actor | LinkHolder,
+    opinion_id: int,
+    ground: Ground | None = None,
+    replaces_id: int | None = None,
+    **values: Any,
+) -> None:
+    """Save and lock an opinion, or with ``ground`` a recusal. A link's owner gets a receipt.
+
+    ``replaces_id`` is the sent opinion that the member is changing, which has counted until now. It takes the values
+    and raises the errors of ``save_opinion``.
+    """
+    opinion, round_ = _get_own_opinion(session, actor, opinion_id)
+    if replaces_id == opinion.id and is_changeable(round_, opinion):
+        opinion = replace_with_draft(session, round_, opinion)
+    common: dict[str, Any] = {"actor": actor, "opinion_id": opinion.id}
+    save_opinion(session, **common, version=opinion.version_id, ground=ground, **values)
+    session.flush()
+    send_opinion(session, **common, version=opinion.version_id)
+    opinion.awaits_receipt = isinstance(actor, LinkHolder)
 
 
 def replace_with_draft(session: Session, round_: Preparation, sent: Opinion, reason: str = "") -> Opinion:
@@ -283,23 +278,3 @@ def format_conflict_value(value: Stance | int | str | None) -> str:
     if isinstance(value, Stance):
         return domain.STANCE_WORDS[value]
     return format_kronor(value, unit=False) if isinstance(value, int) else value or ""
-
-
-def _require_unchanged(opinion: Opinion, version: int) -> None:
-    """Refuse to lock an opinion that is not the one that the sender has seen."""
-    if opinion.version_id != version:
-        raise DomainError("opinion.changed")
-
-
-def _lock_opinion(
-    session: Session, actor: Actor | LinkHolder, opinion: Opinion, application: Application, event: OpinionEvent
-) -> None:
-    """Lock an opinion or recusal; the log omits its content."""
-    opinion.given_by_id, opinion.given_by = actor.person_id, actor.name
-    opinion.sent_at = clock.now()
-    member = opinion.organisation
-    is_opinion = event is OpinionEvent.SEND
-    log_text = f"lämnade {format_genitive(member)} yttrande" if is_opinion else f"anmälde jäv för {member}"
-    user, log_text = _attribute_log_entry(actor, log_text)
-    audit_log.Transitioner(OPINION_MACHINE)(session, user, opinion, event, log_text)
-    record_audit(session, user, application, f"opinion_{event}", log_text, member=member)

@@ -3,17 +3,21 @@
 import hashlib
 import uuid
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import asdict
 from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.models import Body
+from app.decisions.assignments.queries import list_for_meeting, list_open_to
 from app.documents.files import services as files
 from app.documents.files.services.versions import unlink_source
 from app.funding.applications.models import Application, GroupMeeting
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.models import GroupGuest, GroupPoint, PointFile
+from app.funding.preparation.queries import group_meetings as meeting_queries
+from app.funding.preparation.queries import list_groups
 from app.funding.preparation.queries import summonses as summons_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -21,6 +25,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.cleaning import BULLET
 from app.meetings.agenda.domain.agenda import strip_heading_number
+from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 _record_audit = audit_log.Recorder("group_meeting")
 _LABELS = {"starts_at": "Börjar", "ends_at": "Slutar", "place": "Plats", "digital_link": "Länk till mötet"}
@@ -71,7 +76,12 @@ def save_plan(
 
 
 def add_points(
-    session: Session, *, actor: Actor, meeting: GroupMeeting, headings: Iterable[str], seen: Collection[GroupPoint] = ()
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: GroupMeeting,
+    headings: Iterable[str],
+    seen: Collection[GroupPoint] = (),
 ) -> None:
     """Add a point for each line. ``seen`` are the points that the submitted page showed.
 
@@ -84,6 +94,28 @@ def add_points(
     for position, heading in enumerate(added, start=len(stored) + 1):
         session.add(GroupPoint(meeting_id=meeting.id, position=position, heading=heading))
         _record_audit(session, actor, meeting, "plan", f"lade till punkt {position}")
+
+
+def add_commissions(
+    session: Session, actor: Actor | None, body: Body, paragraph_ids: Container[int] | None = None
+) -> None:
+    """Give a group's next meeting a point for each open commission (uppdrag) to the group, or for those in some §§."""
+    session.flush()
+    coming = meeting_queries.list_meetings_since(session, [body.id], clock.today())
+    meeting = next((row for row in coming if not row.present), None)
+    if meeting is None:
+        return
+    for row in list_open_to(session, body.name):
+        if paragraph_ids is None or row.paragraph_id in paragraph_ids:
+            heading = f"Uppdrag att {row.what} ({row.body} {row.meeting_on}, {row.paragraph})"
+            add_points(session, actor=actor, meeting=meeting, headings=[heading])
+
+
+def add_attested_commissions(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
+    """Pass the commissions of newly attested minutes on to the groups that they are given to."""
+    if paragraph_ids := {row.paragraph_id for row in list_for_meeting(session, attested.meeting_id)}:
+        for body in list_groups(session):
+            add_commissions(session, actor, body, paragraph_ids)
 
 
 def _strip_list_mark(line: str) -> str:

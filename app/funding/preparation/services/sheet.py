@@ -61,7 +61,7 @@ class Column:
 
     @property
     def is_open(self) -> bool:
-        return self.round.open and self.application.state is ApplicationState.IN_PREPARATION
+        return self.round.is_in_progress
 
     @property
     def position(self) -> tuple[Stance | None, int | None]:
@@ -206,10 +206,8 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
 
 def is_pending(latest_round: Preparation) -> bool:
     """Say whether an application is with the group, or waits for an agenda with the group's position."""
-    state = latest_round.application.state
-    if latest_round.open:
-        return state is ApplicationState.IN_PREPARATION
-    return state is ApplicationState.READY_FOR_BOARD and latest_round.position is not None
+    is_ready = latest_round.application.state is ApplicationState.READY_FOR_BOARD
+    return latest_round.is_in_progress or (is_ready and latest_round.awaits_board)
 
 
 def can_divide(application: Application, applied: Mapping[int, int], answers: Content) -> bool:

@@ -152,27 +152,3 @@ class FrameImpact:
         if self.before < 0:
             return "Överskriden"
         return "Räcker inte" if self.before < (self.applied if self.proposed is None else self.proposed) else ""
-
-
-def compute_frame_impact(
-    frame_years: Iterable[FrameYear],
-    *,
-    applied: Mapping[int, int],
-    proposed: Mapping[int, int] | None,
-    counted: Mapping[int, int],
-) -> list[FrameImpact]:
-    """Compute the impact in each year that an application touches (rule FRAME).
-
-    ``counted`` is what ``if_here`` has deducted that is to be given back first.
-    """
-    return [
-        FrameImpact(
-            year=row.year,
-            frame=row.frame,
-            before=None if row.if_here is None else row.if_here + counted.get(row.year, 0),
-            applied=applied.get(row.year, 0),
-            proposed=None if proposed is None else proposed.get(row.year, 0),
-        )
-        for row in frame_years
-        if applied.get(row.year) or (proposed or {}).get(row.year)
-    ]

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 def follow_proposal(
     session: Session, actor: Actor, application: Application, proposed: Ruling, former: Ruling | None
 ) -> None:
-    """Rewrite the items about an application that no summons has sent, and the briefs on their agendas."""
+    """Rewrite the items about an application that no summons has sent, and their briefs."""
     for item in agenda_queries.list_items_about_case(session, application_queries.get_case_id(application)):
         if item.meeting.state not in AGENDA_OPEN:
             continue
@@ -48,8 +48,6 @@ def follow_proposal(
                 session, actor, application, item, queries.build_matter_ruling(session, application, former), ruling
             )
         briefs.renew_attached_brief(session, actor, application, item)
-        if application.state is ApplicationState.ON_AGENDA:  # only then do the others count its amount
-            briefs.renew_unsent_briefs(session, actor, item.meeting, skip=[application.id])
 
 
 def catch_up(session: Session, actor: Actor | None, case_id: int) -> None:

@@ -45,7 +45,7 @@ def list_summons_annexes(context: Mapping[str, Any]) -> list[Mapping[str, str]]:
 def redact_summons(context: Mapping[str, Any], withheld: Withheld) -> dict[str, Any]:
     """Return the summons context with withheld items and annexes reduced to their numbers.
 
-    The list of changes names items and annexes, so it is removed too.
+    The list of changes and the table of applications draw on items and annexes, so they are removed too.
     """
 
     def redact_annexes(listed_annexes: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
@@ -66,6 +66,7 @@ def redact_summons(context: Mapping[str, Any], withheld: Withheld) -> dict[str, 
     return {
         **context,
         "andringar": [] if withheld else context.get("andringar", []),
+        "ansokningar": [] if withheld else context.get("ansokningar", []),
         "arenden": [redact_item(item) for item in context.get("arenden", ())],
         "ovriga_bilagor": redact_annexes(context.get("ovriga_bilagor", ())),
     }

@@ -41,11 +41,16 @@ def mark_changes(old: Context, new: Context) -> dict[int, str]:
     return marks
 
 
-def describe_changes(old: Context, new: Context, *, is_old_secret: bool = False) -> list[str]:
-    """Return one Swedish sentence for each change since the earlier summons. A secret one is not quoted (rule O3)."""
+def describe_changes(
+    old: Context, new: Context, reasons: Mapping[str, str] | None = None, *, is_old_secret: bool = False
+) -> list[str]:
+    """Return one Swedish sentence for each change since the earlier summons. A secret one is not quoted (rule O3).
+
+    ``reasons`` says, by case number, why an item is gone.
+    """
     return [
         *_describe_time_changes(old.get("tid", {}), new.get("tid", {})),
-        *_describe_item_changes(old, new, is_old_secret=is_old_secret),
+        *_describe_item_changes(old, new, reasons or {}, is_old_secret=is_old_secret),
         *_describe_convened_changes(old, new),
         *_describe_annex_changes(old, new),
     ]
@@ -98,7 +103,9 @@ def _describe_time_changes(old: Mapping[str, str], new: Mapping[str, str]) -> It
             yield sentence.format(old=old.get(name) or "—", new=new.get(name) or "—")
 
 
-def _describe_item_changes(old: Context, new: Context, *, is_old_secret: bool) -> Iterable[str]:
+def _describe_item_changes(
+    old: Context, new: Context, reasons: Mapping[str, str], *, is_old_secret: bool
+) -> Iterable[str]:
     """Yield a sentence for each new, changed or removed item, and one for a new order."""
     old_items, new_items = _map_items_by_id(old), _map_items_by_id(new)
     for item_id, item in new_items.items():
@@ -111,7 +118,7 @@ def _describe_item_changes(old: Context, new: Context, *, is_old_secret: bool) -
         if item_id not in new_items and (is_old_secret or item.get("sekretess")):
             yield f"Ärende {item['nr']} i den förra kallelsen har utgått."
         elif item_id not in new_items:
-            yield f"Ärendet {item['rubrik']} har utgått."
+            yield f"Ärendet {item['rubrik']} har utgått. {reasons.get(item.get('dnr', ''), '')}".strip()
     common_ids = [i for i in new_items if i in old_items]
     if common_ids != [i for i in old_items if i in new_items]:
         yield "Ärendena tas upp i en annan ordning."

@@ -254,6 +254,7 @@ class SentPapers(NamedTuple):
     annexes: tuple[AnnexRow, ...]  # also those that belong to no item
     kept_count: int = 0  # how many items of the newest summons are still on the agenda
     withdrawn: tuple[AnnexRow, ...] = ()  # these are in neither ``annexes`` nor ``items``
+    round_table: Sequence[Any] = ()  # the applications side by side, as running text
 
 
 class Papers(NamedTuple):

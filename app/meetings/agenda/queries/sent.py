@@ -221,6 +221,7 @@ def _parse_sent_papers(version: int, context_json: str, files: Sequence[AnnexRow
         tuple(_parse_item(item, position, annex_rows) for position, item in enumerate(context.get("arenden", ()), 1)),
         tuple(sorted(annex_rows, key=lambda annex: annex.number)),
         withdrawn=tuple(annex for annex in all_rows if annex.is_withdrawn),
+        round_table=context.get("ansokningar", ()),
     )
 
 

@@ -88,6 +88,7 @@ def papers(day: date) -> ViewResponse:
         "meetings/reader/papers.html",
         meeting=meeting,
         time=meeting_papers.time,
+        sent=meeting_papers.sent,
         address=page_url,
         items=items,
         kinds=KIND_WORDS,

@@ -1,6 +1,6 @@
 """Commissions given at a §, followed until they are reported, and brought up at a meeting."""
 
-from datetime import date, time
+from datetime import date, time, timedelta
 
 import pytest
 from sqlalchemy import select, text
@@ -12,6 +12,8 @@ from app.decisions.assignments import queries, services
 from app.decisions.assignments.domain import CommissionState
 from app.decisions.assignments.models import Commission
 from app.decisions.assignments.routes import list_commission_tasks
+from app.funding.preparation.queries.summonses import list_points
+from app.funding.preparation.services import meetings as group_meetings
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -524,3 +526,22 @@ def test_somebody_who_has_left_cannot_open_her_commission(db_session, world, as_
     record_leaving(db_session, scenario.actor, user.person_id)
 
     assert as_user(user).get(path).status_code == 404
+
+
+@pytest.mark.parametrize("is_planned", [True, False])
+def test_a_commission_to_a_group_is_a_point_at_its_next_meeting(scenario, db_session, world, clock, is_planned):
+    def plan():
+        about = {"actor": scenario.actor, "body_id": world.group.id}
+        days = [kernel_clock.today() + timedelta(days=days) for days in (200, 230)]
+        return [group_meetings.create_meeting(db_session, **about, held_on=day) for day in days]
+
+    scenario.give(to_words="LSG")
+    scenario.give(what="boka en lokal")
+    planned = plan() if is_planned else []
+    assert [list_points(db_session, meeting.id) for meeting in planned] == [[]] * len(planned)
+
+    scenario.attest()
+
+    headings = [[point.heading for point in list_points(db_session, meeting.id)] for meeting in planned or plan()]
+    source = f"Styrelsen {scenario.meeting.held_on}, {scenario.paragraph.label}"
+    assert headings == [[f"Uppdrag att ta fram en plan ({source})"], []]

@@ -9,10 +9,11 @@ from sqlalchemy import select
 
 from app.association.organisation.models import Body, Seat
 from app.association.register.domain import MatterPaper
+from app.documents import kinds
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import Application, Preparation
-from app.funding.preparation.documents import build_brief_context, format_position_clause
+from app.funding.preparation.documents import build_brief_context, build_official_letter, format_position_clause
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services import agenda, briefs
 from app.funding.rulings.documents import UNNAMED_SIGNATORY
@@ -44,6 +45,16 @@ def read_docx_text(version):
     document = docx.Document(BytesIO(files.read_content(version)))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
     return "\n".join([paragraph.text for paragraph in document.paragraphs] + cells)
+
+
+def use_own_template(session, world, kind, without=None):
+    """Upload the delivered template as the office's own, without the paragraphs that print a field."""
+    document = docx.Document(files.TEMPLATES / kind.template)
+    for paragraph in document.paragraphs:
+        if without and without in paragraph.text.lower().replace("ö", "o"):
+            document.element.body.remove(paragraph._p)
+    document.save(stream := BytesIO())
+    files.upload_template(session, actor=director_actor(world), kind=kind, file=("egen.docx", stream.getvalue()))
 
 
 def test_brief_contains_opinions_and_is_regenerated_only_after_changes(db_session, world):
@@ -104,7 +115,8 @@ def test_the_brief_of_what_was_never_prepared_says_so(db_session, world):
         briefs.make_brief(db_session, actor=director_actor(world), application_id=draft.id)
 
 
-def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world):
+def test_rule_frame_an_own_brief_shows_the_room_and_the_proposal(db_session, world):
+    use_own_template(db_session, world, kinds.BEREDNINGSUNDERLAG)
     db_session.add(FundFrame(year=2017, ore=10_000_000, source="Budget 2017"))
     application = create_application_in_preparation(db_session, world)
     text = read_docx_text(
@@ -133,6 +145,7 @@ def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world)
 
 def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
     """Other applications on the agenda are deducted both before and after this one."""
+    use_own_template(db_session, world, kinds.BEREDNINGSUNDERLAG)
     db_session.add(FundFrame(year=2017, ore=500_000_000, source="Budget 2017"))
     other = board.create_ready_application(db_session, world)
     board.propose(db_session, world, other, DecisionKind.GRANT_IN_PART, amounts={(2017, 0): 700_00})
@@ -195,7 +208,7 @@ def test_the_brief_begins_with_the_sentence_the_amount_and_the_proposal(db_sessi
     assert clause.startswith("avslå")
     assert reasons == "Skäl: Sök själva för: hyra och resor."
     assert [line for line in lines if "Sök själva" in line] == [reasons]
-    letter = briefs.build_official_letter(db_session, application)
+    letter = build_official_letter(db_session, application)
     assert (letter["forslag"][1:], letter["skal"]) == (["Skäl:\xa0Sök själva för: hyra och resor."], [])
     [target_group] = (line.removeprefix("Målgrupp").strip() for line in lines if line.startswith("Målgrupp"))
     assert target_group == "Unga vuxna. " * 23 + "… (Förkortat. Hela texten finns i ansökan.)"

@@ -141,9 +141,7 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
 def test_report_lists_attendees_and_group_position(db_session, world, meeting):
     application = add_application_to_meeting(db_session, world, meeting)
     recused = snapshot_opinion(db_session, application, 4)
-    opinions.recuse(
-        db_session, actor=member(world, 4), opinion_id=recused.id, version=recused.version_id, ground=Ground.OTHER
-    )
+    opinions.submit_opinion(db_session, actor=member(world, 4), opinion_id=recused.id, ground=Ground.OTHER)
     rounds.set_position(
         db_session,
         actor=director_actor(world),
@@ -281,7 +279,7 @@ def test_somebody_who_has_changed_her_name_is_still_present_once(client, sign_in
     world.group_users[0].person.family_name = "Nyhlén"
     client.post(meeting_url(meeting), data=client.get(meeting_url(meeting)).form(action=""))
     db_session.expire_all()
-    assert (len(meeting.present.splitlines()), meeting.absent) == (5, "")
+    assert (len(meeting.present.splitlines()), meeting.absent) == (6, "")  # with the director
     assert "Nyhlén" in meeting.present
 
 
@@ -330,7 +328,7 @@ def test_concurrent_meeting_edits_conflict_and_can_be_resubmitted(
     assert other.post(meeting_url(meeting), data=conflict.form()).status_code == 303
     db_session.expire_all()
     assert meeting.other_points == "Det andra"
-    assert meeting.present == "Gun Gruppmana, Arbetsförmedlingen"
+    assert meeting.present == "Gun Gruppmana, Arbetsförmedlingen\nMaj Lindell, förbundschef, ledde mötet"
 
 
 def test_an_older_page_keeps_as_present_one_who_has_got_another_name(client, sign_in, db_session, world, meeting):
@@ -373,9 +371,7 @@ def test_every_link_that_a_member_of_the_group_is_offered_opens(client, sign_in,
         board.place_on_agenda(db_session, world, application)
     elif answer == "recusal":
         own = snapshot_opinion(db_session, application, 0)
-        opinions.recuse(
-            db_session, actor=member(world, 0), opinion_id=own.id, version=own.version_id, ground=Ground.OTHER
-        )
+        opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
     sign_in(client, world.group_users[0])
     statuses, links = {}, {meeting_url(meeting)}
     while links:

@@ -134,9 +134,7 @@ def test_rule_k12_a_recusal_in_any_round_hides_the_earlier_position(
             client.post(f"{page_url(application)}/beredning/vidare", data={"body_id": group.id})
         if number == recused_round:
             own = snapshot_opinion(db_session, application, 0)
-            opinions.recuse(
-                db_session, actor=member(world, 0), opinion_id=own.id, version=own.version_id, ground=Ground.OTHER
-            )
+            opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
 
     for index, sees in enumerate((False, True)):
         sign_in(client, world.group_users[index])

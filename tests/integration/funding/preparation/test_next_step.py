@@ -6,6 +6,7 @@ import pytest
 
 from app.decisions.matters.services import lifecycle
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.preparation.queries import for_board
 from app.funding.preparation.services import agenda, rounds
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Ruling, get_full_amounts
@@ -53,7 +54,7 @@ def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(client, s
     assert next_step() == "/beredning/stallningstagande"
     propose(db_session, world, application)
     assert next_step() == "/dagordning"
-    assert [row.case_id for row in agenda.list_waiting_matters(db_session)] == [application.case_id]
+    assert [row.case_id for row in for_board.list_waiting_matters(db_session)] == [application.case_id]
 
     page = client.get(f"{base}/dagordning")
     assert client.post(f"{base}/dagordning", data=page.form()).status_code == 303
@@ -69,7 +70,7 @@ def test_without_a_position_the_agenda_page_leads_to_it(client, sign_in, db_sess
     page = client.get(f"/ansokningar/{application.id}/dagordning")
     link = page.tree.find(".//a[@class='button button-primary']")
     assert link.get("href") == f"/ansokningar/{application.id}/beredning/stallningstagande"
-    assert not agenda.list_waiting_matters(db_session)
+    assert not for_board.list_waiting_matters(db_session)
     with pytest.raises(DomainError, match=r"transition\.blocked"):
         agenda.put_on_agenda(
             db_session, actor=director_actor(world), application_id=application.id, meeting_id=meeting.id

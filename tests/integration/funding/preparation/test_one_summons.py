@@ -13,7 +13,7 @@ from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, Seat
 from app.association.reminders.services import send_due_reminders
 from app.association.reminders.services.arrivals import send_arrival_digest
-from app.funding.applications.domain import DecisionKind, OpinionState, Stance
+from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.models import GroupMeeting, Opinion
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.casework.services import intake
@@ -325,24 +325,28 @@ def test_an_opinion_is_changed_until_the_group_has_a_position(register, summon, 
     application = register("Bron")
     url, member = summon()[0].replace("/grupp/", "/yttrande/"), new_client()
     send(member, member.get(url), text="Bra.")
+    typed = member.get(url).form()
+    assert typed["text"].strip() == "Bra."
+    refused = member.post(url, data=typed | {"stance": "Avstyrker", "text": ""})
+    assert refused.tree.xpath("//details[@open]//*[@name='replaces']/@value") == [typed["replaces"]]
+    assert get_latest_round(db_session, application).stance_counts == "1 tillstyrker, 4 utan svar"
     for _ in range(2):
-        page = member.post(f"{url}?omgang=1", data={"do": "change"}, follow_redirects=True)
-    assert page.form()["text"].strip() == "Bra."
-    send(member, page, stance="Avstyrker", text="För dyr.")
-
-    own = select(Opinion).filter_by(position=1).order_by(Opinion.id)
-    assert [(row.stance, row.replaced_at is None) for row in db_session.scalars(own)] == [
-        ("grant", False),
-        ("reject", True),
-    ]
-    as_user(world.group_users[0]).post(f"{page_url(application)}/beredning/yttrande", data={"do": "change"})
-    assert get_latest_round(db_session, application).opinions[0].state is OpinionState.OPEN
-    send(member, member.get(url), stance="Avstyrker")
+        member.post(url, data=typed | {"stance": "Avstyrker", "text": "För dyr."})
+    logged_in, action = as_user(world.group_users[0]), f"{page_url(application)}/beredning/yttrande"
+    form = logged_in.get(page_url(application)).form(f"{action}?medlem=1")
+    assert logged_in.post(action, data=form | {"stance": "Återremitterar"}).status_code == 303
+    last = member.get(url).form()
     take_position(db_session, world, application)
 
     assert "Ändra yttrandet" not in member.get(url).words
-    member.post(f"{url}?omgang=1", data={"do": "change"})
-    assert get_latest_round(db_session, application).opinions[0].state is OpinionState.SENT
+    member.post(url, data=last | {"stance": "Tillstyrker"})
+    db_session.expire_all()
+    own = select(Opinion).filter_by(position=1).order_by(Opinion.id)
+    assert [(row.stance, row.replaced_at is None) for row in db_session.scalars(own)] == [
+        ("grant", False),
+        ("reject", False),
+        ("refer_back", True),
+    ]
 
 
 def test_a_recused_member_neither_undoes_it_nor_reads_the_report_before_the_decision(
@@ -352,13 +356,16 @@ def test_a_recused_member_neither_undoes_it_nor_reads_the_report_before_the_deci
     recused, member = summon()[0], new_client()
     url = f"{recused.replace('/grupp/', '/yttrande/')}?omgang=1"
     send(member, member.get(url), stance="Jäv", ground="party")
-    member.post(url, data={"do": "change"})
+    recusal = get_latest_round(db_session, application).opinions[0]
+    member.post(url, data={"replaces": recusal.id, "stance": "Tillstyrker"})
     take_position(db_session, world, application)
     make_report(db_session, world, clock)
     other = find_link(next(mail for mail in outbox()[5:] if mail.recipient == world.group_users[1].person.email))
 
     assert [len(member.get(link).tree.find_class("document")) for link in (recused, other)] == [0, 1]
     assert "LSG föreslår styrelsen" in member.get(other).words
+    words = member.get(recused).words
+    assert ("där ni har anmält jäv" in words, "logga in och läsa" in words) == (True, False)
     clock.stop("2017-02-15T12:00")  # the factory holds its meeting on a fixed day
     create_decided_application(db_session, world, DecisionKind.REJECT, application=application, reasons="Inga medel.")
 

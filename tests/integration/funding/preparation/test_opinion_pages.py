@@ -175,7 +175,7 @@ def test_a_member_writes_reads_through_and_sends(client, sign_in, db_session, wo
     assert (opinion.state, opinion.ore) == (OpinionState.SENT, 45_000_000)
     after = client.get(sent.location)
     assert "Yttrandet är skickat. Lämnat av" in after.words
-    assert "<textarea" not in after.text
+    assert after.tree.xpath("//textarea[not(ancestor::details[not(@open)])]") == []
 
 
 def test_a_draft_is_saved_by_itself_and_a_colleague_goes_on(

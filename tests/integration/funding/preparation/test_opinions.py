@@ -208,9 +208,9 @@ def test_a_half_written_draft_is_kept_and_not_sent(db_session, world, applicatio
 
 def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(db_session, world, application):
     opinion = snapshot_opinion(db_session, application, 0)
-    values = {"actor": member(world, 0), "opinion_id": opinion.id, "version": opinion.version_id}
-    assert_refused("opinion.ground_missing", opinions.recuse, db_session, ground=None, **values)
-    opinions.recuse(db_session, ground=Ground.PARTY, text="Vi är huvudman.", **values)
+    values = {"actor": member(world, 0), "opinion_id": opinion.id}
+    assert_refused("opinion.stance_missing", opinions.submit_opinion, db_session, ground=None, **values)
+    opinions.submit_opinion(db_session, ground=Ground.PARTY, text="Vi är huvudman.", **values)
 
     recused = snapshot_opinion(db_session, application, 0)
     assert (recused.state, recused.stance, recused.ground) == (OpinionState.RECUSED, None, "party")

@@ -382,7 +382,7 @@ def test_an_early_note_does_not_make_a_leaver_present(planned, office, db_sessio
     office.post(f"{PAGE}/flytta", data={"held_on": "2017-02-15"})
     press(office, PAGE, "notes")
 
-    assert len(db_session.scalar(select(GroupMeeting.present)).splitlines()) == 4
+    assert len(db_session.scalar(select(GroupMeeting.present)).splitlines()) == 5  # with the director
 
 
 def test_changed_attendance_is_stored_before_the_day(planned, office, db_session):

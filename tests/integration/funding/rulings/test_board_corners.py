@@ -16,8 +16,8 @@ from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applying.services.submissions import withdraw_application
+from app.funding.preparation.documents import build_official_letter
 from app.funding.preparation.services import agenda as agenda_services
-from app.funding.preparation.services import briefs
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import GrantLine
@@ -126,7 +126,7 @@ def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(db_sess
     else:
         board.propose(db_session, world, application)
 
-    context = briefs.build_official_letter(db_session, application)
+    context = build_official_letter(db_session, application)
 
     first = {name: text.replace("\xa0", " ") for name, text in context["ram"][0].items()}
     assert first == {
@@ -145,7 +145,7 @@ def test_decision_letter_is_sent_once_even_without_recipients(db_session, world,
     with pytest.raises(DomainError, match=r"agreement\.nothing_decided"):
         letters.send_letter(db_session, actor=actor, application_id=application.id)
     with pytest.raises(DomainError, match=r"application\.no_proposal"):
-        briefs.build_official_letter(db_session, application)
+        build_official_letter(db_session, application)
     board.create_decided_application(db_session, world, application=application)
     before = len(outbox())
     sent = letters.send_letter(db_session, actor=actor, application_id=application.id)

@@ -14,10 +14,12 @@ import app
 from app.association.organisation.domain import BodyKind
 from app.association.register.domain.wording import word_as_release_3
 from app.decisions.matters.services import find_matter
+from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.screening import queries as screening
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.documents import build_official_letter
 from app.funding.preparation.services import briefs
 from app.funding.rulings import queries
 from app.funding.rulings.models import FundFrame
@@ -33,6 +35,7 @@ from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_body, create_world
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation
+from tests.integration.funding.preparation.test_brief import use_own_template
 
 pytestmark = pytest.mark.usefixtures("clock")
 KR = 100
@@ -42,7 +45,9 @@ REASON = "Ramen räcker inte till mer."
 @pytest.fixture
 def world(db_session):
     db_session.add(FundFrame(year=2017, ore=850_000 * KR))
-    return create_world(db_session)
+    world = create_world(db_session)
+    use_own_template(db_session, world, kinds.BEREDNINGSUNDERLAG)  # so that the briefs have the table of money
+    return world
 
 
 def propose_part(session, world, application, kronor):
@@ -96,21 +101,18 @@ def test_the_briefs_of_one_summons_leave_the_same_money(db_session, world, clock
         return [read_money(db_session, application)["Om allt på dagordningen beviljas"] for application in applications]
 
     assert list_left() == [710_000, 620_000, 620_000]  # adding one remakes no other
-    propose_part(db_session, world, applications[1], 80_000)
-    assert list_left() == [630_000] * 3
-    propose_part(db_session, world, applications[1], 90_000)
     clock.stop(now() + timedelta(days=1))
     send_summons(db_session, world, meeting)
 
     assert list_left() == [620_000] * 3
-    assert [briefs.find_sent_brief(db_session, application).number for application in applications] == [3, 3, 3]
+    assert [briefs.find_sent_brief(db_session, application).number for application in applications] == [2, 1, 1]
 
     # A proposal that has not reached the agenda is in no brief of a revised summons.
     propose_part(db_session, world, applications[0], 10_000)
     propose_part(db_session, world, applications[1], 50_000)
     assert list_left() == [620_000] * 3
     assert load_frame_facts(db_session).on_agenda == {2017: 230_000 * KR}
-    (row,) = briefs.build_official_letter(db_session, applications[0])["ram"]
+    (row,) = build_official_letter(db_session, applications[0])["ram"]
     assert [row[name].replace("\xa0", " ") for name in ("andra", "forslag", "kvar")] == [
         "90 000 kr",
         "10 000 kr",

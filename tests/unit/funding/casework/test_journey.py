@@ -6,13 +6,7 @@ import pytest
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications.domain import ApplicationEvent, ApplicationOutcome, ApplicationState
-from app.funding.casework.domain.journey import (
-    NextStepFacts,
-    ProgressFacts,
-    Viewpoint,
-    build_office_steps,
-    list_next_steps,
-)
+from app.funding.casework.domain.journey import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
 
 S, E = ApplicationState, ApplicationEvent
 BEGUN, SENT = date(2016, 12, 1), date(2017, 1, 13)
@@ -110,8 +104,8 @@ def test_the_stepper_says_that_completion_is_awaited():
     assert [step.note for step in stepper] == ["", "", "Komplettering", "", "", "", "", ""]
 
 
-def list_next_step_labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
-    return [step.label for step in list_next_steps(NextStepFacts(**values), viewpoint)]
+def list_next_step_labels(**values) -> list[str]:
+    return [step.label for step in list_next_steps(NextStepFacts(**values))]
 
 
 @pytest.mark.parametrize(
@@ -178,11 +172,6 @@ def test_before_the_meeting_there_is_nothing_to_state():
 def test_a_signed_paragraph_without_a_ruling_asks_for_one(stated):
     labels = list_next_step_labels(state=S.ON_AGENDA, decision_stated=stated, paragraph_without_ruling="§ 5")
     assert labels == ["Ange beslutet i § 5"]
-
-
-@pytest.mark.parametrize("state", list(S))
-def test_only_the_office_has_a_next_step(state):
-    assert list_next_step_labels(Viewpoint.READER, state=state) == []
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ from sqlalchemy import select
 from app.association.accounts.models import EntryLink
 from app.association.register import queries as register
 from app.association.register.domain import RecordDirection
+from app.association.reminders.queries import lock_arrivals
 from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, CompletionState
@@ -203,6 +204,7 @@ class TestAnswer:
         for _ in range(2):
             request = completions.mark_read(db_session, actor=office_actor, application_id=application.id, number=1)
         assert request.read_at is not None
+        assert [row.text for row in lock_arrivals(db_session) if "skillnad" in row.place] == []
         assert [row.number for row in list_waiting_applications(db_session)] == [None]
         messages = [event.sentence for event in list_events(db_session, application.id)]
         assert messages.count("granskade kompletteringen") == 1

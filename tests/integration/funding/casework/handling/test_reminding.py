@@ -140,9 +140,7 @@ def test_rule_prep_only_members_that_have_said_nothing_are_reminded(db_session, 
     for index in (0, 1):
         send_opinion_for_member(db_session, world, application, index, stance=Stance.GRANT)
     opinion = snapshot_opinion(db_session, application, 2)
-    opinions.recuse(
-        db_session, actor=member(world, 2), opinion_id=opinion.id, version=opinion.version_id, ground=Ground.PARTY
-    )
+    opinions.submit_opinion(db_session, actor=member(world, 2), opinion_id=opinion.id, ground=Ground.PARTY)
     db_session.flush()
     before = len(outbox())
     count_emails_at("02-24 09:00")
