@@ -398,14 +398,6 @@ class RecusalHint:
     is_recorded: bool = False  # earlier in the case, and not only suspected
 
 
-@dataclass(frozen=True, slots=True)
-class MatterSidebar:
-    """The panels and recusal hints shown beside a case on an agenda and in the minutes."""
-
-    panels: tuple[CasePanel, ...] = ()
-    hints: tuple[RecusalHint, ...] = ()
-
-
 def diff_fields(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str, list[str]]:
     """Return {field: [before, after]} of what changed, for the log (rule O4)."""
     return {name: [before[name], after[name]] for name in before if before[name] != after[name]}

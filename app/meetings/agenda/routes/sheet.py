@@ -152,7 +152,7 @@ def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
         "authors": [name for person_id, name in names.items() if person_id in author_ids],
         "notified": queries.list_matters_of_item(session, item.id),
         "entries": item_queries.list_item_events(session, item),
-        "beside": register_hooks.load_sidebar(session, item.case_id, require_actor()),
+        "beside": register_hooks.list_matter_panels(session, item.case_id, require_actor()),
     }
 
 

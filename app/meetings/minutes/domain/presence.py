@@ -462,6 +462,18 @@ def left_after_serving(table: PresenceTable, person: Attendee, place: int) -> bo
     )
 
 
+def list_services_during(table: PresenceTable, person: Attendee, recusal: Change) -> list[tuple[Attendee, Change]]:
+    """List who is entered to serve in a person's seat for exactly her recusal, each with that entry."""
+    seat_id = person.id if person.seated else person.replaces_id
+    wanted = (ChangeKind.SERVING, seat_id, recusal.first, recusal.last, recusal.question)
+    return [
+        (other, change)
+        for other in table.attendees
+        for change in other.changes
+        if (change.kind, change.replaces_id, change.first, change.last, change.question) == wanted
+    ]
+
+
 def has_recusal(person: Attendee, place: int, question: str = "") -> bool:
     """Return whether a person is recused at a §, or in one question of it (rule K12)."""
     return any(c.takes_out and c.covers(place, question) for c in person.changes)

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import get_board
 from app.association.register.domain.funding_cases import list_named_cases
 from app.association.register.domain.wording import is_whole_sentence
-from app.association.register.services.hooks import list_funding_cases, map_recusal_hints
+from app.association.register.services.hooks import list_funding_cases
 from app.documents.confirmations.domain import CONFIRM
 from app.documents.confirmations.queries import is_confirmed, list_with_answers
 from app.documents.confirmations.services import confirm
@@ -26,7 +26,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import url_if_allowed
 from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
-from app.kernel.text.swedish import capfirst, format_day, format_time, join_words
+from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain.linking import list_granting_clauses
 from app.meetings.agenda.routes.linking import build_unregistered_note
 from app.meetings.minutes.domain import assumed
@@ -34,8 +34,7 @@ from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import warn_of_items_left_out
-from app.meetings.minutes.domain.hints import OpenHint, list_open_hints
-from app.meetings.minutes.domain.roster import build_roster, list_recusals_at
+from app.meetings.minutes.domain.roster import build_roster
 from app.meetings.minutes.domain.sentences import closing_sentence
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
@@ -83,22 +82,11 @@ def list_notes(
     """List the notes on the first page and on the given §§, including answered ones."""
     # A § with an ``immediate_version`` has been locked by itself, for immediate attestation.
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
-    # A hint is a reason to suspect jäv. Only those about a substitute for a recused member become notes here, so hints
-    # are loaded only for §§ that have a recusal.
-    case_ids = {
-        paragraph.case_id for paragraph in editable if paragraph.case_id and list_recusals_at(facts, paragraph.place)
-    }
-    hints_by_case = map_recusal_hints(session, case_ids)
     notes = list(_list_problem_notes(facts, problems))
     if not is_confirmed(session, build_subject(facts), _ROLL_TAKEN, _summarize_board(facts)):
         notes.append(_build_roster_note(facts))
     notes += _list_court_notes(facts)
     for paragraph in editable:
-        notes += [
-            _build_recusal_note(facts, paragraph, open_hint)
-            for open_hint in list_open_hints(facts, paragraph, hints_by_case)
-            if open_hint.replaces_recused
-        ]
         notes += _list_sentence_notes(facts, paragraph)
         notes += list_text_notes(facts, paragraph)
         notes += _list_unregistered_notes(session, facts, paragraph)
@@ -237,24 +225,6 @@ def _list_court_notes(facts: MinutesFacts) -> list[Note]:
             is_named_at_button=True,
         )
     ]
-
-
-def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hint: OpenHint) -> Note:
-    person = open_hint.person
-    given_name = person.name.split()[0]
-    url = url_for("minutes.recusal", day=facts.held_on, person=person.id, paragraf=paragraph.id)
-    return Note(
-        key=f"recusal:{paragraph.id}:{person.id}",
-        kind=NoteKind.WARNING,
-        title=f"Även {given_name} kan vara jävig",
-        text=f"{capfirst(open_hint.hint.reason)}.",
-        passages=(f"{person.name} tjänstgör i ärendet.",),
-        within=label_to_anchor(paragraph.label),
-        answers=(Answer("Anteckna jäv", url),),
-        confirm_label=f"{given_name} är inte jävig",
-        value=f"{person.person_id} {open_hint.hint.reason}",
-        is_named_at_button=True,
-    )
 
 
 def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:

@@ -29,9 +29,7 @@ from app.meetings.minutes.domain.presence import (
     list_available_substitutes,
 )
 from app.meetings.minutes.domain.roster import format_recusal_ground, list_recusals_at
-from app.meetings.minutes.domain.sentences import describe_change
 from app.meetings.minutes.domain.sittings import format_day_break
-from app.meetings.minutes.domain.terms import Ruling
 from app.meetings.minutes.forms.attendance import RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES
@@ -41,6 +39,7 @@ from app.meetings.minutes.services import adjournments, changes, elections, free
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import AttendanceChange
 
 
 def build_course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -203,23 +202,37 @@ def _record_election(session: Session, meeting: Meeting, paragraph_id: int, held
 @routes.pages.route("/<day:day>/narvaro/jav", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> ViewResponse:
-    """Record a question of recusal and who serves instead; a link chooses the person and the §."""
+    """Record a question of recusal and who serves instead, or change one.
+
+    A link chooses the person, the § and, as ``andra``, the recusal to change.
+    """
     meeting, facts = routes.load_writable_or_redirect(day)
     person, paragraph = _get_linked_person_and_paragraph(facts)
-    hints = list_recusal_hints(db.session(), paragraph.case_id) if paragraph and paragraph.case_id else ()
-    form = RecusalForm.of(
-        facts,
-        _build_substitute_choices(facts.table, paragraph, person, hints),
-        person=person.id if person else 0,
-        from_paragraph=paragraph.id if paragraph else 0,
+    if paragraph is None:
+        return redirect_to("minutes.edit", day=meeting.day)
+    hints = list_recusal_hints(db.session(), paragraph.case_id) if paragraph.case_id else ()
+    offered = _build_substitute_choices(facts.table, paragraph, person, hints)
+    recusals = [change for other, change in list_recusals_at(facts, paragraph.place) if other == person]
+    stored = next((change for change in recusals if change.id == request.args.get("andra", type=int)), None)
+    if person and stored:
+        form = RecusalForm.of_stored(facts, offered, person, stored)
+    else:
+        form = RecusalForm.of(facts, offered, person=person.id if person else 0, from_paragraph=paragraph.id)
+    if form.validate_on_submit() and (saved := form.run_for_result(_save_recusal, meeting, form, person, stored)):
+        return _redirect_after_recusal(meeting, form, saved.question)
+    return render_in_paragraph(
+        "meetings/minutes/recusal.html", form, meeting, facts, paragraph, hints=hints, person=person, stored=stored
     )
-    if form.validate_on_submit() and (
-        saved_recusal := form.run_for_result(
-            changes.recuse, actor=require_actor(), meeting=meeting, **form.service_kwargs
+
+
+def _save_recusal(
+    session: Session, meeting: Meeting, form: RecusalForm, person: Attendee | None, stored: Change | None
+) -> AttendanceChange:
+    if person and stored:
+        changes.remove_change(
+            session, actor=require_actor(), meeting=meeting, attendance_id=person.id, change_id=stored.id
         )
-    ):
-        return _redirect_after_recusal(meeting, form, saved_recusal.question)
-    return _render_recusal_page(meeting, facts, paragraph, form, hints)
+    return changes.recuse(session, actor=require_actor(), meeting=meeting, **form.service_kwargs)
 
 
 def _get_linked_person_and_paragraph(facts: MinutesFacts) -> tuple[Attendee | None, ParagraphFacts | None]:
@@ -230,11 +243,9 @@ def _get_linked_person_and_paragraph(facts: MinutesFacts) -> tuple[Attendee | No
 
 
 def _build_substitute_choices(
-    table: PresenceTable, paragraph: ParagraphFacts | None, person: Attendee | None, hints: Iterable[RecusalHint]
+    table: PresenceTable, paragraph: ParagraphFacts, person: Attendee | None, hints: Iterable[RecusalHint]
 ) -> list[tuple[int, str]]:
     """Return who may serve, the one next in turn first (rule SUB)."""
-    if paragraph is None:
-        return []
     regular = person or table.attendees[0]
     available = [p for p in list_available_substitutes(table, paragraph.place, regular) if p != person]
     hinted_ids = {hint.person_id for hint in hints}
@@ -278,65 +289,12 @@ def _redirect_after_recusal(meeting: Meeting, form: RecusalForm, question: str) 
     return response
 
 
-def _render_recusal_page(
-    meeting: Meeting,
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts | None,
-    form: RecusalForm,
-    hints: Iterable[RecusalHint],
-) -> ViewResponse:
-    if paragraph is None:
-        return redirect_to("minutes.edit", day=meeting.day)
-    recusals = _list_recorded_recusals(facts, paragraph.place)
-    person = facts.attendee(form.person.data)
-    hint = next((hint for hint in hints if person and hint.person_id == person.person_id), None)
-    return render_in_paragraph(
-        "meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals, hint=hint
-    )
-
-
-def _list_recorded_recusals(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
-    return [
-        {
-            "name": person.name,
-            "words": describe_change(facts, change),
-            "attendance_id": person.id,
-            "change_id": change.id,
-        }
-        for person, change in list_recusals_at(facts, place)
-    ]
-
-
-def build_recusal_panel(facts: MinutesFacts, place: int, hints: Iterable[RecusalHint]) -> list[dict[str, str]]:
-    """Build the rows beside a §: recorded recusals, then the people that the case hints at."""
-    recusals = list_recusals_at(facts, place)
-    listed_person_ids = {person.person_id for person, _ in recusals}
-    rows = [_build_recusal_row(facts, person, change) for person, change in recusals]
-    return rows + [_build_hint_row(facts, place, hint) for hint in hints if hint.person_id not in listed_person_ids]
-
-
-def _build_recusal_row(facts: MinutesFacts, person: Attendee, change: Change) -> dict[str, str]:
-    ruled_not_recused = change.ruling is Ruling.NOT_RECUSED
-    return {
-        "name": person.name,
-        "note": ", ".join(
-            filter(None, (format_question_suffix(change.question).strip(), format_recusal_ground(change)))
-        ),
-        "state": "Prövat, ej jäv" if ruled_not_recused else "Jäv",
-        "kind": "done" if ruled_not_recused else "warning",
-        "href": url_for("minutes.exceptions", day=facts.held_on, attendance_id=person.id),
-        "link": "Ändra",
-    }
-
-
-def _build_hint_row(facts: MinutesFacts, place: int, hint: RecusalHint) -> dict[str, str]:
-    person = next((p for p in facts.attendees if p.person_id == hint.person_id), None)
-    href = person and url_for("minutes.recusal", day=facts.held_on, person=person.id, paragraf=facts.at(place).id)
-    return {
-        "name": hint.name,
-        "note": hint.reason,
-        "state": "Tidigare jävig" if hint.is_recorded else "Kan vara jävig",
-        "kind": "warning" if hint.is_recorded else "coming",
-        "href": href or "",
-        "link": "Anteckna",
-    }
+def list_recusal_rows(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
+    """List the recusals that are recorded at a §, each with a link to its form."""
+    url_values: dict[str, Any] = {"day": facts.held_on, "paragraf": facts.at(place).id}
+    rows = []
+    for person, change in list_recusals_at(facts, place):
+        note = ", ".join(filter(None, (format_question_suffix(change.question).strip(), format_recusal_ground(change))))
+        href = url_for("minutes.recusal", person=person.id, andra=change.id, **url_values)
+        rows.append({"name": person.name, "note": note, "takes_out": change.takes_out, "href": href})
+    return rows

@@ -15,7 +15,7 @@ from app.meetings.minutes import documents, routes
 from app.meetings.minutes.domain import movements, sentences, shortcuts
 from app.meetings.minutes.domain.acts import list_acts
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.hints import HintsByCase, list_open_hints
+from app.meetings.minutes.domain.hints import list_earlier_recusals
 from app.meetings.minutes.domain.presence import Attendee, has_recusal, was_ruled_not_recused
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Severity
 from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
@@ -28,7 +28,6 @@ from app.meetings.reader.routes.note_form import NoteForm
 from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
-    from app.association.register.domain import RecusalHint
     from app.meetings.agenda.models import Meeting
 
 _PRESENCE_CHANGE_KINDS = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT})
@@ -49,12 +48,6 @@ class Row:
     attester_clause: int | None  # the index of the att-sats that names the attesters
 
 
-def load_hints(facts: MinutesFacts, opened: ParagraphFacts | None = None) -> dict[int, tuple[RecusalHint, ...]]:
-    """Load the hints about jäv for the open §, and for those that one press could decide."""
-    paragraphs = [each for each in facts.paragraphs if each is opened or shortcuts.is_untouched(each)]
-    return map_recusal_hints(db.session(), {each.case_id for each in paragraphs if each.case_id})
-
-
 def render_sheet(
     template: str,
     form: Form,
@@ -62,8 +55,6 @@ def render_sheet(
     facts: MinutesFacts,
     paragraph: ParagraphFacts | None,
     /,
-    *,
-    hints_by_case: HintsByCase | None = None,
     **context: Any,
 ) -> ViewResponse:
     """Render the minutes editor, or a template that extends it, with ``paragraph`` open."""
@@ -75,15 +66,14 @@ def render_sheet(
     unfinished = [row.paragraph for row in rows if row.mark.state != "done"]
     current = paragraph or next(iter([*unfinished, *facts.paragraphs]), None)
     with_shortcut = [row.paragraph for row in rows if row.shortcut]
-    if hints_by_case is None:
-        hints_by_case = load_hints(facts)
-    hints = {other.id: list_open_hints(facts, other, hints_by_case) for other in with_shortcut}
-    hinted_places = [other.place for other in with_shortcut if hints[other.id]]
+    reminded = [row.paragraph for row in rows if row.shortcut or row.paragraph is paragraph]
+    earlier_recusals = _map_earlier_recusals(facts, reminded)
+    hinted_places = [other.place for other in with_shortcut if earlier_recusals.get(other.id)]
     notes = rough_notes.map_notes(db.session(), facts, require_actor())
     sheet = {
         "notes": {paragraph_id: note.text for paragraph_id, note in notes.items() if note.text},
         "note_form": paragraph and NoteForm.of(notes.get(paragraph.id), formdata=None),
-        "hints": hints,
+        "earlier_recusals": earlier_recusals,
         "hinted_span": facts.spans(hinted_places) if hinted_places else "",
         "rows": rows,
         "done": len(rows) - len(unfinished),
@@ -117,6 +107,15 @@ def render_in_paragraph(
     if routes.get_origin_args():
         return form.render(template, meeting=meeting, facts=facts, paragraph=paragraph, **context)
     return render_sheet(template, form, meeting, facts, paragraph, has_task=True, **context)
+
+
+def _map_earlier_recusals(
+    facts: MinutesFacts, paragraphs: list[ParagraphFacts]
+) -> dict[int, list[tuple[Attendee, str]]]:
+    hints = map_recusal_hints(db.session(), {each.case_id for each in paragraphs if each.case_id})
+    return {
+        each.id: list_earlier_recusals(facts, each.place, hints[each.case_id]) for each in paragraphs if each.case_id
+    }
 
 
 def _has_changed_ruling(paragraph: ParagraphFacts) -> bool:

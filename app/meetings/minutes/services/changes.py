@@ -14,7 +14,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain import attending, terms
 from app.meetings.minutes.domain.facts import MinutesFacts, strip_question_prefix
 from app.meetings.minutes.domain.movements import list_repeats
-from app.meetings.minutes.domain.presence import Attendee, Change, list_available_substitutes
+from app.meetings.minutes.domain.presence import Attendee, Change, list_available_substitutes, list_services_during
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange
 from app.meetings.minutes.services import access
@@ -178,12 +178,18 @@ def _reuse_question_spelling(session: Session, paragraph_id: int, question: str)
 def remove_change(
     session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int, change_id: int
 ) -> None:
-    """Remove an attendance exception; does nothing if it is already gone."""
+    """Remove an attendance exception, if it is still there. A recusal takes its substitute's service with it."""
     access.require_writable(session, meeting)
     row = access.get_meeting_attendance(session, meeting, attendance_id)
     change_row = next((change for change in row.changes if change.id == change_id), None)
     if change_row is None:
         return
+    if change_row.kind is ChangeKind.RECUSED:
+        facts = queries.load_minutes(session, meeting.id)
+        person, recusal = or_404(facts.attendee(row.id)), to_change_fact(facts, change_row)
+        for substitute, service in list_services_during(facts.table, person, recusal):
+            substitute_row = session.get_one(Attendance, substitute.id)
+            substitute_row.changes.remove(session.get_one(AttendanceChange, service.id))
     row.changes.remove(change_row)
     _audit_change(session, actor, meeting, row, "change_removed")
 

@@ -10,19 +10,16 @@ from lxml import html
 from sqlalchemy import update
 
 from app.association.organisation.models import Setting
-from app.association.register.domain import RecusalHint
 from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Capacity
-from app.meetings.minutes.models import Attendance, Paragraph
-from app.meetings.minutes.routes import notes, outcomes, sheet
+from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.services import access, writing
 from tests.factories import cycle
-from tests.factories.minutes import mark_present
 from tests.support.page_lint import text_of
-from tests.support.paper import confirm_attendance, decline_follow_up, map_notes
+from tests.support.paper import map_notes
 
 pytestmark = pytest.mark.slow
 
@@ -92,38 +89,6 @@ def test_a_note_about_nothing_and_a_whole_sentence_are_marked(db_session, world,
     assert not any(key.startswith("item_left_out") for key in after)
     db_session.expire_all()
     assert empty.id not in [row.id for row in queries.list_paragraphs(db_session, meeting.id)]
-
-
-def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sign_in, opened, monkeypatch):
-    mark_present(opened, "ulla", present=True)
-    paragraph_id = opened.paragraph(64)
-    case_id = opened.meeting.case_id
-    opened.session.execute(update(Paragraph).where(Paragraph.id == paragraph_id).values(case_id=case_id))
-    goran = opened.facts.attendee(opened.attendee("goran"))
-    ulla = opened.facts.attendee(opened.attendee("ulla"))
-    hints = tuple(RecusalHint(person.person_id, person.name, "arbetar hos sökanden") for person in (goran, ulla))
-    for module in (notes, sheet):
-        monkeypatch.setattr(module, "map_recusal_hints", lambda *_: {case_id: hints})
-    monkeypatch.setattr(outcomes, "list_recusal_hints", lambda *_: hints)
-    sign_in(client, opened.user("helena"))
-    url = f"{DAY}/narvaro/jav?person={goran.id}&paragraf={paragraph_id}"
-
-    assert "Kan vara jävig Göran Lidgren" in client.get(f"{DAY}/protokoll/skriv?oppen=1").words
-    page = client.get(url)
-    assert (page.form()["ground"], "arbetar hos sökanden" in page.words) == ("", True)
-    assert "Ulla Marklén (Arbetsförmedlingen), närmast i tur, kan också vara jävig" in page.words
-    client.post(url, data=page.form() | {"substitute": ulla.id})
-
-    assert "arbetar hos sökanden" not in client.get(f"{DAY}/protokoll").words
-    key = f"recusal:{paragraph_id}:{ulla.id}"
-    confirm_attendance(client, LOCK)
-    decline_follow_up(client, LOCK)
-    note = map_notes(client.get(LOCK).text)[key]
-    assert note.title == "Även Ulla kan vara jävig"
-    assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."
-    assert "obesvarade. Även Ulla kan vara jävig. Visa den första" in client.get(LOCK).words
-    assert key not in press(client, note, "Ulla är inte jävig")
-    assert "obesvarade. Även Ulla" not in client.get(LOCK).words
 
 
 @pytest.mark.parametrize("is_blocked", [False, True])

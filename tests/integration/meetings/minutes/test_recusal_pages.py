@@ -4,13 +4,11 @@ from typing import Any
 
 import pytest
 
-from app.association.register.domain import RecusalHint
 from app.kernel.core.actor import Role
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.roster import recusal_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
-from app.meetings.minutes.routes.outcomes import build_recusal_panel
 from tests.factories.minutes import SeedMeeting, add_change, mark_present
 from tests.support.html_client import HtmlClient
 
@@ -195,22 +193,25 @@ def test_the_ground_and_who_raised_it_are_kept_rule_k12(client: HtmlClient, sign
     assert (change.raised_by_id, change.ruling, change.last) == (None, Ruling.RECUSED, None)
 
 
-def test_rule_k13_a_suggestion_from_the_case_leads_to_the_form_without_a_ground(opened: SeedMeeting, app: Any) -> None:
-    facts = opened.facts
-    goran = next(p for p in facts.attendees if p.id == opened.attendee("goran"))
-    hints = [
-        RecusalHint(goran.person_id, goran.name, "arbetar hos sökanden"),
-        RecusalHint(0, "Tove Nyström", "skriver på ansökan"),
-    ]
-    with app.test_request_context():
-        attendee_row, non_attendee_row = build_recusal_panel(facts, 8, hints)
-    assert attendee_row["href"] == (f"{PAGE}?person={goran.id}&paragraf={facts.at(8).id}")
-    assert (attendee_row["state"], attendee_row["link"]) == ("Kan vara jävig", "Anteckna")
-    assert non_attendee_row["href"] == ""
-    add_change(opened, "goran", ChangeKind.RECUSED, 64, last=64)
-    with app.test_request_context():
-        noted, _ = build_recusal_panel(opened.facts, 8, hints)
-    assert (noted["state"], noted["link"]) == ("Jäv", "Ändra")
+def test_a_recusal_is_changed_in_its_own_form_and_its_substitute_follows(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
+    for key in ("rolf", "ulla"):
+        mark_present(opened, key, present=True)
+    values = {"ground": "kassör", "substitute": opened.attendee("ulla")}
+    office.post(PAGE, data=build_recusal_form(opened, "goran", 64, **values))
+
+    def change(**values: Any) -> list[str]:
+        (url,) = office.get(f"{EDITOR}?oppen=8").tree.xpath("//ul[@aria-label='Jäv']//a/@href")
+        assert office.post(url, data=office.get(url).form() | values).status_code == 303
+        return list_recusal_notes(opened.facts, 64)
+
+    leaves = "Göran Lidgren anmäler jäv (ordförande) och lämnar sammanträdet under handläggningen."
+    assert change(ground="ordförande") == [f"{leaves} Ulla Marklén tjänstgör i ärendet."]
+    assert change(substitute=opened.attendee("rolf")) == [f"{leaves} Rolf Hedqvist tjänstgör i ärendet."]
+    assert change(from_paragraph=opened.paragraph(65)) == []
+    assert list_recusal_notes(opened.facts, 65) == [f"{leaves} Rolf Hedqvist tjänstgör i ärendet."]
+    assert [len(opened.facts.attendee(opened.attendee(key)).changes) for key in ("goran", "rolf", "ulla")] == [1, 1, 0]
 
 
 def test_recused_secretary_needs_a_replacement_rule_att(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
