@@ -133,11 +133,11 @@ def dissent_lines(facts: MinutesFacts, place: int, dissents: Sequence[DissentFac
 
 
 def _can_share_sentence(dissent: DissentFacts, other: DissentFacts) -> bool:
-    """Return whether two dissents can share a sentence: same motion, and no motivations."""
+    """Return whether two dissents can share a sentence: same motion, and same motivation if any."""
     return (
         dissent.id != other.id
         and (dissent.motion_id, dissent.is_for_proposal) == (other.motion_id, other.is_for_proposal)
-        and not (dissent.motivation or other.motivation)
+        and dissent.motivation == other.motivation
     )
 
 

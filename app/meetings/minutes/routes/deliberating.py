@@ -6,6 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from flask import flash, request, url_for
+from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
@@ -52,6 +53,13 @@ PATHS = {
     ActKind.STATEMENT: "yttrande",
 }
 _PARTS = {path: part for part, path in PATHS.items()}
+_SERVICES: dict[ActKind, Callable[..., Any]] = {
+    ActKind.MOTION: deliberating.save_motion,
+    ActKind.PROPOSITION: deliberating.save_proposition,
+    ActKind.BALLOT: deliberating.save_ballot,
+    ActKind.DISSENT: deliberating.save_dissent,
+    ActKind.STATEMENT: deliberating.save_statement,
+}
 ROW = "<int:row_id>"
 _ACT = f"{routes.PARAGRAPH_PATH}/<any({', '.join(_PARTS)}):path>/{ROW}"
 
@@ -86,12 +94,16 @@ class Here:
             raise NotFound
         return act
 
-    def save_act(self, form: forms.ActForm, save: Callable[..., Any], **act_kwargs: ActFacts) -> Any:
-        """Save an act through a service; None if refused, with the errors on the form."""
-        common_kwargs = {"meeting": self.meeting, "paragraph_id": self.paragraph.id}
-        return form.run_for_result(
-            save, actor=require_actor(), version=form.expected_version, **common_kwargs, **act_kwargs
-        )
+    def save_acts(self, form: forms.ActForm, *acts: ActFacts) -> Any:
+        """Save acts in one transaction and return the last one's row; None if refused, with the errors on the form."""
+        common = {"meeting": self.meeting, "paragraph_id": self.paragraph.id, "version": form.expected_version}
+
+        def save_all(session: Session) -> Any:
+            for act in acts:
+                row = _SERVICES[act.part](session, actor=require_actor(), **common, **{act.part.name.lower(): act})
+            return row
+
+        return form.run_for_result(save_all)
 
 
 def load_paragraph_context(day: date, place: int) -> Here:
@@ -124,28 +136,26 @@ def render_act_page(context: Here, part: ActKind, act: Any, form: Form, **extra_
 
 
 def redirect_after_act(context: Here, part: ActKind, message: str) -> ViewResponse:
-    """Redirect to the §, or to a new form for one more act of the same kind."""
+    """Redirect to the §, or to a new form: for one more act of the same kind, or for the kind that the button names."""
     day, place = context.meeting.day, context.paragraph.place
-    if request.form.get("do") == "more":
-        return flash_and_redirect(message, _act_endpoint(part), day=day, place=place, **routes.get_origin_args())
+    if following := (_PARTS | {"more": part}).get(request.form.get("do", "")):
+        return flash_and_redirect(message, _act_endpoint(following), day=day, place=place, **routes.get_origin_args())
     return routes.redirect_to_paragraph(message, day, place, routes.ACTS_ANCHOR)
 
 
-def _handle_act_form(
-    context: Here, part: ActKind, row_id: int, form_class: Any, save: Callable[..., Any], message: str
-) -> ViewResponse:
+def _handle_act_form(context: Here, part: ActKind, row_id: int, form_class: Any, message: str) -> ViewResponse:
     """Show the form for an act at a §, and save it when it is submitted."""
     stored = context.get_stored_act(part, row_id)
     form = form_class.of(context.facts, context.paragraph, stored)
     if form.validate_on_submit():
         try:
-            act = form.to_fact(row_id)
+            acts = form.to_facts(stored) if part is ActKind.DISSENT else [form.to_fact(row_id)]
         except DomainError as error:
             form.add_domain_error(error)
         else:
-            if part is ActKind.MOTION and act.kind is MotionKind.AMENDMENT and form.ruling:
-                message = f"{message} {form.ruling.summarize(act.ruling)}".strip()
-            if context.save_act(form, save, **{part.name.lower(): act}):
+            if part is ActKind.MOTION and acts[0].kind is MotionKind.AMENDMENT and form.ruling:
+                message = f"{message} {form.ruling.summarize(acts[0].ruling)}".strip()
+            if context.save_acts(form, *acts):
                 return redirect_after_act(context, part, message)
     return render_act_page(context, part, stored, form)
 
@@ -154,36 +164,32 @@ def _handle_act_form(
 @requires(WRITE_MINUTES)
 def motion(day: date, place: int, row_id: int) -> ViewResponse:
     """Add or edit a motion at a §."""
-    context, form_class, save = (load_paragraph_context(day, place), forms.MotionForm, deliberating.save_motion)
-    return _handle_act_form(context, ActKind.MOTION, row_id, form_class, save, "Yrkandet är sparat.")
+    context = load_paragraph_context(day, place)
+    return _handle_act_form(context, ActKind.MOTION, row_id, forms.MotionForm, "Yrkandet är sparat.")
 
 
 @_route_act(ActKind.PROPOSITION)
 @requires(WRITE_MINUTES)
 def proposition(day: date, place: int, row_id: int) -> ViewResponse:
     """Add or edit a proposition: the question that the chair put, and the finding."""
-    context, form_class, save = (
-        load_paragraph_context(day, place),
-        forms.PropositionForm,
-        deliberating.save_proposition,
-    )
-    return _handle_act_form(context, ActKind.PROPOSITION, row_id, form_class, save, "Propositionen är sparad.")
+    context = load_paragraph_context(day, place)
+    return _handle_act_form(context, ActKind.PROPOSITION, row_id, forms.PropositionForm, "Propositionen är sparad.")
 
 
 @_route_act(ActKind.DISSENT)
 @requires(WRITE_MINUTES)
 def dissent(day: date, place: int, row_id: int) -> ViewResponse:
-    """Add or edit a dissent from a §'s decision."""
-    context, form_class, save = (load_paragraph_context(day, place), forms.DissentForm, deliberating.save_dissent)
-    return _handle_act_form(context, ActKind.DISSENT, row_id, form_class, save, "Reservationen är sparad.")
+    """Add or edit a dissent from a §'s decision, by one member or several."""
+    context = load_paragraph_context(day, place)
+    return _handle_act_form(context, ActKind.DISSENT, row_id, forms.DissentForm, "Reservationen är sparad.")
 
 
 @_route_act(ActKind.STATEMENT)
 @requires(WRITE_MINUTES)
 def statement(day: date, place: int, row_id: int) -> ViewResponse:
     """Add or edit a särskilt yttrande or a note for the minutes."""
-    context, form_class, save = (load_paragraph_context(day, place), forms.StatementForm, deliberating.save_statement)
-    return _handle_act_form(context, ActKind.STATEMENT, row_id, form_class, save, "Yttrandet är sparat.")
+    context = load_paragraph_context(day, place)
+    return _handle_act_form(context, ActKind.STATEMENT, row_id, forms.StatementForm, "Yttrandet är sparat.")
 
 
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/deltar-inte", methods=GET_POST)
@@ -293,10 +299,10 @@ def ballot(day: date, place: int, row_id: int) -> ViewResponse:
     if action in {"all_yes", "add"}:
         form.set_all_yes() if action == "all_yes" else form.add_candidates()
         return _render_ballot_page(context, stored, form, form.to_fact(row_id))
-    if form.validate_on_submit() and (
-        saved_ballot := context.save_act(form, deliberating.save_ballot, ballot=form.to_fact(row_id))
-    ):
-        return _redirect_after_ballot(context, saved_ballot.id)
+    if form.validate_on_submit():
+        acts = filter(None, [form.to_proposition(), form.to_fact(row_id)])
+        if saved_ballot := context.save_acts(form, *acts):
+            return _redirect_after_ballot(context, saved_ballot.id)
     return _render_ballot_page(context, stored, form, form.to_fact(row_id) if form.is_submitted() else displayed_ballot)
 
 

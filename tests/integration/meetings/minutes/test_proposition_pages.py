@@ -1,5 +1,8 @@
 """The proposition form: which findings are offered and what a vote is about (rule K3)."""
 
+import pytest
+
+from app.meetings.minutes.domain.acts import dissent_sentences
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import MotionKind
 from tests.factories.minutes import SeedMeeting
@@ -56,3 +59,47 @@ def test_stale_proposition_form_keeps_its_options_after_a_new_motion(office: Htm
     office.post(f"{PARAGRAPH_URL}/proposition", data=stale_form | {"finding": APPROVED})
     (proposition,) = get_deliberation(opened).propositions
     assert (proposition.winner, proposition.loser) == (PROPOSAL, REJECTION)
+
+
+def vote(office: HtmlClient, **values: str) -> int:
+    """Save a ballot in which everybody votes yes, and return the status."""
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
+    votes = {name.replace("person", "choice"): "ja" for name in form if name.startswith("votes-")}
+    return office.post(f"{PARAGRAPH_URL}/omrostning", data=form | votes | values).status_code
+
+
+@pytest.mark.parametrize(
+    ("values", "winners"), [({}, [PROPOSAL]), ({"finding": "nej"}, [REJECTION]), ({"finding": ""}, [])]
+)
+def test_a_vote_between_two_proposals_records_the_proposition_before_it(
+    office: HtmlClient, opened: SeedMeeting, values: dict[str, str], winners: list[object]
+) -> None:
+    submit_form(office, "yrkande", movers=[opened.attendee("karin")], kind="rejection")
+
+    assert vote(office, **values) == 303
+
+    *propositions, ballot = get_deliberation(opened).in_turn
+    assert ([each.winner for each in propositions], ballot.yes) == (winners, PROPOSAL)
+    assert opened.facts.at(6).clauses == opened.facts.at(6).proposal
+
+
+def test_a_vote_among_more_proposals_or_a_refused_one_records_no_proposition(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
+    assert vote(office, majority="two_thirds") == 422
+    move_referral_and_rejection(office, opened)
+
+    assert vote(office, finding="ja") == 303
+
+    assert get_deliberation(opened).propositions == ()
+
+
+def test_several_members_reserve_themselves_in_one_form(office: HtmlClient, opened: SeedMeeting) -> None:
+    karin, goran = opened.attendee("karin"), opened.attendee("goran")
+
+    submit_form(office, "reservation", person=[karin, goran], motivation="Det är för dyrt.")
+
+    assert dissent_sentences(opened.facts, 6) == [
+        "Karin Wallmark och Göran Lidgren reserverar sig mot beslutet.",
+        "Motivering till reservationen: Det är för dyrt.",
+    ]
