@@ -220,9 +220,13 @@ def recusal(day: date) -> ViewResponse:
         form = RecusalForm.of(facts, offered, person=person.id if person else 0, from_paragraph=paragraph.id)
     if form.validate_on_submit() and (saved := form.run_for_result(_save_recusal, meeting, form, person, stored)):
         return _redirect_after_recusal(meeting, form, saved.question)
-    return render_in_paragraph(
-        "meetings/minutes/recusal.html", form, meeting, facts, paragraph, hints=hints, person=person, stored=stored
-    )
+    context = {
+        "hints": hints,
+        "person": person,
+        "stored": stored,
+        "recusals": list_recusal_rows(facts, paragraph.place),
+    }
+    return render_in_paragraph("meetings/minutes/recusal.html", form, meeting, facts, paragraph, **context)
 
 
 def _save_recusal(
@@ -291,7 +295,7 @@ def _redirect_after_recusal(meeting: Meeting, form: RecusalForm, question: str) 
 
 def list_recusal_rows(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
     """List the recusals that are recorded at a §, each with a link to its form."""
-    url_values: dict[str, Any] = {"day": facts.held_on, "paragraf": facts.at(place).id}
+    url_values: dict[str, Any] = {"day": facts.held_on, "paragraf": facts.at(place).id, **routes.get_origin_args()}
     rows = []
     for person, change in list_recusals_at(facts, place):
         note = ", ".join(filter(None, (format_question_suffix(change.question).strip(), format_recusal_ground(change))))

@@ -120,10 +120,8 @@ def test_a_recusal_is_taken_away_on_its_own_page(client: HtmlClient, sign_in: An
     sign_in(client, opened.user("helena"))
     client.post(PAGE, data=build_recusal_form(opened, "goran", 64))
     page = client.get(f"{PAGE}?paragraf={opened.paragraph(64)}")
-    assert "Göran Lidgren, jäv vid § 64" in page.words
-    person = opened.facts.attendee(opened.attendee("goran"))
-    assert person is not None
-    address = f"{DAY}/narvaro/{person.id}/{person.changes[0].id}/ta-bort"
+    (url,) = page.tree.xpath("//ul[@aria-label='Jäv']//a/@href")
+    (address,) = client.get(url).tree.xpath("//form[.//button[normalize-space()='Ta bort jävet']]/@action")
     client.post(address)
     assert list_recusal_notes(opened.facts, 64) == []
 
