@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import date, time
 from typing import Any
 
@@ -199,13 +199,12 @@ def check_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 
 
 def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
-    """Like ``check_before_sending``, with one line for all decisions that lack a proposal."""
-    without_proposal = [item for item in facts.items if _drop_answered(facts, _check_proposal(item))]
-    if not without_proposal:
+    """Like ``check_before_sending``, with a line for the decisions that lack a proposal. Only the agenda shows that."""
+    items = [item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal]
+    if not items or facts.state is _S.SUMMONED:
         return check_before_sending(facts)
-    items = [replace(item, has_proposal=True) if item in without_proposal else item for item in facts.items]
-    text = f"Ärende {join_words(item.label for item in without_proposal)} har inget förslag till beslut"
-    return (*check_before_sending(replace(facts, items=items)), Lack(text, f"item:{without_proposal[0].id}"))
+    text = f"Ärende {join_words(item.label for item in items)} har inget förslag till beslut"
+    return (*check_before_sending(facts), Lack(text, f"item:{items[0].id}"))
 
 
 def _check_summons_deadline(facts: AgendaFacts, place: str, suffix: str) -> Iterator[Lack]:
@@ -229,22 +228,15 @@ def _check_paper_recipients(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
-    """Yield findings on a bare agenda, personnummer in headings and missing proposals."""
+    """Yield findings on a bare agenda and on personnummer in headings."""
     if not facts.items:
         yield Lack("Dagordningen är tom", "agenda", "missing")
     elif facts.state is not _S.SUMMONED and all(item.fixed for item in facts.items):
         yield Lack("Dagordningen har bara de fasta ärendena", "agenda", "coming")
     for item in facts.items:
-        item_name, place = f"Ärende {item.label}", f"item:{item.id}"
         if item.numbered:
-            text = f"{item_name} ser ut att ha ett personnummer i rubriken. Skriv om den"
-            yield Lack(text, place, topic="personal_number")
-        yield from _check_proposal(item)
-
-
-def _check_proposal(item: ItemFacts) -> Iterator[Lack]:
-    if item.kind is ItemKind.DECISION and not item.has_proposal:
-        yield Lack(f"Ärende {item.label} har inget förslag till beslut", f"item:{item.id}", basis="no proposal")
+            text = f"Ärende {item.label} ser ut att ha ett personnummer i rubriken. Skriv om den"
+            yield Lack(text, f"item:{item.id}", topic="personal_number")
 
 
 def _check_changes_since_summons(facts: AgendaFacts) -> Iterator[Lack]:
@@ -284,7 +276,7 @@ def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
                 f"Bilaga {number} och {later} i ärende {item.label} har samma filnamn. Ska den nya ersätta den förra?"
             )
             yield Lack(text, f"item:{item.id}", topic=f"namesake-{number}")
-        if doubts := map_doubtful_references(item.id, item.label, item.remarks):
+        if doubts := _list_doubtful_references(item):
             yield from doubts
         elif not (item.has_annex or item.has_references) and _NAMES_AN_ANNEX.search(item.text):
             text = f"Ärende {item.label} nämner en bilaga, men ingen fil är tillagd"
@@ -301,20 +293,19 @@ def list_renumbered_references(facts: AgendaFacts) -> list[Lack]:
 
 
 def has_open_doubt(facts: AgendaFacts, item: ItemFacts) -> bool:
-    return bool(_drop_answered(facts, map_doubtful_references(item.id, item.label, item.remarks)))
+    return bool(_drop_answered(facts, _list_doubtful_references(item)))
 
 
-def map_doubtful_references(item_id: int, label: str, remarks: Iterable[Remark]) -> dict[Lack, list[Remark]]:
-    """Return one question for each doubtful annex number in an item, with the passages that it covers."""
+def _list_doubtful_references(item: ItemFacts) -> list[Lack]:
+    """Return one question for each doubtful annex number in an item."""
     by_number: dict[int, list[Remark]] = {}
-    for remark in remarks:
+    for remark in item.remarks:
         if remark.is_warning:
             by_number.setdefault(remark.reference.number, []).append(remark)
-    questions = {}
+    questions = []
     for number, alike in by_number.items():
-        basis = " ".join(remark.reference.key for remark in alike)
-        lack = Lack(f"Ärende {label} {alike[0].text}", f"item:{item_id}", topic=f"annex-{number}", basis=basis)
-        questions[lack] = alike
+        text, basis = f"Ärende {item.label} {alike[0].text}", " ".join(remark.reference.key for remark in alike)
+        questions.append(Lack(text, f"item:{item.id}", topic=f"annex-{number}", basis=basis))
     return questions
 
 

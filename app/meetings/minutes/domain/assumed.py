@@ -1,14 +1,13 @@
 """Find the defaults that the minutes would print although nobody has typed or confirmed them. Pure.
 
-The page that locks the minutes asks about each: the closing time, the attendance, and §§ with nothing written.
+The page that locks the minutes asks about each: the closing time and the attendance.
 """
 
 from dataclasses import replace
 from datetime import date, time
 
 from app.meetings.minutes.domain.closing import place_closing
-from app.meetings.minutes.domain.endings import NOTED_CLAUSE
-from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.sentences import closing_sentence
 
 
@@ -23,15 +22,6 @@ def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -
     paragraphs = list(facts.paragraphs)
     paragraphs[closing.offset] = replace(paragraphs[closing.offset], background=closing.background, notes=closing.notes)
     return replace(closed, paragraphs=tuple(paragraphs))
-
-
-def notes_unnamed_information(paragraph: ParagraphFacts) -> bool:
-    """Return whether a § only says that information was noted, without any text or annex that says what it was."""
-    return (
-        paragraph.clauses == (NOTED_CLAUSE,)
-        and not (paragraph.has_text or paragraph.annexes)
-        and paragraph.deliberation == NO_DELIBERATION  # no motions, votes, reservations or statements
-    )
 
 
 def is_opening_as_planned(facts: MinutesFacts) -> bool:

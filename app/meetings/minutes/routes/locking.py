@@ -3,14 +3,12 @@
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import request
-
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries.settings import get_charter
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import policies, queries, routes
@@ -22,10 +20,8 @@ from app.meetings.minutes.domain.sittings import warn_of_times
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeClosedForm, FreezeForm
 from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes, require_answers
-from app.meetings.minutes.routes.quick_actions import run_or_flash
 from app.meetings.minutes.services import access, freezing
 from app.meetings.minutes.services.closing import close_and_freeze, correct_opening
-from app.meetings.minutes.services.decisions import set_reworded
 from app.meetings.minutes.services.writing import dismiss_unsaved_text
 from app.meetings.review import queries as review
 
@@ -68,17 +64,6 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     routes.run_in_transaction(dismiss_unsaved_text, meeting, unsaved_id=number)
     return flash_and_redirect("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
-
-
-@routes.pages.post("/<day:day>/las/omformulerat")
-@requires(policies.FREEZE_MINUTES)
-def mark_reworded(day: date) -> ViewResponse:
-    """Save the answer that a §'s decision only rewords its proposal."""
-    meeting, facts = routes.load_writable_or_redirect(day)
-    authorize(policies.FREEZE_MINUTES, meeting)
-    paragraph = db.or_404(routes.find_posted_paragraph(facts))
-    run_or_flash(set_reworded, meeting, paragraph_id=paragraph.id, digest=request.form.get("digest", ""))
-    return routes.see_other(routes.build_return_url(day, paragraph.place))
 
 
 def _build_freeze_form(meeting: Meeting) -> FreezeForm:

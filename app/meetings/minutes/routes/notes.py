@@ -28,18 +28,16 @@ from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain.linking import list_granting_clauses
+from app.meetings.agenda.queries.sending import has_sent_from_klubba
 from app.meetings.agenda.routes.linking import build_unregistered_note
 from app.meetings.minutes.domain import assumed
 from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.freezing import warn_of_items_left_out
 from app.meetings.minutes.domain.roster import build_roster
 from app.meetings.minutes.domain.sentences import closing_sentence
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
 from app.meetings.minutes.queries import load_minutes
-from app.meetings.minutes.queries.frozen import list_items_left_out
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 from app.meetings.minutes.routes.problems import build_fix_url
 from app.meetings.minutes.routes.text_notes import list_text_notes
@@ -90,8 +88,6 @@ def list_notes(
         notes += _list_sentence_notes(facts, paragraph)
         notes += list_text_notes(facts, paragraph)
         notes += _list_unregistered_notes(session, facts, paragraph)
-        if assumed.notes_unnamed_information(paragraph):
-            notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
 
 
@@ -114,14 +110,6 @@ def confirm_roll(actor: Actor, facts: MinutesFacts) -> None:
 def _summarize_board(facts: MinutesFacts) -> str:
     """Return who could be called at the roll call. Somebody who is given a seat later has not been ticked off."""
     return str([person.person_id for person in facts.attendees if person.seated or person.substitute])
-
-
-def confirm_left_out(session: Session, actor: Actor, facts: MinutesFacts, removed: ParagraphFacts) -> None:
-    """Accept the warning that an item has no §, since the user has just removed that § on purpose."""
-    for problem in warn_of_items_left_out(list_items_left_out(session, facts.meeting_id)):
-        if problem.position == removed.agenda_position:
-            note = _build_problem_note(facts, problem)
-            confirm(session, actor=actor, subject=build_subject(facts), key=note.key, value=note.value)
 
 
 def _list_problem_notes(facts: MinutesFacts, problems: Sequence[Problem]) -> Iterator[Note]:
@@ -245,9 +233,14 @@ def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list
 
 
 def _list_unregistered_notes(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
-    """Ask about money that the board grants in free text. A § that names a known case gets another warning instead."""
+    """Ask about money that the board grants in free text. A § that names a known case gets another warning instead.
+
+    Money that a summons from Klubba proposed was asked about there.
+    """
     granting = list_granting_clauses(compute_decision(facts, paragraph).own_words)
     if not granting or paragraph.ruling or facts.body_id != get_board(session).id:
+        return []
+    if list_granting_clauses(paragraph.proposal) and has_sent_from_klubba(session, facts.meeting_id):
         return []
     cases = list_funding_cases(session)
     has_application = any(case.case_id == paragraph.case_id for case in cases)
@@ -257,21 +250,6 @@ def _list_unregistered_notes(session: Session, facts: MinutesFacts, paragraph: P
     url = url_for("registering.register", paragraf=paragraph.id)
     note = build_unregistered_note(facts.meeting_id, item_key, granting, url)
     return [replace(note, within=label_to_anchor(paragraph.label))]
-
-
-def _build_empty_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
-    url = url_for("minutes.remove_paragraph", day=facts.held_on, place=paragraph.place, **FROM_LOCK)
-    remove = Answer("Ta bort paragrafen", url, is_post=True, fields={"paragraph": str(paragraph.id)})
-    write = Answer("Skriv", build_editor_url(facts.held_on, paragraph.place, "background"))
-    return Note(
-        key=f"nothing_noted:{paragraph.id}",
-        kind=NoteKind.REMARK,
-        title="Ingenting är antecknat",
-        text="Paragrafen säger inte vad som togs upp.",
-        passages=(NOTED_CLAUSE,),
-        within=label_to_anchor(paragraph.label),
-        answers=(write,) if paragraph.numbered else (remove, write),  # a § whose number is final stays
-    )
 
 
 def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm: bool) -> Note:

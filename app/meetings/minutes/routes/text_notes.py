@@ -1,7 +1,7 @@
 """Build the notes about a §'s text that are shown in the margin before the minutes are locked.
 
-They concern a recusal, arrival, departure or outcome that only the text mentions, leftover working notes, a decision
-that may only reword its proposal, and a newly elected chair who is not recorded as chairing.
+They concern a recusal, arrival, departure or outcome that only the text mentions, leftover working notes, and a newly
+elected chair who is not recorded as chairing.
 """
 
 from typing import Any
@@ -15,7 +15,6 @@ from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_result import Clause
 from app.meetings.minutes.domain.duties import find_elected_chair_not_leading
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.proposals import list_printed_proposal, may_be_reworded
 from app.meetings.minutes.domain.terms import ChangeKind, ClauseSource, Outcome, label_to_anchor
 from app.meetings.minutes.forms.attendance import TO_THE_END
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
@@ -31,8 +30,6 @@ def list_text_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note
     ]
     if leftovers := typed_text.list_leftovers(paragraph):
         notes.append(_build_leftover_note(facts, paragraph, leftovers))
-    if may_be_reworded(facts, paragraph):
-        notes.append(_build_proposal_note(facts, paragraph))
     if chair_note := build_chair_note(facts, paragraph, _get_return_args(paragraph)):
         notes.append(chair_note)
     return notes
@@ -121,25 +118,6 @@ def _build_leftover_note(facts: MinutesFacts, paragraph: ParagraphFacts, leftove
         confirms_last=True,
         value=str(leftovers),
         is_named_at_button=True,
-    )
-
-
-def _build_proposal_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
-    """Ask whether the decision only rewords the proposal. If so, the minutes need not print both."""
-    url = url_for("minutes.mark_reworded", day=facts.held_on, **_get_return_args(paragraph))
-    fields = {"paragraph": str(paragraph.id), "digest": compute_decision(facts, paragraph).digest}
-    proposal = list_printed_proposal(paragraph)
-    return Note(
-        key=f"reworded:{paragraph.id}",
-        kind=NoteKind.ASSUMED,
-        title="Är förslaget bara omformulerat?",
-        text="Kallelsens förslag står med, eftersom beslutet har andra ord. Det behövs bara om innehållet ändrades.",
-        passages=tuple(proposal),
-        within=label_to_anchor(paragraph.label),
-        answers=(Answer("Ta bara med beslutet", url, is_post=True, fields=fields),),
-        confirm_label="Ta med båda",
-        confirms_last=True,
-        value=str(proposal),
     )
 
 

@@ -210,7 +210,7 @@ def remove_clause(
 
 
 def set_reworded(
-    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str, is_reworded: bool = True
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str, is_reworded: bool
 ) -> None:
     """Say whether the decision that was read only rewords the proposal, which is then not printed.
 

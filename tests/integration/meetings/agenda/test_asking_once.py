@@ -60,9 +60,8 @@ def test_a_number_that_may_match_by_chance_is_asked_about_only_when_it_moves(des
 
 def test_answers_at_the_summons_hold_on_every_page_until_the_text_changes(desk, world):
     item_id = paste(desk, "Indelningen finns i bilaga 7. Summorna framgår av bilaga 7.")
-    annex, proposal = list_item_notes(desk)
+    (annex,) = list_item_notes(desk)
     press(desk.client, annex.presses["Låt det stå"])
-    press(desk.client, proposal.presses["Låt det stå"])
     desk.add("Budget", index=0, clauses=["anta budgeten"])
     assert list_item_notes(desk) == []
 

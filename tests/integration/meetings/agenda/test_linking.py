@@ -5,16 +5,21 @@ from datetime import date
 import pytest
 
 from app.association.register.services.cases import open_case
+from app.association.register.services.hooks import list_recusal_hints
 from app.funding.applications.domain import ApplicationState
+from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import add_item
 from app.meetings.agenda.services.linking import link_matter
+from app.meetings.agenda.services.outside import record_outside_summons
 from app.meetings.agenda.services.waiting import enqueue_matter
+from tests.factories import cycle
 from tests.factories.deciding import open_at
-from tests.factories.meetings import create_meeting, director
+from tests.factories.meetings import create_meeting, director, send_summons
 from tests.integration.funding.preparation.test_meeting_page import applications, post, world
 from tests.support.paper import map_notes
 
@@ -161,7 +166,10 @@ def test_delegation_decisions_fill_the_pasted_item_that_reports_them(client, db_
     assert item.clauses == ("lägga anmälan till handlingarna",)
 
 
-def test_a_grant_without_an_application_is_asked_about_until_it_is_answered(db_session, world, meeting, as_user, clock):
+@pytest.mark.parametrize("is_summoned", [True, False])
+def test_a_grant_without_an_application_is_asked_about_at_the_summons_or_else_at_the_lock(
+    db_session, world, meeting, as_user, clock, is_summoned
+):
     office = as_user(world.director)
     paste(
         office, "5. Friskvård\natt bevilja kansliet 4 000 kr\n6. Ny väg\natt bevilja 150 000 kr\natt bevilja ledighet"
@@ -170,12 +178,18 @@ def test_a_grant_without_an_application_is_asked_about_until_it_is_answered(db_s
     url, fields = first.presses["Det är ingen ansökan"]
     office.post(url, data=fields)
 
-    open_at(db_session, world, clock, meeting, "Ny väg")
+    if is_summoned:
+        send_summons(db_session, world, meeting)
+    else:
+        sending = OutsideSending(kernel_clock.today(), OutsideMethod.POST)
+        record_outside_summons(db_session, actor=director(world), meeting=meeting, outside=sending, after_version=0)
+    clock.stop(f"{meeting.held_on}T10:00")
+    cycle.open_with_duties(db_session, world, meeting)
 
     office = as_user(world.director)
-    (remaining,) = list_questions(office, "las", "unregistered")
-    assert remaining.marked == ("bevilja 150 000 kr",)
-    assert office.get(remaining.links["Registrera ansökan"]).status_code == 200
+    remaining = list_questions(office, "las", "unregistered")
+    assert [note.marked for note in remaining] == ([] if is_summoned else [("bevilja 150 000 kr",)])
+    assert all(office.get(note.links["Registrera ansökan"]).status_code == 200 for note in remaining)
 
 
 def test_an_item_about_one_case_cannot_be_linked_to_another(db_session, world, meeting):
@@ -185,3 +199,26 @@ def test_an_item_about_one_case_cannot_be_linked_to_another(db_session, world, m
 
     with pytest.raises(DomainError, match=r"agenda\.already_linked"):
         link_matter(db_session, actor=actor, meeting=meeting, item_id=item.id, case_id=other.id)
+
+
+def test_rule_k13_a_hint_about_the_applicant_stands_only_in_the_form_for_recusals(
+    db_session, world, meeting, applications, as_user, clock
+):
+    case_id = applications[0].case_id
+    world.chair.person.organisation = "Medlefors folkhögskola"
+    db_session.flush()
+    hints = list_recusal_hints(db_session, case_id)
+    item = add_item(db_session, actor=director(world), meeting=meeting, heading="Stöd", case_id=case_id)
+    pages = [as_user(world.director).get(f"{DAY}/dagordning?oppen={item.id}")]
+    paragraph_id = open_at(db_session, world, clock, meeting, "Stöd")["paragraph_id"]
+    place = cycle.load_minutes_facts(db_session, meeting).by_id(paragraph_id).place
+    office = as_user(world.director)
+
+    pages += [office.get(f"{DAY}/{path}") for path in ("protokoll/skriv", f"protokoll/skriv?oppen={place}", "las")]
+    form = office.get(f"{DAY}/narvaro/jav?paragraf={paragraph_id}")
+
+    assert [(page.status_code, hints[0].reason in page.words) for page in pages] == [(200, False)] * 4
+    assert f"{hints[0].name} kan vara jävig: {hints[0].reason}." in form.words
+    (url,) = form.tree.xpath(f"//section[@class='entry-task']//a[.='{hints[0].name}']/@href")
+    chosen = office.get(url).tree.xpath("string(//select[@name='person']/option[@selected])")
+    assert chosen.startswith(hints[0].name)

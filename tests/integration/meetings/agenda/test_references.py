@@ -160,16 +160,13 @@ def test_a_removed_annex_is_warned_about_until_the_lock_although_another_has_its
     assert "Ärende 5 hänvisar till en borttagen bilaga" in desk.client.get(f"{DAY}/kallelse").words
     desk.add("Läget", "Rapport", kind=ItemKind.INFORMATION, subordinate=True)
     desk.write(item_queries.load_agenda(desk.session, desk.meeting.id)[-1].id, {"background": "Se bilaga 2 och 7."})
+    assert "nämner bilaga 7" in desk.client.get(f"{DAY}/kallelse").words
 
     make.send_summons(desk.session, world, desk.meeting)
     cycle.hold(desk.session, world, desk.meeting)
 
     removed = "texten hänvisar till en borttagen bilaga (bilaga 1): ”fastställa budgeten enligt bilaga 1”."
-    foreign = "texten nämner bilaga 7, som inte är kopplad till någon av ärendets bilagor: ”Se bilaga 2 och 7”."
-    assert desk.list_lock_warnings() == [
-        (Severity.WARNING, f"{removed} Ärendet har bilaga 1."),
-        (Severity.WARNING, f"{foreign} Ärendet har bilaga 2."),
-    ]
+    assert desk.list_lock_warnings() == [(Severity.WARNING, f"{removed} Ärendet har bilaga 1.")]
     assert desk.run(freezing.freeze_minutes).number == 1
 
 

@@ -17,7 +17,6 @@ class TestSummons:
     def test_office_reviews_the_summons_and_sends_it_once(self, office, db_session, seed, outbox):
         page = office.get(f"{DAY}/kallelse")
         assert "Skicka kallelsen till 12 personer" in page.words
-        assert "Ärende 10 har inget förslag till beslut" in page.words
         form = page.form()
 
         assert office.post(f"{DAY}/kallelse", data=form).status_code == 303

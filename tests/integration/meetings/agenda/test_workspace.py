@@ -45,11 +45,12 @@ class TestWorkspace:
     def test_office_sees_warnings_with_links(self, office, db_session, seed):
         number = item_id(db_session, seed, "10")
 
-        page = office.get(DAY)
+        page = office.get(f"{DAY}/dagordning")
 
         links = {a.get("href"): a.text for a in page.tree.iter("a")}
         assert links[f"{DAY}/dagordning?oppen={number}#arende-{number}"] is not None
         assert "Ärende 10 har inget förslag till beslut" in page.words
+        assert "har inget förslag till beslut" not in office.get(DAY).words
 
     def test_meeting_without_seated_members_shows_a_warning(self, office, db_session, world):
         make.create_meeting(db_session, world, held_on=date(2030, 1, 10))

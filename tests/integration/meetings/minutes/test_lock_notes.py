@@ -12,8 +12,6 @@ from sqlalchemy import update
 from app.association.organisation.models import Setting
 from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
-from app.meetings.minutes import queries
-from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.services import access, writing
@@ -62,33 +60,18 @@ def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_sessi
     assert "attendance" in map_notes(office.get(LOCK).text)
 
 
-def test_a_note_about_nothing_and_a_whole_sentence_are_marked(db_session, world, as_user):
+def test_a_whole_sentence_is_marked(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
-    facts = cycle.load_minutes_facts(db_session, meeting)
-    worded = facts.at(5)
-    empty = next(each for each in facts.paragraphs[3:-1] if each is not worded and not each.annexes)
-    for paragraph, clause in ((worded, "Styrelsen antar planen."), (empty, NOTED_CLAUSE)):
-        writing.save_paragraph(
-            db_session,
-            actor=None,
-            meeting=meeting,
-            paragraph_id=paragraph.id,
-            version=paragraph.version,
-            heading=paragraph.heading,
-            clauses=[clause],
-        )
-    office = as_user(world.director)
+    worded = cycle.load_minutes_facts(db_session, meeting).at(5)
+    texts = {"heading": worded.heading, "clauses": ["Styrelsen antar planen."]}
+    writing.save_paragraph(
+        db_session, actor=None, meeting=meeting, paragraph_id=worded.id, version=worded.version, **texts
+    )
 
-    shown = map_notes(office.get(LOCK).text)
+    note = map_notes(as_user(world.director).get(LOCK).text)[f"whole_sentence:{worded.id}"]
 
-    assert shown[f"whole_sentence:{worded.id}"].marked[0].startswith("Styrelsen antar planen")
-    assert shown[f"nothing_noted:{empty.id}"].marked == (NOTED_CLAUSE,)
-    assert {shown[f"whole_sentence:{worded.id}"].kind, shown[f"nothing_noted:{empty.id}"].kind} == {"remark"}
-    after = press(office, shown[f"nothing_noted:{empty.id}"], "Ta bort paragrafen")
-    assert f"whole_sentence:{worded.id}" in after
-    assert not any(key.startswith("item_left_out") for key in after)
-    db_session.expire_all()
-    assert empty.id not in [row.id for row in queries.list_paragraphs(db_session, meeting.id)]
+    assert note.kind == "remark"
+    assert note.marked[0].startswith("Styrelsen antar planen")
 
 
 @pytest.mark.parametrize("is_blocked", [False, True])

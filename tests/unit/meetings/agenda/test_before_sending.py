@@ -59,7 +59,7 @@ def test_everybody_without_an_address_is_named():
 
 
 def test_blocking_problems_are_listed_first():
-    lacking = ItemFacts(1, "1", has_proposal=False)
+    lacking = ItemFacts(1, "1", numbered=True)
 
     kinds = [kind for *_, kind in list_warnings(items=[lacking], regulars=0, today=date(2017, 2, 20))]
 

@@ -6,7 +6,14 @@ import pytest
 
 from app.kernel.text.sensitive import MASKED, SensitiveFinding, SensitiveKind
 from app.meetings.agenda.domain import ItemKind, MeetingState
-from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_meeting, next_step, scan_summons
+from app.meetings.agenda.domain.journey import (
+    AgendaFacts,
+    ItemFacts,
+    check_before_meeting,
+    next_step,
+    scan_summons,
+    summarize_before_sending,
+)
 
 S = MeetingState
 
@@ -48,15 +55,21 @@ def test_nothing_is_missing_in_a_whole_agenda_in_time():
     assert check_before_meeting(build_facts()) == ()
 
 
-def test_a_decision_item_without_proposal_is_only_a_warning():
-    (lack,) = check_before_meeting(build_facts(items=[build_item(9), build_item(10, has_proposal=False)]))
+def test_a_decision_item_without_proposal_is_a_warning_only_on_the_agenda():
+    facts = build_facts(items=[build_item(9), build_item(10, has_proposal=False)])
 
+    (lack,) = summarize_before_sending(facts)
+
+    assert check_before_meeting(facts) == ()
     assert lack.text == "Ärende 10 har inget förslag till beslut"
     assert (lack.place, lack.kind) == ("item:10", "warning")
 
 
 def test_information_needs_no_proposal():
-    assert check_before_meeting(build_facts(items=[build_item(1, kind=ItemKind.INFORMATION, has_proposal=False)])) == ()
+    assert (
+        summarize_before_sending(build_facts(items=[build_item(1, kind=ItemKind.INFORMATION, has_proposal=False)]))
+        == ()
+    )
 
 
 def test_empty_agenda_and_no_members_are_blocking():
