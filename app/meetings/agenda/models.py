@@ -524,7 +524,7 @@ class Reply(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.HISTORY)
     token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     asked_at: Mapped[datetime]
-    # The day and hours that the person was asked about. The answer counts only while they are the meeting's.
+    # The day and hours that the person was asked about. The answer counts while the meeting keeps to them.
     asked_for: Mapped[date]
     asked_starts_at: Mapped[time | None]
     asked_ends_at: Mapped[time | None]

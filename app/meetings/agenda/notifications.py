@@ -1,6 +1,6 @@
 """E-mails about a meeting. Their calendar parts have the same UIDs as the feed's events."""
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
@@ -18,9 +18,10 @@ from app.kernel.mail.templating import Email, OwnLines, format_body, render_emai
 from app.kernel.text.calendars import read_events
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
 from app.meetings.agenda.domain.change_notices import Occasion, name_change
-from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.agenda.models import Meeting, Reply, Summons
 from app.meetings.agenda.queries.meetings import Convenee
 from app.meetings.agenda.queries.occasions import get_present_occasion
+from app.meetings.agenda.queries.replies import find_reply
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -38,7 +39,9 @@ class Mailing:
     association: str
     organiser: str  # the e-mail address that calendars know the meeting by
     link: str
-    earlier: Mapping[str, Any]  # the data of the previous summons, with the time that people were last told
+    announced_day: str = ""  # the day that people were last told, if there is a previous summons
+    told: Container[str] = ()  # the changes since that summons that a notice has already e-mailed
+    asks_again: bool = False  # the answers so far no longer count
     context: Mapping[str, Any] = field(default_factory=dict)
     file: FileVersion | None = None  # the attachment
     closed: bool = False  # something in it may be secret: it is read after logging in
@@ -159,7 +162,8 @@ def queue_summons(
     if mailing.kind is SummonsKind.CANCELLATION:
         email = _render_cancellation(meeting, mailing)
     else:
-        email = replace(_render_summons(meeting, mailing, person, reply_link), own_lines=mailing.own_lines)
+        reply = find_reply(session, meeting_id=meeting.id, person_id=person.person_id) if reply_link else None
+        email = replace(_render_summons(meeting, mailing, person, reply, reply_link), own_lines=mailing.own_lines)
     method, event = _build_calendar(meeting, mailing, person, reply_link)
     return queue_mail(
         session,
@@ -194,7 +198,6 @@ def queue_change(
         change=name_change(known, present),
         known=known,
         present=present,
-        is_new_time=(known.day, known.hours) != (present.day, present.hours),
         mailing=mailing,
         reply_link=reply_link,
     )
@@ -212,7 +215,9 @@ def queue_change(
     )
 
 
-def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str) -> Email:
+def _render_summons(
+    meeting: Meeting, mailing: Mailing, person: Convenee, reply: Reply | None, reply_link: str
+) -> Email:
     return render_email(
         "meetings/agenda/email/summons.txt",
         meeting=meeting,
@@ -222,17 +227,19 @@ def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
         body_genitive=format_genitive(meeting.body.name),
         body_in_sentence=format_genitive(format_mid_sentence(meeting.body.name)),
         when=_format_time(meeting),
-        is_new_time=_is_new_time(meeting, mailing),
+        news=[change for change in mailing.context.get("andringar", ()) if change not in mailing.told],
         is_revised=mailing.kind is SummonsKind.REVISED,
         is_required=person.required,
         attached=_describe_attachments(with_packet=False),
+        reply=reply,
         reply_link=reply_link,
     )
 
 
 def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
     """Render the e-mail that the meeting is cancelled, or the person no longer called."""
-    when = _format_announced_day(meeting, mailing)
+    is_moved = mailing.announced_day not in {"", format_day_with_weekday(meeting.held_on)}
+    when = mailing.announced_day if is_moved else meeting.day.text  # the day that people have
     if meeting.state is MeetingState.CANCELLED:
         return render_email(
             "meetings/agenda/email/cancelled.txt",
@@ -245,25 +252,12 @@ def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
         "meetings/agenda/email/no_longer_called.txt",
         body_genitive=format_genitive(format_mid_sentence(meeting.body.name)),
         when=when,
-        is_moved=when != meeting.day.text,
+        is_moved=is_moved,
     )
-
-
-def _format_announced_day(meeting: Meeting, mailing: Mailing) -> str:
-    """Use the date in the summons that people have, if the meeting has been moved since."""
-    announced_day = str(mailing.earlier.get("tid", {}).get("dag", ""))
-    return meeting.day.text if announced_day in {"", format_day_with_weekday(meeting.held_on)} else announced_day
 
 
 def _format_time(meeting: Meeting) -> str:
     return f"{format_day_with_weekday(meeting.held_on)} {meeting.hours.text}"
-
-
-def _is_new_time(meeting: Meeting, mailing: Mailing) -> bool:
-    """Return whether a revised summons has another day or other hours than people were last told."""
-    time = mailing.earlier.get("tid")
-    is_revised = mailing.kind is SummonsKind.REVISED
-    return bool(is_revised and time and f"{time['dag']} {time['klockslag']}" != _format_time(meeting))
 
 
 def _describe_attachments(*, with_packet: bool) -> str:
@@ -297,13 +291,14 @@ def render_reminder(meeting: Meeting, summons: Summons, *, asks_for_reply: bool 
     )
 
 
-def render_substitute_request(meeting: Meeting, *, regular: str, has_answered: bool, link: str) -> Email:
+def render_substitute_request(meeting: Meeting, *, regular: str, former: str, has_answered: bool, link: str) -> Email:
     return render_email(
         "meetings/agenda/email/substitute_request.txt",
         meeting=meeting,
         body_genitive=format_genitive(format_mid_sentence(meeting.body.name)),
         when=_format_start(meeting),
         regular=regular,
+        former=former,
         has_answered=has_answered,
         link=link,
     )

@@ -41,7 +41,7 @@ _MEMBER_VISIBLE_ACTIONS = [
     for event in (MeetingEvent.SUMMON, MeetingEvent.CANCEL, MeetingEvent.FREEZE, MeetingEvent.ATTEST, MeetingEvent.POST)
 ]
 # What a person can do through a link, without being a user.
-_BY_LINK_ACTIONS = ("application.opinion_send", "application.opinion_recuse", "group_meeting.reply")
+_BY_LINK_ACTIONS = ("application.opinion_send", "application.opinion_recuse", "group_meeting.reply", "reply.answered")
 _HIDDEN_ACTIONS = (
     "accounts.login",
     "accounts.logout",

@@ -1,6 +1,6 @@
 """Who comes to a meeting, and which substitute is asked to serve (rule SUB). Pure."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
@@ -93,18 +93,24 @@ def compute_substitute_changes(people: Sequence[SummonedPerson]) -> SubstituteCh
     """Work out which substitutes to ask and to release, given the answers (rule SUB).
 
     A substitute keeps serving while the regular is away and the substitute has not declined, so the
-    same answers never ask or release anybody twice.
+    same answers never ask or release anybody twice. She moves only to a seat of her own member.
     """
     people_by_id = {person.person_id: person for person in people}
-    released = tuple(
-        (person.person_id, person.serves_for)
-        for person in people
-        if person.serves_for is not None and not _should_keep_serving(person, people_by_id.get(person.serves_for))
+    for person in people:
+        if person.serves_for is not None and not _should_keep_serving(person, people_by_id.get(person.serves_for)):
+            people_by_id[person.person_id] = replace(person, serves_for=None)
+    # Every member's own substitutes are placed before anybody is borrowed from another member.
+    while placed := _place_own_substitute(people_by_id):
+        people_by_id[placed.person_id] = placed
+    for regular in _list_unserved(people_by_id):
+        if substitute := next_substitute(people_by_id.values(), regular):
+            people_by_id[substitute.person_id] = replace(substitute, serves_for=regular.person_id)
+    moves = [(person.person_id, person.serves_for, people_by_id[person.person_id].serves_for) for person in people]
+    return SubstituteChanges(
+        called_in=tuple((person_id, new) for person_id, old, new in moves if new is not None and new != old),
+        released=tuple((person_id, old) for person_id, old, new in moves if old is not None and new != old),
+        unserved=tuple(regular.person_id for regular in _list_unserved(people_by_id)),
     )
-    for substitute_id, _ in released:
-        people_by_id[substitute_id] = replace(people_by_id[substitute_id], serves_for=None)
-    newly_asked, unserved = _assign_substitutes(people_by_id)
-    return SubstituteChanges(newly_asked, released, unserved)
 
 
 def _should_keep_serving(substitute: SummonedPerson, regular: SummonedPerson | None) -> bool:
@@ -115,24 +121,20 @@ def _is_absent_regular(person: SummonedPerson | None) -> bool:
     return person is not None and person.regular and person.answer is ReplyAnswer.ABSENT
 
 
-def _assign_substitutes(people_by_id: dict[int, SummonedPerson]) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:
-    """Assign substitutes to absent regulars who have none, updating ``people_by_id``.
-
-    Return the new (substitute, regular) id pairs, and the ids of regulars left without one.
-    """
+def _list_unserved(people_by_id: Mapping[int, SummonedPerson]) -> list[SummonedPerson]:
     served_ids = {person.serves_for for person in people_by_id.values()}
-    assignments, unserved = [], []
-    absent_regulars = (
-        person for person in people_by_id.values() if _is_absent_regular(person) and person.person_id not in served_ids
-    )
-    for regular in sorted(absent_regulars, key=lambda person: person.order):
-        substitute = next_substitute(people_by_id.values(), regular)
-        if substitute is None:
-            unserved.append(regular.person_id)
-            continue
-        people_by_id[substitute.person_id] = replace(substitute, serves_for=regular.person_id)
-        assignments.append((substitute.person_id, regular.person_id))
-    return tuple(assignments), tuple(unserved)
+    absent = filter(_is_absent_regular, people_by_id.values())
+    return sorted((person for person in absent if person.person_id not in served_ids), key=lambda person: person.order)
+
+
+def _place_own_substitute(people_by_id: Mapping[int, SummonedPerson]) -> SummonedPerson | None:
+    """Return a substitute placed on an empty seat of her member: a free one, else one who serves for another member."""
+    for regular in _list_unserved(people_by_id):
+        own = [person for person in people_by_id.values() if _has_same_member(person, regular)]
+        lent = [each for each in own if each.serves_for and not _has_same_member(each, people_by_id[each.serves_for])]
+        if substitute := next_substitute(own, regular) or min(lent, key=lambda person: person.order, default=None):
+            return replace(substitute, serves_for=regular.person_id)
+    return None
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime, time
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, ColumnExpressionArgument, Label, and_, case, exists, or_, select
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, Label, and_, case, exists, func, or_, select, tuple_
 from sqlalchemy.orm import InstrumentedAttribute, Session, aliased, joinedload
 
 from app.association.accounts.models import Person
@@ -42,10 +42,13 @@ class ReplyRow(NamedTuple):
 _IS_CURRENT = and_(
     Reply.asked_for == Meeting.held_on,
     Reply.asked_starts_at.is_not_distinct_from(Meeting.starts_at),
-    Reply.asked_ends_at.is_not_distinct_from(Meeting.ends_at),
-    Reply.asked_ends_on.is_not_distinct_from(Meeting.ends_on),
+    tuple_(func.coalesce(Reply.asked_ends_on, Reply.asked_for), Reply.asked_ends_at)
+    >= tuple_(func.coalesce(Meeting.ends_on, Meeting.held_on), Meeting.ends_at),
 )
-"""Whether a reply is for the meeting's present day and hours. One that is not is kept: the move may be taken back."""
+"""Whether a reply still counts: the meeting begins as the person was asked, and ends no later.
+
+One that does not is kept, since the move may be taken back.
+"""
 
 
 def _if_current(column: InstrumentedAttribute[Any], otherwise: str | None = None) -> Label[Any]:
@@ -53,7 +56,7 @@ def _if_current(column: InstrumentedAttribute[Any], otherwise: str | None = None
 
 
 def list_outdated_reply_ids(session: Session, meeting_id: int) -> set[int]:
-    """Return the ids of the replies that are for another day or other hours than the meeting has now."""
+    """Return the ids of the replies that no longer count, since the meeting is moved or ends later."""
     return set(session.scalars(select(Reply.id).join(Meeting).where(Meeting.id == meeting_id, ~_IS_CURRENT)))
 
 

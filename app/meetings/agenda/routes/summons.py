@@ -41,7 +41,7 @@ from app.meetings.agenda.queries.occasions import get_announced_time
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
 from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts, summons_notes
 from app.meetings.agenda.routes.linking import list_link_notes
-from app.meetings.agenda.services import by_link, conveners, reminders, resending, summoning
+from app.meetings.agenda.services import by_link, conveners, inviting, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
 
@@ -244,6 +244,9 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
             notes.append(summons_notes.build_unscreened_note(unscreened, whole.annexes))
     if changed and conveners.is_assumed(session, meeting, context["sammankallande"]):
         notes.append(summons_notes.build_convener_note(meeting, context["sammankallande"]))
+    last_guests = (
+        [] if previous_summons else inviting.list_previous_invitees(session, meeting, domain.InviteePart.OTHER)
+    )
     subject = f"summons:{meeting.id}"
     return form.render(
         "meetings/agenda/summons.html",
@@ -266,6 +269,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         else f"Registrera {document_name}",
         recipients=audience.to_email,
         removed=audience.removed,
+        last_guests=[guest for guest in last_guests if guest.person_id not in audience.new],
         # Those without an address already have a note.
         send_check=check_before_send(
             session, (person.person_id for person in audience.to_email if person.email), with_own_link=link_reader_ids

@@ -129,7 +129,7 @@ def _email_summoned(session: Session, meeting: Meeting, last_notified: Occasion)
         if not recipient.email:
             continue
         if person_id not in convened:  # for example, the seat ends before the new day
-            removal = replace(mailing, kind=SummonsKind.CANCELLATION, link="", earlier={"tid": last_notified.as_time()})
+            removal = replace(mailing, kind=SummonsKind.CANCELLATION, link="", announced_day=last_notified.day)
             notifications.queue_summons(session, meeting=meeting, mailing=removal, person=recipient, summons=summons)
             continue
         reply_link = ""

@@ -35,17 +35,21 @@ def invite_office(session: Session, meeting: Meeting) -> None:
         session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part, office=office))
 
 
-def copy_previous_recipients(session: Session, meeting: Meeting) -> None:
-    """Copy the previous meeting's recipients for information. Guests are invited to one meeting only."""
+def list_previous_invitees(session: Session, meeting: Meeting, part: InviteePart) -> list[sending.InvitedRow]:
+    """List those from outside the office who had this part in the previous meeting's summons, and have none in this."""
     is_earlier = Meeting.body_id == meeting.body_id, Meeting.held_on < meeting.held_on
     earlier = list_meetings_where(session, *is_earlier, Meeting.state != MeetingState.CANCELLED)
-    if not earlier or earlier[-1].state in _NOT_SUMMONED:  # this is called again when it is summoned
-        return
+    if not earlier or earlier[-1].state in _NOT_SUMMONED:
+        return []
     invited_ids = {row.person_id for row in sending.list_invitee_entities(session, meeting.id)}
-    for row in sending.list_invitees(session, earlier[-1]):
-        is_extra = row.part is InviteePart.FOR_INFORMATION and row.office_role is None
-        if is_extra and row.person_id not in invited_ids and may_email(session, row.email):
-            session.add(Invitee(meeting_id=meeting.id, person_id=row.person_id, part=row.part))
+    rows = (row for row in sending.list_invitees(session, earlier[-1]) if row.part is part and row.office_role is None)
+    return [row for row in rows if row.person_id not in invited_ids and may_email(session, row.email)]
+
+
+def copy_previous_recipients(session: Session, meeting: Meeting) -> None:
+    """Copy the previous meeting's recipients for information. Its guests are only offered, on the summons page."""
+    for row in list_previous_invitees(session, meeting, InviteePart.FOR_INFORMATION):
+        session.add(Invitee(meeting_id=meeting.id, person_id=row.person_id, part=row.part))
 
 
 def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[int, InviteePart]) -> bool:

@@ -74,7 +74,7 @@ def request_replies(
 
     The links are keyed by person id. Rows of people no longer convened are deleted, and people who
     get the summons for information are not asked. Answers are kept when the summons is revised, but
-    reset when the meeting has moved to another day or other hours.
+    reset when the meeting has another day or start, or ends later.
     """
     people = (*convened.regulars, *convened.substitutes, *convened.others)
     rows = {row.person_id: row for row in list_reply_entities(session, meeting.id)}
@@ -96,10 +96,13 @@ def request_replies(
 
 
 def ask_again(session: Session, meeting: Meeting) -> None:
-    """Clear the answers that were given for another day or other hours. Call this when the new time is told."""
+    """Clear the answers that no longer count, and let the others hold for the present end. Call it on telling."""
     session.flush()
-    for reply_id in list_outdated_reply_ids(session, meeting.id):
-        _ask(meeting, session.get_one(Reply, reply_id))
+    outdated_ids = list_outdated_reply_ids(session, meeting.id)
+    for reply in list_reply_entities(session, meeting.id):
+        if reply.id in outdated_ids:
+            _ask(meeting, reply)
+        reply.asked_ends_at, reply.asked_ends_on = meeting.ends_at, meeting.ends_on
     session.flush()
 
 
@@ -202,30 +205,30 @@ def _update_substitutes(
     summoned = [replace(person, serves_vacancy=person.person_id in for_vacancies) for person in summoned]
     changes = replying.compute_substitute_changes(summoned)
     regular_ids = {person.person_id for person in summoned if person.regular}
-    substitute_ids = {person.person_id for person in summoned if person.substitute}
     replies_by_person = {row.person_id: row for row in rows}
     notifier = _SubstituteNotifier(session, meeting, build_link)
+    former_names = {
+        substitute: accounts_queries.get_person_entity(session, regular).name
+        for substitute, regular in changes.released
+    }
+    # One who is asked to serve elsewhere is released in that request. One who has declined or left is told nothing.
+    idle_ids = {
+        person.person_id for person in summoned if person.substitute and person.answer is not ReplyAnswer.ABSENT
+    }
+    idle_ids -= for_vacancies | {substitute for substitute, _ in changes.called_in}
     for substitute, regular in changes.released:
-        row = replies_by_person[substitute]
-        if substitute in substitute_ids - for_vacancies and row.answer is not ReplyAnswer.ABSENT:
-            notifier.release(
-                row, accounts_queries.get_person_entity(session, regular).name, comes=regular in regular_ids
-            )
-        row.serves_for_id = None
+        if substitute in idle_ids:
+            notifier.release(replies_by_person[substitute], former_names[substitute], comes=regular in regular_ids)
+        replies_by_person[substitute].serves_for_id = None
     for row in rows:
         is_chosen = row.person_id in for_vacancies
         if is_chosen and not row.serves_vacancy:
-            notifier.ask_for_vacancy(row)
-        elif (
-            row.serves_vacancy
-            and not is_chosen
-            and row.person_id in substitute_ids
-            and row.answer is not ReplyAnswer.ABSENT
-        ):
-            notifier.release_from_vacancy(row)
+            notifier.ask(row, None, former_names.get(row.person_id, ""))
+        elif row.serves_vacancy and row.person_id in idle_ids:
+            notifier.release(row, "", comes=False)
         row.serves_vacancy = is_chosen
     for substitute, regular in changes.called_in:
-        notifier.ask(replies_by_person[substitute], replies_by_person[regular])
+        notifier.ask(replies_by_person[substitute], replies_by_person[regular], former_names.get(substitute, ""))
     affected_regular_ids = {regular for _, regular in changes.released} | {
         changed_reply.person_id if changed_reply else 0
     }
@@ -233,6 +236,10 @@ def _update_substitutes(
         if regular in affected_regular_ids:  # the others have already been notified
             notifier.queue_to_regular(replies_by_person[regular])
     session.flush()
+
+
+def _name_seat(regular_name: str) -> str:
+    return f"för {regular_name}" if regular_name else "på en vakant plats"
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,32 +251,25 @@ class _SubstituteNotifier:
     build_link: ReplyUrlBuilder | None
 
     def release(self, row: Reply, regular_name: str, *, comes: bool) -> None:
-        """Notify a substitute that the regular attends after all, or has lost the seat."""
+        """Notify a substitute that the regular attends or has lost the seat. Without a name, a vacancy is filled."""
         email = notifications.render_substitute_released(self.meeting, regular=regular_name, regular_attends=comes)
         self._send(row, email)
-        self._log(f"löste {row.person.name} från att tjänstgöra för {regular_name}")
+        self._log(f"löste {row.person.name} från att tjänstgöra {_name_seat(regular_name)}")
 
-    def ask(self, row: Reply, regular: Reply) -> None:
-        """Ask a substitute to serve for a regular, and notify the regular."""
-        row.serves_for_id = regular.person_id
-        regular_name = regular.person.name
+    def ask(self, row: Reply, regular: Reply | None, former_name: str) -> None:
+        """Ask a substitute to serve for a regular, who is notified too, or on a vacant seat.
+
+        ``former_name`` is the regular that she has served for until now, if any.
+        """
+        name = regular.person.name if regular else ""
         email = notifications.render_substitute_request(
-            self.meeting, regular=regular_name, has_answered=row.answer is not None, link=self._build_link(row)
+            self.meeting, regular=name, former=former_name, has_answered=bool(row.answer), link=self._build_link(row)
         )
         self._queue(row, email)
-        self.queue_to_regular(regular, row.person.name)
-        self._log(f"frågade {row.person.name} om att tjänstgöra för {regular_name}")
-
-    def ask_for_vacancy(self, row: Reply) -> None:
-        email = notifications.render_substitute_request(
-            self.meeting, regular="", has_answered=row.answer is not None, link=self._build_link(row)
-        )
-        self._queue(row, email)
-        self._log(f"frågade {row.person.name} om att tjänstgöra på en vakant plats")
-
-    def release_from_vacancy(self, row: Reply) -> None:
-        self._send(row, notifications.render_substitute_released(self.meeting, regular="", regular_attends=False))
-        self._log(f"löste {row.person.name} från att tjänstgöra på en vakant plats")
+        if regular:
+            row.serves_for_id = regular.person_id
+            self.queue_to_regular(regular, row.person.name)
+        self._log(f"frågade {row.person.name} om att tjänstgöra {_name_seat(name)}")
 
     def queue_to_regular(self, regular: Reply, substitute: str = "") -> None:
         """E-mail a regular the name of the substitute asked, or that none is left."""

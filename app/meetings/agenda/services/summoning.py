@@ -42,7 +42,8 @@ from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.by_link import list_summons_findings
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.queries.occasions import get_announced_time
+from app.meetings.agenda.queries.occasions import get_announced_time, map_last_notified
+from app.meetings.agenda.queries.replies import list_outdated_reply_ids
 from app.meetings.agenda.services import by_link, carrying, notified_occasions
 from app.meetings.agenda.services.agenda import begin_agenda, syncing_previous_minutes, transition_meeting
 from app.meetings.agenda.services.replying import ReplyUrlBuilder, request_replies
@@ -381,17 +382,23 @@ def _create_summons(
 def build_summons_email(
     session: Session, meeting: Meeting, kind: SummonsKind, link: str, previous_summons: Summons | None
 ) -> Mailing:
-    """Build what all e-mails of one summons share, keeping the calendar's organiser."""
+    """Build what all e-mails of one summons share, keeping the calendar's organiser. Call it before ``ask_again``."""
     association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
     previous_organiser = notifications.read_organiser(sending.find_last_calendar_invitation(session, meeting.id))
     convener = find_convener(session, meeting)
     convener_email = convener.email if convener else ""
     organiser = previous_organiser or association.email or convener_email or "kansliet@klubba.invalid"
-    earlier = previous_summons.data if previous_summons else {}
-    if "tid" in earlier:
-        earlier = {**earlier, "tid": get_announced_time(session, meeting, earlier["tid"])}
-    return Mailing(kind, association.name, organiser, link, earlier)
+    mailing = Mailing(kind, association.name, organiser, link)
+    if not (previous_summons and (sent_time := previous_summons.data.get("tid"))):
+        return mailing
+    emailed = map_last_notified(session, meeting).get((Audience.SUMMONED, True))
+    return replace(
+        mailing,
+        announced_day=get_announced_time(session, meeting, sent_time)["dag"],
+        told=changes.describe_changes({"tid": sent_time}, {"tid": sent_time | emailed.as_time()}) if emailed else (),
+        asks_again=bool(list_outdated_reply_ids(session, meeting.id)),
+    )
 
 
 def _send_to_recipients(

@@ -24,6 +24,7 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.routes import annex_pages
+from app.meetings.agenda.routes.replying import list_reply_links
 from app.meetings.agenda.services import summoning
 from app.meetings.reader import domain, queries, services
 from app.meetings.reader.queries import NoteRow
@@ -89,6 +90,7 @@ def papers(day: date) -> ViewResponse:
         meeting=meeting,
         time=meeting_papers.time,
         sent=meeting_papers.sent,
+        reply_links=list_reply_links(meeting, actor.person_id),
         address=page_url,
         items=items,
         kinds=KIND_WORDS,
