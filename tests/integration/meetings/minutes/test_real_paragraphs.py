@@ -328,8 +328,8 @@ def test_a_paragraph_attested_at_once_is_not_locked_while_it_goes_against_its_vo
 
     problems = freezing.list_immediate_problems(secretary.session, facts, secretary.paragraph)
 
-    assert [problem.code for problem in problems] == ["freeze.proposition_missing", "freeze.outcome_against"]
-    assert problems[1].sentence in browser.get(address).words
+    assert [problem.code for problem in problems] == ["freeze.outcome_against"]
+    assert problems[0].sentence in browser.get(address).words
     assert browser.post(address).status_code == 422
     secretary.press("Ångra")
     confirm_attendance(browser, address)
