@@ -22,9 +22,9 @@ from app.kernel.text.charsets import decode_text
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain.agenda import KIND_WORDS
+from app.meetings.agenda.domain.replying import accepts_replies
 from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.routes import annex_pages
-from app.meetings.agenda.routes.replying import list_reply_links
 from app.meetings.agenda.services import summoning
 from app.meetings.reader import domain, queries, services
 from app.meetings.reader.queries import NoteRow
@@ -83,6 +83,7 @@ def papers(day: date) -> ViewResponse:
     if mark is None or changed:
         _record_summons_opened(meeting)
     notes = _reattach_orphan_notes(queries.list_notes(session, **owner_filter), items)
+    is_seated = any(body_id == meeting.body_id for _, body_id in actor.seats)
     may_be_saved = saved_copies.may_be_saved(meeting)
     page_url = url_for("reading.papers", day=meeting.day)
     page = render_template(
@@ -90,7 +91,7 @@ def papers(day: date) -> ViewResponse:
         meeting=meeting,
         time=meeting_papers.time,
         sent=meeting_papers.sent,
-        reply_links=list_reply_links(meeting, actor.person_id),
+        may_reply=is_seated and accepts_replies(meeting.state, meeting.held_on, clock.today()),
         address=page_url,
         items=items,
         kinds=KIND_WORDS,

@@ -154,5 +154,5 @@ def test_a_logged_in_reader_is_led_from_the_papers_to_her_answer(as_user, world,
 
     page = member.get(f"{DAY}/las-handlingar")
 
-    assert page.tree.xpath("//a[normalize-space()='Svara om du kommer']/@href") == [f"{DAY}#svar"]
+    assert page.tree.xpath("//a[normalize-space()='Svara på kallelsen']/@href") == [f"{DAY}#svar"]
     assert member.get(DAY).tree.xpath("//*[@id='svar']//form/@action") == [f"{DAY}/svar"]

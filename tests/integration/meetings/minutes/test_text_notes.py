@@ -1,9 +1,10 @@
-"""The lock asks about typed text that the attendance lacks, that looks unfinished, or that rewords a proposal."""
+"""The lock asks about typed text that the attendance lacks or that looks unfinished. A proposal can be reworded."""
 
 from dataclasses import replace
 
 import pytest
 
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.freezing import list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, SignerRole
 from app.meetings.minutes.domain.typed_text import list_leftovers, list_unrecorded_events
@@ -108,17 +109,16 @@ def test_a_recusal_in_text_changes_nothing_until_the_question_is_followed(office
 
 def test_a_reworded_proposal_is_printed_once_until_the_decision_changes(office, opened):
     proposed = opened.facts.at(BUDGET_PLACE).proposal[0]
-    assert find_note(office, "reworded") is None
     save(office, **{"clauses-0": f"{proposed} i dess helhet"})
-    note = find_note(office, "reworded")
+    digest = compute_decision(opened.facts, opened.facts.at(BUDGET_PLACE)).digest
     assert list_printed(opened) == [proposed]
 
-    assert note.key not in press(office, note, "Ta bara med beslutet")
+    save(office, do="reworded")
     save(office, background="Ny bakgrund.")
     assert list_printed(opened) == []
 
     save(office, **{"clauses-0": "avslå förslaget"})
-    press(office, note, "Ta bara med beslutet")  # from the page that showed the earlier words
+    save(office, do="reworded", digest=digest)  # from the page that showed the earlier words
     assert list_printed(opened) == [proposed]
     save(office, do="reworded")
     assert list_printed(opened) == []
@@ -134,7 +134,6 @@ def test_a_proposal_that_a_motion_refers_to_is_always_printed(office, opened):
     office.post(f"{URL}/yrkande", data=office.get(f"{URL}/yrkande").form() | motion)
 
     assert list_printed(opened) == [opened.facts.at(BUDGET_PLACE).proposal[0]]
-    assert find_note(office, "reworded") is None
 
 
 @pytest.mark.usefixtures("pair")
