@@ -1,12 +1,16 @@
 """Recipients, delivery methods, states and e-mail text of extracts. Pure."""
 
-from collections.abc import Iterable, Mapping, Sequence
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
 
+from app.decisions.circulation.domain import Recipient
 from app.kernel.core.actor import is_auditor, is_office, permission
 from app.kernel.mail.statuses import AWAITING_PDF_NOTE
+from app.kernel.text import parsing
+from app.kernel.text.swedish import join_words
 
 SENTENCES = {
     "dispatch.nothing_chosen": "Välj minst en paragraf att expediera.",
@@ -97,56 +101,49 @@ def derive_state(facts: DeliveryFacts | None, *, not_needed: str = "", by_letter
 
 
 @dataclass(frozen=True, slots=True)
-class Contact:
-    """A person in the register with an e-mail address."""
+class Register:
+    """The recipients that "Expedieras till" offers, with today's addresses."""
 
-    name: str
-    organisation: str
-    email: str
+    groups: Mapping[str, Sequence[Recipient]]  # all members, and the auditors
+
+    @property
+    def addresses(self) -> dict[str, str]:
+        """Each member's and auditor's address by name; "" if the register has none."""
+        return {each.name: each.email.lower() for group in self.groups.values() for each in group}
 
 
 @dataclass(frozen=True, slots=True)
 class Suggestion:
-    """A suggested delivery method and address for a recipient line, and its source."""
+    """How a recipient gets the extract unless the office chooses otherwise."""
 
     way: DeliveryMethod
-    address: str = ""
-    others: tuple[str, ...] = ()  # further addresses of the same name
-    note: str = ""
+    address: str = ""  # e-mail addresses, or the reason why no extract is needed
+    group: Sequence[Recipient] = ()  # those whom the line stands for, who get one each
 
-    def offers(self, address: str) -> bool:
-        return address.lower() in {known.lower() for known in (self.address, *self.others)}
+    def describe(self) -> str:
+        if self.way is DeliveryMethod.NOT_NEEDED:
+            return f"Skickas inte. {self.address}"
+        names = [f"{each.name} ({each.email or 'adress saknas'})" for each in self.group]
+        return f"Till {join_words(names or self.address.split())}."
 
 
-def suggest_delivery(line: str, contacts: Iterable[Contact]) -> Suggestion:
-    """Suggest a delivery method and address for a recipient line by matching names.
+def suggest_delivery(name: str, register: Register) -> Suggestion:
+    """Return the address of a recipient who was chosen from the register, or else those that the line itself has.
 
-    The whole line is tried, then each comma-separated part, first as a person's name and then as an
-    organisation's. A line that only means the association's own file is not sent anywhere. A person
-    makes the final choice.
+    No other name is looked up. A line that only means the association's own file is not sent anywhere.
     """
-    if _normalize(line) in _OWN_FILE:
-        return Suggestion(DeliveryMethod.NOT_NEEDED, note="Utdraget finns i ärendets akt.")
-    all_contacts = list(contacts)
-    for part in (line, *line.split(",")):
-        matches = _match_contacts(_normalize(part), all_contacts)
-        if matches:
-            first, *others = list(dict.fromkeys(contact.email for contact in matches))
-            return Suggestion(DeliveryMethod.MAIL, first, tuple(others), note=_describe_contact(matches[0]))
-    return Suggestion(DeliveryMethod.MAIL)
+    if _normalize(name) in _OWN_FILE:
+        return Suggestion(DeliveryMethod.NOT_NEEDED, "Utdraget finns i ärendets akt.")
+    address = register.addresses.get(name) or _read_addresses(name)
+    return Suggestion(DeliveryMethod.MAIL, address, register.groups.get(name, ()))
 
 
-def choose_next_address(used: str, suggestion: Suggestion, *, is_typed: bool | None) -> str:
-    """Return where a recipient is e-mailed next, or "" if somebody has to choose.
-
-    A typed address stays, and any other follows the register. If it is not known whether the ``used`` one was typed, it
-    stays only where the register has no single address.
-    """
-    if is_typed or suggestion.offers(used):
-        return used
-    if suggestion.address and not suggestion.others:
-        return suggestion.address.lower()
-    return used if is_typed is None else ""
+def _read_addresses(line: str) -> str:
+    """Return the e-mail addresses in a line; "" if it has none, or if one is mistyped."""
+    try:
+        return " ".join(parsing.parse_emails(" ".join(word for word in re.split(r"[\s,;]", line) if "@" in word)))
+    except parsing.ParseError:
+        return ""
 
 
 def correct_line(line: str, wordings: Mapping[str, str]) -> str:
@@ -164,20 +161,7 @@ def find_obstacle(suggestion: Suggestion, *, is_held: bool) -> str:
         return ""
     if is_held:
         return "Något i paragrafen behöver prövas innan den skickas med e-post."
-    if not suggestion.address:
-        return "Välj vilka adresser utdraget ska gå till. Registret har ingen för det namnet."
-    return "Flera adresser i registret passar mottagaren." if suggestion.others else ""
-
-
-def _match_contacts(name: str, contacts: Sequence[Contact]) -> list[Contact]:
-    if not name:
-        return []
-    people = [contact for contact in contacts if _normalize(contact.name) == name]
-    return people or [contact for contact in contacts if _normalize(contact.organisation) == name]
-
-
-def _describe_contact(contact: Contact) -> str:
-    return ", ".join(filter(None, (contact.name, contact.organisation)))
+    return "" if suggestion.address or suggestion.group else "Adress saknas."
 
 
 def _normalize(text: str) -> str:

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Any, Self
 
-from wtforms import BooleanField, FieldList, FormField, RadioField
+from wtforms import FieldList, FormField, RadioField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
@@ -26,7 +26,6 @@ class RecipientRow(PlainForm):
         default=DeliveryMethod.MAIL,
     )
     address = TextField("E-postadress, adress på kuvertet eller skäl", limit=500)
-    to_members = BooleanField("Skicka med e-post till alla medlemmar")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -36,8 +35,6 @@ class RecipientRow(PlainForm):
         """Require what the delivery method needs; a posted letter may use just the name."""
         is_valid = super().validate(extra_validators)
         text, name = self.address.data or "", self.name.data or "mottagaren"
-        if self.to_members.data and self.way.data is DeliveryMethod.MAIL and not text.strip():
-            self.way.data, text = DeliveryMethod.NOT_NEEDED, "Varje medlem får ett eget utdrag."
         try:
             self.address.data = validate_address(self.way.data, text, name)
         except DomainError as error:
@@ -57,12 +54,7 @@ class SendForm(Form):
     def of(cls, lines: Sequence[tuple[str, list[int], Suggestion]]) -> Self:
         """Return the form filled with what the register suggests for each line."""
         rows = [
-            {
-                "ids": ",".join(map(str, ids)),
-                "name": name,
-                "way": suggestion.way,
-                "address": suggestion.address if suggestion.way is DeliveryMethod.MAIL else suggestion.note,
-            }
+            {"ids": ",".join(map(str, ids)), "name": name, "way": suggestion.way, "address": suggestion.address}
             for name, ids, suggestion in lines
         ]
         return cls(data={"recipients": rows})
@@ -78,7 +70,7 @@ class SendForm(Form):
     def choices(self) -> list[Choice]:
         """Return each recipient's delivery method and address, for the service."""
         rows = self.recipients.data
-        return [Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "", row["to_members"]) for row in rows]
+        return [Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "") for row in rows]
 
     def row_of(self, name: str) -> Any:
         """Return the named recipient's fields, or None if the form has no such row."""

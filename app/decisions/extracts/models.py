@@ -89,6 +89,11 @@ class DispatchRecipient(Base):
         """The row of the line under "Expedieras till" that this recipient belongs to."""
         return self.added_to or self
 
+    @property
+    def addressee(self) -> str:
+        """The name without the line that it was added to: "Malå kommun" of "Malå kommun, Förbundets medlemmar"."""
+        return self.name.removesuffix(f", {self.line.name}")
+
 
 append_only(Dispatch, mutable=("outbox_message_id", "posted_on"))
 freeze_once_set(Dispatch, "posted_on")

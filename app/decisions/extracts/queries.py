@@ -5,25 +5,20 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, and_, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
-from app.association.accounts.models import Person
-from app.association.organisation.queries import select_member_addresses
-from app.decisions.extracts.domain import (
-    Contact,
-    DeliveryFacts,
-    DeliveryMethod,
-    choose_next_address,
-    is_applicant,
-    suggest_delivery,
-)
+from app.association.organisation.queries.seats import list_all_seats_on
+from app.decisions.circulation.domain import Recipient
+from app.decisions.circulation.queries import list_member_recipients
+from app.decisions.extracts.domain import DeliveryFacts, DeliveryMethod, Register, is_applicant
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.notice_board.queries import list_attested_versions
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileVersion
 from app.documents.secret_text.queries.files import list_marked_files
 from app.kernel.core import clock
+from app.kernel.core.actor import Role
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared import Statement, prepared
@@ -34,6 +29,7 @@ from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.agenda import list_annexes
 from app.meetings.agenda.queries.withdrawn import filter_readable
 from app.meetings.corrections.models import Correction
+from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
 
 
@@ -73,9 +69,6 @@ class CaseRow(NamedTuple):
 
 applicant_letters: QuestionHook[[Session, Sequence[int]], list[LetterRow]] = QuestionHook()
 """The decision letters about some cases. Their applicants need no extract."""
-
-applicant_contacts: QuestionHook[[Session], list[Contact]] = QuestionHook()
-"""The people behind each application, to suggest as recipients."""
 
 
 def list_recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
@@ -132,14 +125,18 @@ def map_wordings(session: Session, meeting_id: int) -> dict[int, dict[str, str]]
 
 
 def map_next_addresses(session: Session, meeting_id: int, dispatch: Dispatch) -> dict[DispatchRecipient, str]:
-    """Map the recipients of a dispatch to where another extract goes; "" if somebody has to choose."""
+    """Map the recipients of a dispatch to where another extract goes; "" if somebody has to choose.
+
+    A typed address stays, and that of a member or an auditor follows the register.
+    """
     lines = [line for line in list_recipients(session, meeting_id) if line.dispatch_id == dispatch.id]
     if dispatch.message is None:
         return dict.fromkeys(lines, dispatch.address)
-    used, contacts = dispatch.message.recipient, list_contacts(session)
+    used = dispatch.message.recipient
     # The address of an undelivered e-mail can be corrected in the outbox.
     is_typed = used != dispatch.address or dispatch.is_address_typed
-    return {line: choose_next_address(used, suggest_delivery(line.name, contacts), is_typed=is_typed) for line in lines}
+    addresses = {} if is_typed else load_register(session).addresses
+    return {line: addresses.get(line.addressee, used) for line in lines}
 
 
 def list_added_recipients(session: Session, line: DispatchRecipient) -> Sequence[DispatchRecipient]:
@@ -319,18 +316,12 @@ def list_decision_letters(session: Session, case_ids: Iterable[int]) -> list[Let
     return applicant_letters(session, ids) if ids else []
 
 
-def list_contacts(session: Session) -> list[Contact]:
-    """Return everybody who can be written to: people, the members, and those behind each application."""
-    members = select_member_addresses(clock.today()).subquery()
-    known = union_all(
-        select(
-            Person.name.label("name"), Person.organisation, Person.email, Person.sort_key.label("sort_key"), Person.id
-        ),
-        select(members.c.name, literal(""), members.c.email, literal(""), members.c.id),
-    ).subquery()
-    statement = select(known.c.name, known.c.organisation, known.c.email).where(known.c.email != "")
-    contacts = db.fetch_all(session, Contact, statement.order_by(known.c.sort_key, known.c.id))
-    return [*contacts, *applicant_contacts(session)]
+def load_register(session: Session) -> Register:
+    """Return today's members and auditors."""
+    today = clock.today()
+    seats = list_all_seats_on(session, today)
+    auditors = dict.fromkeys(Recipient(seat.name, seat.email) for seat in seats if seat.role is Role.AUDITOR)
+    return Register({ALL_MEMBERS: list_member_recipients(session, today), AUDITORS: list(auditors)})
 
 
 def list_case_dispatches(session: Session, case_id: int) -> list[CaseRow]:

@@ -11,10 +11,9 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
-from app.decisions.circulation.queries import list_member_recipients
 from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries
-from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail, correct_line, suggest_delivery
+from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail, correct_line
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
@@ -36,6 +35,7 @@ from app.meetings.corrections.domain import format_correction_title, list_paragr
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -135,7 +135,6 @@ class Choice:
     recipient_ids: tuple[int, ...]
     way: DeliveryMethod
     address: str
-    to_members: bool = False  # every member organisation is e-mailed too
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,23 +193,34 @@ Picked = tuple[Choice, list[DispatchRecipient]]
 
 
 def _split_choice(session: Session, choice: Choice, lines: list[DispatchRecipient]) -> Iterator[Picked]:
-    """Give each further address and each member rows of its own, so that every delivery is followed by itself."""
-    address = validate_address(choice.way, choice.address, lines[0].name)
-    first, *others = address.split() if choice.way is DeliveryMethod.MAIL else [address]
-    yield replace(choice, address=first), lines
-    for other in others:
-        yield Choice((), DeliveryMethod.MAIL, other), [_add_recipient(session, row.line) for row in lines]
-    if choice.to_members:
-        for member in list_member_recipients(session, clock.today()):
-            rows = [_add_recipient(session, row.line, member.name) for row in lines]
-            if member.email:  # otherwise the rows wait for the office
-                yield Choice((), DeliveryMethod.MAIL, member.email), rows
+    """Give each further address rows of its own, so that every delivery is followed by itself.
+
+    So does each member or auditor, if the line stands for them all and no address is typed in their place.
+    """
+    name = lines[0].name
+    address = validate_address(choice.way, choice.address, name)
+    if choice.way is not DeliveryMethod.MAIL:
+        yield choice, lines
+    elif address:
+        first, *others = address.split()
+        yield replace(choice, address=first), lines
+        for other in others:
+            yield Choice((), DeliveryMethod.MAIL, other), [_add_recipient(session, row.line) for row in lines]
+    else:
+        group = queries.load_register(session).groups[name]
+        if not group:
+            raise DomainError("dispatch.no_address", name=name)
+        yield Choice((), DeliveryMethod.NOT_NEEDED, "Var och en får ett eget utdrag."), lines
+        for each in group:
+            rows = [_add_recipient(session, row, each.name) for row in lines]
+            if each.email:  # otherwise the rows wait for the office
+                yield Choice((), DeliveryMethod.MAIL, each.email), rows
 
 
-def _add_recipient(session: Session, line: DispatchRecipient, member_name: str = "") -> DispatchRecipient:
-    """Return the row of a member, or a new one for a typed address, under a line of the minutes."""
+def _add_recipient(session: Session, line: DispatchRecipient, addressee: str = "") -> DispatchRecipient:
+    """Return the row of a member or an auditor, or a new one for a typed address, under a line of the minutes."""
     added = {row.name: row for row in queries.list_added_recipients(session, line)}
-    name = f"{member_name}, {line.name}" if member_name else f"{line.name}, adress {len(added) + 2}"
+    name = f"{addressee}, {line.name}" if addressee else f"{line.name}, adress {len(added) + 2}"
     row = added.get(name) or DispatchRecipient(
         meeting_id=line.meeting_id,
         minutes_version_id=line.minutes_version_id,
@@ -295,6 +305,8 @@ def validate_address(way: DeliveryMethod, address: str, name: str) -> str:
     if way is not DeliveryMethod.MAIL:
         return address
     if not address.strip():
+        if name in {ALL_MEMBERS, AUDITORS}:  # each of them has an address in the register
+            return ""
         raise DomainError("dispatch.no_address", name=name)
     try:
         return " ".join(parsing.parse_emails(address))
@@ -399,13 +411,13 @@ class _Sending:
         self, mail: ExtractEmail, way: DeliveryMethod, address: str, lines: Sequence[DispatchRecipient]
     ) -> Dispatch:
         """Create a dispatch row, queueing the e-mail if it goes that way."""
-        contacts = queries.list_contacts(self.session)
+        registered = queries.load_register(self.session).addresses
         dispatch = Dispatch(
             extract_id=self.extract.id,
             way=way,
             recipient=_join_names(lines),
             address=address,
-            is_address_typed=not all(suggest_delivery(line.name, contacts).offers(address) for line in lines),
+            is_address_typed=any(registered.get(line.addressee) != address for line in lines),
             outbox_message_id=self.queue(mail, address) if way is DeliveryMethod.MAIL else None,
             made_at=clock.now(),
             made_by=self.actor.name if self.actor else audit_log.SYSTEM_NAME,

@@ -53,7 +53,7 @@ def create_signed_meeting(session: Session, applications: int, extracts: int) ->
         items.append(DemoItem(f"Ansökan {number}", "", application=seed.name))
     background = "Styrelsen har fått ett underlag om frågan. " * 12
     items += [
-        DemoItem(f"Ärende {number}", background, ("godkänna förslaget",), dispatch_to=(cast.people["lena"].name,))
+        DemoItem(f"Ärende {number}", background, ("godkänna förslaget",), dispatch_to=(cast.people["lena"].email,))
         for number in range(1, extracts + 1)
     ]
     player.play(DemoMeeting(-8, MeetingState.ATTESTED, tuple(items)), sends_decisions=False)

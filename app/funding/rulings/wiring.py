@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.register.services.hooks import funding_cases, undecided_funding_cases
-from app.decisions.extracts.queries import applicant_contacts, applicant_letters
+from app.decisions.extracts.queries import applicant_letters
 from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
@@ -20,7 +20,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(frame_rules.SENTENCES)
     app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling, tabulate_frame=frame_rules.tabulate_frame)
     applicant_letters.provide(extracts.list_decision_letters)
-    applicant_contacts.provide(extracts.list_applicant_contacts)
     funding_cases.provide(list_funding_cases)
     undecided_funding_cases.provide(list_undecided_cases)
     case_returned.subscribe(following.catch_up)

@@ -10,6 +10,7 @@ const MODULES = [
   ["[data-error-summary]", "../forms/error-summary.js"],
   ["textarea[data-grow]", "../forms/auto-grow.js"],
   ["running-text", "../editor/running-text.js"],
+  ["[data-line-choices]", "../forms/line-choices.js"],
   ["textarea[data-placeholders]", "../forms/insert-placeholder.js"],
   ["[data-clauses]", "../forms/repeating-rows.js"],
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "../forms/paste-rows.js"],

@@ -5,12 +5,8 @@ from collections.abc import Sequence
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.models import Person
-from app.decisions.extracts.domain import Contact
 from app.decisions.extracts.queries import LetterRow
-from app.funding.applications.domain import WriterPart
-from app.funding.applications.models import Application, Collaborator
-from app.funding.applications.queries import HAS_LEFT
+from app.funding.applications.models import Application
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.database import db
@@ -44,17 +40,4 @@ def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[Let
         .outerjoin(DecisionLetter, DecisionLetter.decision_id == latest_decision)
         .where(RecordedDecision.case_id.in_(case_ids))
         .order_by(RecordedDecision.id),
-    )
-
-
-def list_applicant_contacts(session: Session) -> list[Contact]:
-    """List each collaborator's address under the application's name, the newest first."""
-    return db.fetch_all(
-        session,
-        Contact,
-        select(Application.name, Application.organisation, Person.email)
-        .join(Collaborator, Collaborator.application_id == Application.id)
-        .join(Person, Person.id == Collaborator.person_id)
-        .where(Person.email != "", Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
-        .order_by(Application.id.desc(), Collaborator.id),
     )

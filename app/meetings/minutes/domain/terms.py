@@ -11,6 +11,10 @@ from app.association.organisation.domain import fill_pattern
 from app.kernel.core.panels import PanelLink
 from app.meetings.agenda.domain import MeetingState
 
+# The lines under "Expedieras till" that stand for several recipients. Signed minutes hold them word for word.
+ALL_MEMBERS = "Förbundets medlemmar"
+AUDITORS = "Revisorerna"
+
 
 class Capacity(StrEnum):
     """In which capacity somebody is at the meeting."""

@@ -8,8 +8,10 @@ from wtforms.utils import unset_value
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import HiddenInput
 
+from app.association.organisation.queries import list_members
 from app.association.register.domain.rulings import MatterStage, Verdict
-from app.kernel.database import db
+from app.kernel.core import clock
+from app.kernel.database import db, memo
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import KIND_WORDS
@@ -17,6 +19,7 @@ from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter, keeps_earlier_decision
 
@@ -87,7 +90,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     clauses = FieldList(_ClauseField("Att-sats", plain="clause", limit=4000), "Beslut", min_entries=1)
     notes = forms.RichTextField("Anteckningar efter beslutet")
     dispatch_to = forms.LongTextField(
-        "Expedieras till", plain="list", limit=2000, description="En mottagare på varje rad."
+        "Expedieras till", plain="list", limit=2000, description="En mottagare på varje rad, gärna med e-postadress."
     )
     presented_by = forms.TextField("Föredragande")
     kind = forms.EnumRadioField("Ärendetyp", KIND_WORDS, "Välj ärendetyp.")
@@ -106,6 +109,13 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
         if ruling is None:
             return cls(data=data, owner_id=paragraph.id, **kwargs)
         return cls.with_fields(ruling.fields, data=data | ruling.data, owner_id=paragraph.id, **kwargs)
+
+    @property
+    def offered_recipients(self) -> list[str]:
+        """The lines for "Expedieras till" whose addresses the register has."""
+        session = db.session()
+        members = memo.memoize(session, "present members", lambda: list_members(session, clock.today()))
+        return [ALL_MEMBERS, AUDITORS, *(member.name for member in members)]
 
     @property
     def whole_text(self) -> str:

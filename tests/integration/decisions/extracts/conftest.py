@@ -6,10 +6,10 @@ from sqlalchemy import select
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.minutes.services import freezing, writing
 from tests.factories import cycle
-from tests.factories.people import create_person, create_world
+from tests.factories.people import create_world
 from tests.support.snapshots import snapshot
 
-GOES_TO = "Åsa Öberg, Norrsele kommun\nVilma vuxenutbildning\nAkten"
+GOES_TO = "Norrsele kommun\nVilma vuxenutbildning\nAkten"
 
 
 @pytest.fixture
@@ -22,7 +22,8 @@ def world(db_session, clock):
 @snapshot
 def create_world_with_recipient(session):
     association = create_world(session)
-    create_person(session, "Åsa Öberg", email="asa.oberg@norrsele.example")
+    member = association.members[-1]
+    member.name, member.email = "Norrsele kommun", "asa.oberg@norrsele.example"
     return association
 
 

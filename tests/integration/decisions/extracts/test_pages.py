@@ -41,7 +41,7 @@ def test_the_press_sends_to_known_addresses_and_leaves_the_rest(decided, world, 
 
     assert [message.recipient for message in outbox()] == ["asa.oberg@norrsele.example"]
     assert len(list_extracts(after, "utfort")) == 2
-    assert ["Registret har ingen" in words for words in list_extracts(after, "aterstar")] == [True, True]
+    assert ["Adress saknas" in words for words in list_extracts(after, "aterstar")] == [True, True]
 
 
 def test_the_press_does_not_email_a_secret_paragraph(db_session, decided, world, as_user, outbox):
@@ -135,7 +135,7 @@ def test_failed_email_shows_the_server_reply_and_can_be_reopened(db_session, dec
     opened = office.post(f"{EXTRACTS}/mottagare/{row.id}/oppna")
 
     assert opened.location.endswith(SEND)
-    assert "Åsa Öberg, Norrsele kommun" in office.get(SEND).words
+    assert "Norrsele kommun" in office.get(SEND).words
 
 
 def test_several_paragraphs_are_chosen_together(decided, world, as_user):
@@ -203,7 +203,7 @@ def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_us
 
     words = office.get(f"/diarium/{case_id}").words
 
-    assert "Åsa Öberg, Norrsele kommun, § 5" in words
+    assert "Norrsele kommun, § 5" in words
     assert "Brev att posta" in words
 
 

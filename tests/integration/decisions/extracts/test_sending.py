@@ -7,7 +7,7 @@ import pytest
 from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
-from app.association.accounts.models import Person
+from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import RecordDirection
 from app.association.register.models import Record
 from app.decisions.extracts import queries, services
@@ -60,7 +60,7 @@ def send(session, world, meeting, *chosen, numbers=(5,)):
     return outcome
 
 
-TO_ASA = (5, "Åsa Öberg, Norrsele kommun", DeliveryMethod.MAIL, ASA)
+TO_ASA = (5, "Norrsele kommun", DeliveryMethod.MAIL, ASA)
 TO_VILMA = (5, "Vilma vuxenutbildning", DeliveryMethod.LETTER, "Vilma, Storgatan 2, Älvby")
 TO_FILE = (5, "Akten", DeliveryMethod.NOT_NEEDED, "Utdraget finns i ärendets akt.")
 
@@ -98,7 +98,7 @@ def test_all_recipients_share_one_extract_even_when_sent_later(db_session, world
     assert mail.recipient == ASA
     assert mail.attachments[0]["sha256"] == extract.file_version.sha256
     assert map_states(db_session, decided) == {
-        "Åsa Öberg, Norrsele kommun": DeliveryState.QUEUED,
+        "Norrsele kommun": DeliveryState.QUEUED,
         "Vilma vuxenutbildning": DeliveryState.PRINTED,
         "Akten": DeliveryState.NOT_NEEDED,
     }
@@ -120,7 +120,7 @@ def test_rule_o1_a_mailed_extract_says_what_was_decided_and_is_registered_on_its
     paragraph = queries.map_paragraphs_by_number(db_session, decided.id)[5]
     (record,) = db_session.scalars(OUTGOING)
     assert record.case_id == paragraph.case_id
-    assert record.counterpart == "Åsa Öberg, Norrsele kommun"
+    assert record.counterpart == "Norrsele kommun"
     assert record.content == "Protokollsutdrag § 5, expedierat med e-post"
     assert [link.file_version_id for link in record.files] == [
         db_session.scalars(select(Extract)).one().file_version_id
@@ -177,7 +177,7 @@ def test_sending_again_by_mistake_sends_nothing(db_session, world, decided, outb
 
 def test_reopened_recipient_gets_no_second_email_at_the_same_address(db_session, world, decided, outbox):
     send(db_session, world, decided, TO_ASA)
-    row = map_recipients(db_session, decided)[5, "Åsa Öberg, Norrsele kommun"]
+    row = map_recipients(db_session, decided)[5, "Norrsele kommun"]
     number = services.reopen_recipient(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
     assert (number, map_states(db_session, decided)[row.name]) == (5, DeliveryState.OPEN)
 
@@ -385,7 +385,7 @@ def test_recipient_marked_not_needed_can_be_reopened(db_session, world, decided)
 
 
 def test_an_unusable_address_in_the_register_stops_the_whole_press_and_says_why(db_session, world, decided, as_user):
-    db_session.scalars(select(Person).filter_by(email=ASA)).one().email = "asa.oberg@norrsele"
+    db_session.scalars(select(MemberOrganisation).filter_by(email=ASA)).one().email = "asa.oberg@norrsele"
 
     refused = press(as_user(world.director), "/sammantraden/2016-11-18/efter", only="extract")
 

@@ -5,12 +5,13 @@ import pytest
 from app.association.organisation.queries import list_members
 from app.decisions.extracts import queries
 from app.kernel.core import clock
-from tests.integration.decisions.extracts.test_corrected_recipients import EXTRACTS, Dispatcher
+from tests.factories import cycle
+from tests.integration.decisions.extracts.test_corrected_recipients import EXTRACTS, PAGE, Dispatcher
 
 SEND = f"{EXTRACTS}/skicka?p=5"
 LINE = "Förbundets medlemmar"
 MEMBERS = ["m@post.example", "n@post.example", "s@post.example"]
-TO_MEMBERS = {"recipients-0-to_members": "y"}
+TO_MEMBERS = {"recipients-0-address": ""}
 TYPED = {"recipients-0-address": "A@post.example; Bo Ek <b@post.example>, a@post.example"}
 
 
@@ -32,12 +33,7 @@ def list_addresses(desk):
 
 
 @pytest.mark.parametrize(
-    ("values", "addresses"),
-    [
-        (TO_MEMBERS, MEMBERS),
-        (TYPED, ["a@post.example", "b@post.example"]),
-        (TO_MEMBERS | {"recipients-0-address": "a@post.example n@post.example"}, ["a@post.example", *MEMBERS]),
-    ],
+    ("values", "addresses"), [(TO_MEMBERS, MEMBERS), (TYPED, ["a@post.example", "b@post.example"])]
 )
 def test_every_address_gets_the_extract_once_and_the_corrected_one(desk, values, addresses):
     assert submit(desk, values).status_code == 303
@@ -50,12 +46,33 @@ def test_every_address_gets_the_extract_once_and_the_corrected_one(desk, values,
     assert queries.list_waiting_recipients(desk.session) == []
 
 
-def test_the_members_are_shown_but_not_chosen(desk):
-    page = desk.office.get(SEND)
+def test_the_members_are_shown_and_ready_to_send_to(desk):
+    assert "Malå kommun (m@post.example)" in desk.office.get(PAGE).words
+    assert sorted(desk.send()) == MEMBERS
 
-    assert "Malå kommun (m@post.example)" in page.words
-    assert submit(desk, {}).status_code == 422
-    assert desk.outbox() == []
+
+def test_each_auditor_gets_an_extract(db_session, world, as_user, outbox):
+    desk = Dispatcher(db_session, world, as_user(world.director), outbox, "Revisorerna")
+
+    assert desk.send() == [world.auditor.person.email]
+    assert queries.list_waiting_recipients(db_session) == []
+
+
+def test_an_address_in_the_line_is_used_although_the_line_names_a_member(db_session, world, as_user, outbox):
+    desk = Dispatcher(db_session, world, as_user(world.director), outbox, "Norsjö kommun, eva.lund@post.example")
+
+    assert desk.send() == ["eva.lund@post.example"]
+    desk.rectify_other_text()
+    assert desk.send() == ["eva.lund@post.example"]
+
+
+def test_the_editor_offers_the_registers_recipients(db_session, world, as_user):
+    meeting = cycle.create_closed_meeting(db_session, world)
+
+    page = as_user(world.director).get(f"/sammantraden/{meeting.day}/protokoll/skriv?oppen=5")
+
+    names = [member.name for member in list_members(db_session, clock.today())]
+    assert " ".join([LINE, "Revisorerna", *names]) in page.words
 
 
 def test_one_faulty_address_stops_them_all(desk):
@@ -83,7 +100,7 @@ def test_a_corrected_extract_goes_to_a_members_present_address(desk):
 
 
 def test_a_rattelse_of_the_line_strikes_those_who_were_added_to_it(desk):
-    submit(desk, TO_MEMBERS | TYPED)
+    submit(desk, TO_MEMBERS)
 
     desk.rectify(LINE, "Malå kommun")
 
@@ -91,13 +108,12 @@ def test_a_rattelse_of_the_line_strikes_those_who_were_added_to_it(desk):
     assert desk.send() == ["m@post.example"]
 
 
-def test_choosing_the_members_again_reaches_only_the_one_that_was_left(desk):
+def test_the_member_that_was_left_gets_the_extract_once_it_has_an_address(desk):
     desk.members[0].email = ""
     desk.session.commit()
     submit(desk, TO_MEMBERS)
     desk.members[0].email = "n@post.example"
     desk.session.commit()
 
-    assert submit(desk, TO_MEMBERS | {"recipients-0-address": ""}).status_code == 303
-    assert list_addresses(desk) == MEMBERS
+    assert desk.send() == ["n@post.example"]
     assert len(desk.rows) == 4

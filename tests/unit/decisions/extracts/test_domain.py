@@ -4,14 +4,15 @@ from datetime import UTC, date, datetime
 
 import pytest
 
+from app.decisions.circulation.domain import Recipient
 from app.decisions.extracts.domain import (
     MARKS,
     WAITING,
-    Contact,
     DecidedParagraph,
     DeliveryFacts,
     DeliveryMethod,
     DeliveryState,
+    Register,
     Suggestion,
     derive_state,
     is_applicant,
@@ -19,40 +20,37 @@ from app.decisions.extracts.domain import (
 )
 from app.decisions.extracts.notifications import render_extract_email
 
-CONTACTS = [
-    Contact("Åsa Öberg", "Norrsele kommun", "asa@norrsele.example"),
-    Contact("Per Ek", "Norrsele kommun", "per@norrsele.example"),
-    Contact("Lyftet", "Vuxenskolan Älvby", "lyftet@alvby.example"),
-]
+MEMBERS = [Recipient("Norrsele kommun", "Kommun@norrsele.example"), Recipient("Älvby kommun", "")]
+REGISTER = Register({"Förbundets medlemmar": MEMBERS})
 NOON = datetime(2016, 11, 21, 12, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
-    ("line", "address", "others"),
+    ("line", "address"),
     [
-        ("Åsa Öberg", "asa@norrsele.example", ()),
-        ("åsa  öberg, Norrsele kommun", "asa@norrsele.example", ()),
-        ("Norrsele kommun", "asa@norrsele.example", ("per@norrsele.example",)),
-        ("Rektor, Norrsele kommun.", "asa@norrsele.example", ("per@norrsele.example",)),
-        ("Lyftet", "lyftet@alvby.example", ()),
-        ("Någon annan", "", ()),
-        (",", "", ()),
+        ("Norrsele kommun", "kommun@norrsele.example"),
+        ("Älvby kommun", ""),
+        ("Rektor, Norrsele kommun", ""),
+        ("Norrsele kommun, eva.lund@norrsele.example", "eva.lund@norrsele.example"),
+        ("Eva Lund <Eva@post.example>;bo@post.example.", "eva@post.example bo@post.example"),
+        ("Eva Lund, eva@post.example, bo@post", ""),
+        (",", ""),
     ],
 )
-def test_the_register_suggests_an_address_where_names_agree(line, address, others) -> None:
-    suggestion = suggest_delivery(line, CONTACTS)
-
-    assert (suggestion.way, suggestion.address, suggestion.others) == (DeliveryMethod.MAIL, address, others)
+def test_a_chosen_recipient_has_the_registers_address_and_any_other_line_its_own(line, address) -> None:
+    assert suggest_delivery(line, REGISTER) == Suggestion(DeliveryMethod.MAIL, address)
 
 
 def test_what_is_put_in_the_own_file_is_suggested_not_to_be_sent() -> None:
-    assert suggest_delivery("Akten.", CONTACTS) == Suggestion(
-        DeliveryMethod.NOT_NEEDED, note="Utdraget finns i ärendets akt."
+    assert suggest_delivery("Akten.", REGISTER) == Suggestion(
+        DeliveryMethod.NOT_NEEDED, "Utdraget finns i ärendets akt."
     )
 
 
-def test_a_suggestion_says_whose_address_it_is() -> None:
-    assert suggest_delivery("Per Ek", CONTACTS).note == "Per Ek, Norrsele kommun"
+def test_a_line_for_all_members_says_where_each_extract_goes() -> None:
+    assert suggest_delivery("Förbundets medlemmar", REGISTER).describe() == (
+        "Till Norrsele kommun (Kommun@norrsele.example) och Älvby kommun (adress saknas)."
+    )
 
 
 @pytest.mark.parametrize(
