@@ -524,7 +524,7 @@ def summon_second_meeting(director):
         director.choose("Bevilja hela det sökta beloppet")
         director.press("Registrera och lägg på dagordningen", "Dagordning")
     assert agenda.list_headings(director) == headings
-    expect(director.page.locator("a.file", has_text="Ansökan så som den kom in")).to_have_count(2)
+    expect(director.page.locator("a.file", has_text="Ansökan, ")).to_have_count(2)
     director.link("Skicka kallelsen", "Granska kallelsen")
     director.press(re.compile(r"^Skicka kallelsen till \d+ personer"))
 

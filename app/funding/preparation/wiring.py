@@ -51,6 +51,7 @@ from app.meetings.agenda.services import (
     summons_leaving,
     unscheduled,
 )
+from app.meetings.agenda.services.waiting import default_backgrounds
 from app.meetings.calendar.services import feed_events
 from app.meetings.minutes.services import attested, attested_immediately, unlocked
 
@@ -70,6 +71,7 @@ def init_app(app: Flask) -> None:
     register_hooks.matter_of_case.subscribe(find_application_matter)
     register_hooks.matters_waiting.subscribe(list_waiting_matters)
     register_hooks.recusal_hints.subscribe(round_services.map_board_recusal_hints)
+    default_backgrounds.subscribe(agenda_services.build_case_background)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
     outdated_annexes.provide(list_outdated_annexes)

@@ -15,11 +15,12 @@ def follow_paragraphs(own: str, before: str, after: str) -> tuple[str, bool]:
         return own, False
     text, is_rewritten = RichText.from_text(own), False
     old, new = ([block[get_kind(block)] for block in RichText.from_text(each).blocks] for each in (before, after))
+    is_all_own = bool(old) and not any(was in text.words for was in old)  # then it gets nothing new either
     for _, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new).get_opcodes():
         for was, now in zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=""):
             if was and was != now and was in text.words:
                 text = text.replace(was, now)
-            elif not was and now not in text.words:
+            elif not was and not is_all_own and now not in text.words:
                 text = text.append({"stycke": now})
             elif was != now and now not in text.words:
                 is_rewritten = True

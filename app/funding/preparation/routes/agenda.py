@@ -14,7 +14,7 @@ from app.funding.preparation.forms import AgendaForm
 from app.funding.preparation.services import agenda
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
-from app.funding.rulings.queries.agenda import find_difference
+from app.funding.rulings.queries.agenda import find_difference, find_placement
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
@@ -38,12 +38,9 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
         proposals.list_open_meetings(session),
         proposals.list_meetings_with_case(session, application, only_unsigned=True),
     )
-    form = AgendaForm(
-        data={
-            "background": agenda.build_default_background(session, application),
-            "delegated": bool(application.delegated_body_id),
-        }
-    )
+    placement = find_placement(session, application)
+    background = placement.item.background if placement else agenda.build_default_background(session, application)
+    form = AgendaForm(data={"background": background, "delegated": bool(application.delegated_body_id)})
     placed_meeting_ids = {placement.meeting_id for placement in placements}
     on_agenda = application.state is ApplicationState.ON_AGENDA
     placed = [meeting for meeting in upcoming_meetings if meeting.meeting_id in placed_meeting_ids]

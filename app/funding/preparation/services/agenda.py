@@ -72,9 +72,10 @@ def put_on_agenda(
     exceeds_applied = any(line.ore > applied.get((line.year, line.position), 0) for line in proposal.lines)
     if exceeds_applied and not application.topic:  # only a change to a grant has a topic
         raise DomainError("board.proposal_outdated")
+    placement = find_placement(session, application) if is_on_agenda else None
     item = AgendaMatter(
         case_id=application_queries.get_case_id(application),
-        heading=application.heading,
+        heading=placement.item.heading if placement else application.heading,
         background=background.strip(),
         presenter=presenter.strip(),
         ruling=to_matter_ruling(session, application, ruling_queries.read_ruling(proposal)),
@@ -124,6 +125,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
     has typed are left out.
     """
     papers = []
+    new_titles = {domain.RECEIVED_TITLE: f"Ansökan, {application.name}"}
     for submission in application_queries.list_submissions(session, application.id)[:1]:
         is_cover = submission.form.start is FormPreset.FILE and not application.topic
         if not application.is_received_file:
@@ -131,7 +133,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
             papers.append(MatterPaper(title, submission.file_version_id))
         if is_cover or application.is_received_file:
             papers += [
-                MatterPaper(attachment.title, attachment.file_version_id)
+                MatterPaper(new_titles.get(attachment.title, attachment.title), attachment.file_version_id)
                 for attachment in application_queries.list_submitted_attachments(session, submission)
             ]
     return tuple(papers)
@@ -152,3 +154,9 @@ def build_default_background(session: Session, application: Application) -> str:
         *load_history(session, application).summarize(),
     )
     return join_texts(parts, Notation.MARKED)
+
+
+def build_case_background(session: Session, case_id: int) -> str:
+    """Build the default background of a case's application; "" for any other case."""
+    application = application_queries.find_application_for_case(session, case_id)
+    return build_default_background(session, application) if application else ""

@@ -51,7 +51,6 @@ from app.funding.rulings.services import decisions, proposals, revisions
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries import find_item_about_case
 
 if TYPE_CHECKING:
     from app.funding.rulings.models import RecordedDecision
@@ -83,15 +82,13 @@ class ApplicationMatter(Matter):
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Store the brief, and put the application on a meeting's agenda with its papers."""
         session, application = self.session, self.application
-        item = find_item_about_case(session, meeting_id=meeting_id, case_id=application.case_id or 0)
-        has_typed_background = item is not None and not item.ruling and bool(item.background.words)
         briefs = [] if application.is_board_initiated else [agenda.make_brief_paper(session, actor, application)]
         agenda.put_on_agenda(
             session,
             actor=actor,
             application_id=application.id,
             meeting_id=meeting_id,
-            background="" if has_typed_background else agenda.build_default_background(session, application),
+            background=agenda.build_default_background(session, application),
             papers=(*briefs, *agenda.list_application_papers(session, application)),
         )
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import MatterRuling
+from app.funding.applications.domain import RECEIVED_TITLE
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_application_for_case, get_case_id
 from app.funding.preparation.services import briefs
@@ -28,7 +29,7 @@ from app.kernel.text.paragraphs import follow_paragraphs
 from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.queries import list_items_about_case
 from app.meetings.agenda.queries.agenda import list_item_annexes
-from app.meetings.agenda.services import annexes, edit_item
+from app.meetings.agenda.services import annexes, update_item
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.queries import list_open_treatments, list_paragraphs
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, reload_paragraph_facts
@@ -76,15 +77,7 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
             continue
         if new.background != old.background:
             heading, background = _follow_texts(application, item, old, new)
-            edit_item(
-                session,
-                actor=actor,
-                meeting=item.meeting,
-                item_id=item.id,
-                version=item.version_id,
-                heading=heading,
-                background=background,
-            )
+            update_item(session, actor, item, heading=heading, background=background)
         _follow_papers(session, actor, item, old, new)
         briefs.renew_attached_brief(session, actor, application, item)
 
@@ -133,14 +126,17 @@ def _reword(ruling: MatterRuling, old: _Source, new: _Source) -> MatterRuling:
 def _follow_papers(session: Session, actor: Actor, item: AgendaItem, old: _Source, new: _Source) -> None:
     """Replace, remove and add annexes. A sent annex without a successor stays until the office withdraws it."""
     added = {file_id: title for file_id, title in new.papers.items() if file_id not in old.papers}
-    successors = {title: file_id for file_id, title in added.items()}
+    successors = set(added.values())
     for annex in reversed(list_item_annexes(session, item)):
         title = old.papers.get(annex.file_version_id)
-        if title and annex.title == f"{title}, {old.subject.name}":  # as earlier releases titled it
-            annex.title = title
-        if title is None or annex.file_version_id in new.papers:
+        if title is None:
             continue
-        if title in successors or is_unsent(item):
+        if annex.file_version_id in new.papers:
+            former_titles = {f"{each}, {old.subject.name}" for each in (title, RECEIVED_TITLE)}  # of earlier releases
+            if annex.title in {title, *former_titles}:
+                annex.title = new.papers[annex.file_version_id]
+            continue
+        if title.replace(old.subject.name, new.subject.name) in successors or is_unsent(item):
             annexes.remove_annex(session, actor=actor, meeting=item.meeting, number=annex.number)
     papers = [(title, file_id, "") for file_id, title in added.items()]
     annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)

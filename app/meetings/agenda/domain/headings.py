@@ -69,10 +69,16 @@ _LIST_LEAD = re.compile(
     r"(?i)(?:(?:\w+ ){1,4}(?:föreslås|beslutar?)|(?:\w+ )?(?:besluts)?förslag(?: till beslut)?)(?: att| följande)?:?"
 )
 _ATT = re.compile(r"(?i)att\b\s*")
+# "Att" with a capital may also begin a heading, such as "Att arbeta med unga". Before these verbs it does not.
+_CAPITAL_ATT = re.compile(
+    r"^Att(?=\s(?:anta|anteckna|avslå|bevilja|bifalla|fastställa|förlänga|godkänna|lägga|notera|uppdra|utse)\b)"
+)
+_ABBREVIATION_END = re.compile(r"\b(?:m\. ?m|m\. ?fl|o\.s\.v|osv|etc)\.$")
 _EXPECTS_ATT = re.compile(r"(?i)\b(?:om|för|med|till|på|av|i|och|förslag)$|^(?:uppdrag|bemyndigande|rätt)\b")
 _SHORTEST_WRAPPED_LINE = 55  # characters
 _ENDING_LENGTH = 10  # characters that show whether a growing text ends in mid-sentence
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
+_SUBHEADING = re.compile(r"[A-ZÅÄÖ][\w-]+(?: [a-zåäö-]+){0,2}")
 _NOT_HEADINGS = (_WHOLE_MARK, _GROUP, _PROPOSAL_LEAD)
 
 
@@ -149,7 +155,7 @@ def read_agenda(text: str) -> list[PastedItem]:
                 group_kind = kind
                 parent = None
                 continue
-            is_text = has_proposals and (_is_sentence(line.text) or _PROPOSAL_LEAD.match(line.text))
+            is_text = has_proposals and bool(items) and _is_item_text(line, following, items[-1])
             if parent and _continue_item(items[-1], line.text, is_listed=bool(parent[0].number or is_text)):
                 continue
         elif line.has_bullet and not (line.number or line.has_letter) and parent and _add_bullet(items[-1], line.text):
@@ -165,6 +171,20 @@ def read_agenda(text: str) -> list[PastedItem]:
             parent = (line, item)
         items.append(item)
     return [_settle_close(item) for item in items]
+
+
+def _is_item_text(line: _Line, following: _Line | None, above: PastedItem) -> bool:
+    """Tell the text of the item above from the next heading, in an unnumbered agenda with proposals.
+
+    An att-sats needs a heading. Once the item above has its own, the line before the next is a heading, whatever it
+    ends with.
+    """
+    if _PROPOSAL_LEAD.match(line.text) or line.text[0].islower():
+        return True
+    is_before_clause = following is not None and following.text.startswith(("att ", "att\t"))
+    if is_before_clause and (above.clauses or _ABBREVIATION_END.search(line.text)):
+        return False
+    return _is_sentence(line.text)
 
 
 def _add_bullet(item: PastedItem, text: str) -> bool:
@@ -208,7 +228,7 @@ def _split_lines(text: str) -> list[_Line]:
     numbered: list[_Numbered] = []
     for raw in _NUMBER_ABOVE.sub(r"\1\t", text).splitlines():
         words = re.sub(r" ?\t\s*", "\t", re.sub(r"[^\S\t]+", " ", raw)).strip()
-        line = _Line(words, len(raw) - len(raw.lstrip()))
+        line = _Line(_CAPITAL_ATT.sub("att", words), len(raw) - len(raw.lstrip()))
         if bullet := _BULLET.match(words):
             line.text = words[bullet.end() :]
             line.has_bullet = True
@@ -477,6 +497,16 @@ def _settle_kind(item: PastedItem, inherited: ItemKind | None) -> None:
     suggested = read_kind(item.heading)
     is_more_exact = suggested in {ItemKind.ELECTION, ItemKind.NOTIFICATION} or item.heading.startswith("Beslut om")
     item.kind = (suggested if is_more_exact else inherited or suggested) or ItemKind.DECISION
+
+
+def is_subheading(text: str, following: str) -> bool:
+    """Say whether a line of an item's text is a few words above a sentence. Pasted text has lost its bold type."""
+    return bool(_SUBHEADING.fullmatch(text)) and not _WHOLE_MARK.fullmatch(text) and following.endswith(".")
+
+
+def leaves_name_blank(clause: str) -> bool:
+    """Say whether an att-sats is "utse … att justera", with a gap that was meant for a pen."""
+    return bool(re.match(r"utse[ ._…]+att ", clause))
 
 
 def quote_headings(headings: Iterable[str]) -> str:

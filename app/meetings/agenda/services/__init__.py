@@ -18,6 +18,7 @@ from app.meetings.agenda.services.agenda import (
     notify_case_of_agenda_change,
     previous_changed,
     transition_meeting,
+    update_item,
 )
 from app.meetings.agenda.services.annexes import (
     add_paragraph_annex,

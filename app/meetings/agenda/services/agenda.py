@@ -433,6 +433,11 @@ def edit_item(
     return item
 
 
+def update_item(session: Session, actor: Actor | None, item: models.AgendaItem, **changes: Any) -> models.AgendaItem:
+    """Call ``edit_item`` for an item as it is stored, and not as some page has shown it."""
+    return edit_item(session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, **changes)
+
+
 def settle_reference(
     session: Session, *, actor: Actor | None, item: models.AgendaItem, key: str, annex_id: int | None
 ) -> None:

@@ -13,7 +13,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import OPENED, MeetingState
-from app.meetings.agenda.models import Annex, Meeting
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import changing_annexes, ensure_agenda_open, next_annex_number
 from app.meetings.agenda.services.marks import keep_annex_mark
@@ -101,6 +101,12 @@ def attach_stored_files(
             renew_annex(session, actor=actor, meeting=meeting, annex=existing_annex, file_version_id=version_id)
         corrections = [(each.document.title, each.id, secrecy) for each in files.list_corrections(session, version_id)]
         attach_stored_files(session, actor=actor, meeting=meeting, item_id=item_id, papers=corrections)
+
+
+def copy_annexes(session: Session, actor: Actor | None, item: AgendaItem, originals: Iterable[Annex]) -> None:
+    """Attach the files of other annexes to an item, with their titles and marks."""
+    papers = [(annex.title, annex.file_version_id, annex.secrecy) for annex in originals]
+    attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
 
 def _has_same_bytes(session: Session, meeting: Meeting, item_id: int, sha256: str) -> bool:

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import NamedTuple
 
 from sqlalchemy.orm import Session
@@ -11,9 +12,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain.agenda import STANDING_KINDS, ItemDetails, StandingPart, default_proposal
-from app.meetings.agenda.domain.heading_words import read_standing_part
-from app.meetings.agenda.domain.headings import PastedItem
+from app.meetings.agenda.domain.agenda import STANDING_KINDS, ItemDetails, ItemKind, StandingPart, default_proposal
+from app.meetings.agenda.domain.headings import PastedItem, is_subheading, leaves_name_blank
+from app.meetings.agenda.domain.linking import names_report
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda
@@ -94,6 +95,8 @@ def _find_fixed_item(
     candidates = [item for item in items if item.heading.casefold() == heading and heading in fixed_headings]
     if line.standing is not StandingPart.NONE:
         candidates += [item for item in reversed(items) if item.standing is line.standing and not item.is_close]
+    reports = [item for item in items if item.kind is ItemKind.GROUP_REPORT]
+    candidates += [item for item in reports if names_report(line.heading, item.heading)]
     return next(iter(candidates), None)
 
 
@@ -106,7 +109,11 @@ def _find_index_after(items: Sequence[AgendaItem], item: AgendaItem) -> int:
 def _list_blocks(line: PastedItem) -> list[dict[str, str]]:
     """Return the background of a line. The time of the opening is the meeting's own."""
     has_time = line.clock and line.standing is not StandingPart.OPENING
-    return [{"stycke": text} for text in ([f"Tid: {line.clock}"] if has_time else []) + line.notes]
+    texts = ([f"Tid: {line.clock}"] if has_time else []) + line.notes
+    return [
+        {"mellanrubrik" if is_subheading(text, following) else "stycke": text}
+        for text, following in pairwise([*texts, ""])
+    ]
 
 
 def _add(
@@ -133,7 +140,7 @@ def _add(
 def _merge(
     session: Session, actor: Actor | None, item: AgendaItem, line: PastedItem, fixed_headings: Collection[str]
 ) -> MergedItem:
-    """Give a fixed item what its line says beyond naming it, but never in place of what somebody has typed there."""
+    """Give a fixed item the heading and the rest of its line, but never in place of what somebody has typed there."""
     filled_fields: list[str] = []
     unchanged_fields: list[str] = []
 
@@ -142,9 +149,9 @@ def _merge(
         return not is_typed
 
     values: agenda.ItemValues = {}
-    has_longer_heading = line.standing is not StandingPart.NONE and not read_standing_part(line.heading)[1]
     is_renamed = item.heading.casefold() not in fixed_headings
-    if has_longer_heading and line.heading != item.heading and fills("rubrik", is_typed=is_renamed):
+    has_other_heading = line.heading.casefold().rstrip(".:") != item.heading.casefold().rstrip(".:")
+    if has_other_heading and fills("rubrik", is_typed=is_renamed):
         values["heading"] = line.heading
     if line.presenter not in {"", item.presenter} and fills("föredragande", is_typed=bool(item.presenter)):
         values["presenter"] = line.presenter
@@ -152,22 +159,15 @@ def _merge(
     has_other_minutes = line.minutes and line.minutes != details.planned_minutes
     if has_other_minutes and fills("minuter", is_typed=bool(details.planned_minutes)):
         values["details"] = replace(details, planned_minutes=line.minutes)
-    if blocks := [block for block in _list_blocks(line) if block["stycke"] not in item.background]:
+    if blocks := [block for block in _list_blocks(line) if all(text not in item.background for text in block.values())]:
         filled_fields.append("bakgrund")
         values["background"] = item.background.append(*blocks)
-    pasted_clauses = tuple(split_att_clauses(line.clauses))
+    pasted_clauses = tuple(split_att_clauses(text for text in line.clauses if not leaves_name_blank(text)))
     has_other_clauses = pasted_clauses not in {(), tuple(item.free_texts)}
     fills_clauses = has_other_clauses and fills("att-satser", is_typed=_has_typed_clauses(session, item))
     if filled_fields:
-        agenda.edit_item(
-            session,
-            actor=actor,
-            meeting=item.meeting,
-            item_id=item.id,
-            version=item.version_id,
-            clauses=pasted_clauses if fills_clauses else None,
-            shown_annexes={},
-            **values,
+        agenda.update_item(
+            session, actor, item, clauses=pasted_clauses if fills_clauses else None, shown_annexes={}, **values
         )
     return MergedItem(item.heading, filled_fields, unchanged_fields)
 

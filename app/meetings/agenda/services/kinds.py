@@ -27,7 +27,7 @@ def change_kind(session: Session, *, actor: Actor | None, meeting: Meeting, item
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
     if is_close_by_heading(item, subordinate=item.subordinate):  # it would remain the closing item anyway
         raise DomainError("agenda.heading_closes")
-    agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item_id, version=item.version_id, kind=kind)
+    agenda.update_item(session, actor, item, kind=kind)
     if item.standing is StandingPart.CLOSING:
         item.standing = StandingPart.NONE
         _audit_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”")
@@ -47,15 +47,7 @@ def make_close(session: Session, *, actor: Actor | None, meeting: Meeting, item_
     # The closing decides nothing, and cannot also be another standing item, such as the opening.
     if item.clauses or item.standing not in {StandingPart.NONE, StandingPart.CLOSING}:
         raise DomainError("agenda.cannot_close")
-    agenda.edit_item(
-        session,
-        actor=actor,
-        meeting=meeting,
-        item_id=item_id,
-        version=item.version_id,
-        kind=ItemKind.INFORMATION,
-        subordinate=False,
-    )
+    agenda.update_item(session, actor, item, kind=ItemKind.INFORMATION, subordinate=False)
     if item.standing is StandingPart.NONE:
         item.standing = StandingPart.CLOSING
         _audit_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”")

@@ -145,7 +145,7 @@ def retitle_annexes(session: Session, item: AgendaItem, matter: WaitingMatter, f
 
 def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
     bullet = format_bullet(session, db.require(matter.record))
-    _write_background(session, actor, item, item.background.append({"punkt": bullet}))
+    agenda.update_item(session, actor, item, background=item.background.append({"punkt": bullet}))
     link_quotation(session, item, matter)
 
 
@@ -167,14 +167,8 @@ def _strike_bullet(session: Session, actor: Actor | None, item: AgendaItem, matt
     others = [block for block in blocks if not reported.is_bullet_of(block.get("punkt"), matter.heading)]
     if len(others) == len(blocks):
         return False
-    _write_background(session, actor, item, RichText.from_blocks(others))
+    agenda.update_item(session, actor, item, background=RichText.from_blocks(others))
     # Once the agenda is shared, a summons may quote the bullet, so the link that carries secrecy must stay.
     if not is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):
         session.execute(delete(QuotedMatter).filter_by(waiting_matter_id=matter.id, agenda_item_id=item.id))
     return True
-
-
-def _write_background(session: Session, actor: Actor | None, item: AgendaItem, background: RichText) -> None:
-    agenda.edit_item(
-        session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
-    )

@@ -39,6 +39,9 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, marks, references, reported_item
 from app.meetings.legacy_minutes import queries as legacy_queries
 
+default_backgrounds: Hook[[Session, int], str] = Hook()
+"""The package that owns a case answers with the background that Klubba words for its item."""
+
 
 def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter) -> None:
     """Put a case on a meeting's agenda, or update the item that it already has there.
@@ -68,20 +71,20 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
         "presenter": matter.presenter or (item.presenter if item else ""),
         "case_id": matter.case_id,
     }
-    common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "ruling": matter.ruling}
     if item is None:
-        item = agenda.add_item(session, **common_kwargs, clauses=matter.clauses, **item_values)
+        item = agenda.add_item(
+            session, actor=actor, meeting=meeting, ruling=matter.ruling, clauses=matter.clauses, **item_values
+        )
     elif is_new and meeting.body.kind is BodyKind.BOARD:  # the office has written the item itself
         extend_item(session, actor, item, matter.background, matter.presenter, matter.clauses, matter.ruling)
     else:
-        keeps_free_text = item.ruling and not matter.clauses
-        common_kwargs["clauses"] = None if keeps_free_text else matter.clauses
-        agenda.edit_item(session, **common_kwargs, item_id=item.id, version=item.version_id, **item_values)
+        clauses = None if item.ruling and not matter.clauses else matter.clauses  # None keeps its free att-satser
+        agenda.update_item(session, actor, item, ruling=matter.ruling, clauses=clauses, **item_values)
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     if former:
         session.add(ItemCopy(agenda_item_id=item.id, original_id=former.id))
-        _attach_added_annexes(session, actor, item, former)
+        annexes.copy_annexes(session, actor, item, earlier.list_added_annexes(session, former))
         follow_item(session, actor, item, former)
         former_annexes = item_queries.list_item_annexes(session, former)
         text = former.read_text({annex.id: annex.number for annex in former_annexes})
@@ -99,14 +102,18 @@ def extend_item(
     clauses: Sequence[str],
     ruling: MatterRuling | None,
 ) -> None:
-    """Add a matter's text and proposal to an item. Of its own text, only att-satser that the ruling repeats go."""
+    """Add a matter's text and proposal to an item. Of its own text, only att-satser that the ruling repeats go.
+
+    An item that has a background gets none of Klubba's, only what somebody has written.
+    """
+    defaults = default_backgrounds(session, db.require(item.case_id)) if item.background.words else ()
+    if RichText.from_text(background).words in {RichText.from_text(text).words for text in defaults}:
+        background = ""
     own_clauses = [text for text in item.free_texts if not (ruling and only_repeats(text, ruling))]
-    agenda.edit_item(
+    agenda.update_item(
         session,
-        actor=actor,
-        meeting=item.meeting,
-        item_id=item.id,
-        version=item.version_id,
+        actor,
+        item,
         kind=ItemKind.DECISION if ruling else item.kind,
         background=_join_backgrounds(item, background),
         presenter=item.presenter or presenter,
@@ -152,12 +159,10 @@ def take_case_off_agenda(
 
 def replace_ruling(session: Session, actor: Actor, item: AgendaItem, ruling: MatterRuling) -> None:
     """Give an item another proposed ruling, and leave what people have written in it."""
-    agenda.edit_item(
+    agenda.update_item(
         session,
-        actor=actor,
-        meeting=item.meeting,
-        item_id=item.id,
-        version=item.version_id,
+        actor,
+        item,
         kind=ItemKind.DECISION,
         clauses=[text for text in item.free_texts if text not in ruling.clauses],
         ruling=ruling,
@@ -249,21 +254,16 @@ def _add_item_from(
     A written item keeps its place, its heading, its text and its att-satser.
     """
     text = source.background if background is None else background
-    values: dict[str, Any] = {"actor": actor, "meeting": meeting, "kind": source.kind, "case_id": source.case_id}
+    values: dict[str, Any] = {"kind": source.kind, "case_id": source.case_id}
     if into is None:
         values |= {"heading": heading or source.heading, "background": text, "presenter": source.presenter}
-        item = agenda.add_item(session, clauses=clauses, details=details, **values)
+        item = agenda.add_item(session, actor=actor, meeting=meeting, clauses=clauses, details=details, **values)
     else:
         values |= {"background": _join_backgrounds(into, text), "presenter": into.presenter or source.presenter}
         values["case_id"] = into.case_id or source.case_id
-        values["details"] = replace(
-            details, planned_minutes=into.planned_minutes, secrecy=into.secrecy or details.secrecy
-        )
-        item = agenda.edit_item(
-            session, item_id=into.id, version=into.version_id, clauses=into.free_texts or clauses, **values
-        )
-    stored_files = [(annex.title, annex.file_version_id, annex.secrecy) for annex in source_annexes]
-    annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=stored_files)
+        details = replace(details, planned_minutes=into.planned_minutes, secrecy=into.secrecy or details.secrecy)
+        item = agenda.update_item(session, actor, into, clauses=into.free_texts or clauses, details=details, **values)
+    annexes.copy_annexes(session, actor, item, source_annexes)
     return item
 
 
@@ -337,12 +337,10 @@ def reword_matter(
     """Correct a matter's texts. On an agenda that is still open, the parts that nobody has edited follow."""
     item = session.get(AgendaItem, matter.agenda_item_id) if matter.agenda_item_id else None
     if item and item.meeting.state in domain.AGENDA_OPEN:
-        agenda.edit_item(
+        agenda.update_item(
             session,
-            actor=actor,
-            meeting=item.meeting,
-            item_id=item.id,
-            version=item.version_id,
+            actor,
+            item,
             heading=heading if item.heading == matter.heading else item.heading,
             background=background if item.background == matter.background else item.background,
             presenter=presenter if item.presenter == matter.presenter else item.presenter,
@@ -385,7 +383,12 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
         papers = _list_returning_annexes(session, matter)
         is_secret_report = is_secret and matter.reason is WaitingReason.COMMISSION
         heading = f"Redovisning av uppdrag, {matter.told}" if is_secret_report else ""
-        item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers, heading, into=written)
+        background: str = matter.background
+        if matter.commission_id and written and written.background.words:
+            background = background.partition("\n\n")[2]  # the report, without Klubba's account of the uppdrag
+        item = _add_item_from(
+            session, actor, meeting, matter, matter.clauses, details, papers, heading, background, written
+        )
         if earlier_item:  # the matter has the text of its §, which was written beside these annexes
             numbering = {annex.id: annex.number for annex in papers}
             earlier_text = earlier_item.read_text(numbering)
@@ -402,9 +405,13 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
 
 
 def _find_written_item(session: Session, meeting: Meeting, matter: WaitingMatter) -> AgendaItem | None:
-    """Return the item that the office has already written for a matter. Only a report's item takes several matters."""
+    """Return the item that already exists for a matter. Only a report's or an uppdrag's item takes several matters."""
     is_report = matter.kind is ItemKind.GROUP_REPORT
-    filled_ids = {other.agenda_item_id for other in queries.list_matters_on_agenda(session, meeting.id)}
+    taken_up = queries.list_matters_on_agenda(session, meeting.id)
+    for other in taken_up:
+        if matter.commission_id and other.commission_id == matter.commission_id:
+            return session.get_one(AgendaItem, other.agenda_item_id)
+    filled_ids = {other.agenda_item_id for other in taken_up}
     for item in item_queries.list_item_entities(session, meeting.id):
         is_in_use = item.id in filled_ids or item.standing is not StandingPart.NONE
         if item.ruling or item.case_id not in {None, matter.case_id} or (is_in_use and not is_report):
@@ -452,25 +459,13 @@ def _put_under_heading(session: Session, actor: Actor | None, meeting: Meeting, 
 def _add_to_prepared_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem | None) -> None:
     """Set a written item's kind to report, and copy the background and annexes of its untreated ``former`` item."""
     if not item.clauses:
-        kind = ItemKind.GROUP_REPORT
-        agenda.edit_item(
-            session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, kind=kind
-        )
+        agenda.update_item(session, actor, item, kind=ItemKind.GROUP_REPORT)
     if former is None or former is item:
         return
     if not item.background:
         background = (earlier.find_paragraph_summary(session, former) or former).background
-        agenda.edit_item(
-            session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
-        )
-    _attach_added_annexes(session, actor, item, former)
-
-
-def _attach_added_annexes(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem) -> None:
-    added = [
-        (annex.title, annex.file_version_id, annex.secrecy) for annex in earlier.list_added_annexes(session, former)
-    ]
-    annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=added)
+        agenda.update_item(session, actor, item, background=background)
+    annexes.copy_annexes(session, actor, item, earlier.list_added_annexes(session, former))
 
 
 def name_matter(session: Session, matter: WaitingMatter) -> str:
@@ -494,9 +489,7 @@ def strike_notification(session: Session, actor: Actor | None, item: AgendaItem,
         return
     blocks.remove(bullet)
     background = RichText.from_blocks(blocks)
-    agenda.edit_item(
-        session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
-    )
+    agenda.update_item(session, actor, item, background=background)
 
 
 def replace_notification(session: Session, actor: Actor | None, old: Origin, new: Origin) -> None:
@@ -542,14 +535,8 @@ def _add_to_notification_item(
             clauses=NOTIFY_CLAUSES,
         )
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
-    return agenda.edit_item(
-        session,
-        actor=actor,
-        meeting=meeting,
-        item_id=item.id,
-        version=item.version_id,
-        background=item.background.append(bullet),
-        clauses=item.free_texts or NOTIFY_CLAUSES,
+    return agenda.update_item(
+        session, actor, item, background=item.background.append(bullet), clauses=item.free_texts or NOTIFY_CLAUSES
     )
 
 

@@ -312,6 +312,24 @@ def test_taking_a_report_back_twice_is_logged_once(scenario, set_clock):
     assert (commission.reported_on, actions.count("commission.report_undone")) == (None, 1)
 
 
+def test_a_report_fills_the_item_that_said_it_was_due(scenario, set_clock, world):
+    commission = scenario.give()
+    scenario.attest()
+    set_clock()
+    services.queue_due_commissions(scenario.session)
+    [due] = list_waiting_matters(scenario.session)
+    about = {
+        "actor": scenario.actor,
+        "meeting": cycle.create_summoned_meeting(scenario.session, world, date(2017, 2, 24)),
+    }
+    item = waiting.take_up_matter(scenario.session, waiting_id=due.id, **about)
+    scenario.report(commission)
+    _, report = list_waiting_matters(scenario.session)
+
+    assert waiting.take_up_matter(scenario.session, waiting_id=report.id, **about) is item
+    assert item.background.words == report.background
+
+
 def test_taking_a_report_back_leaves_the_due_matter_on_its_agenda(scenario, set_clock, world):
     commission = scenario.give()
     scenario.attest()

@@ -233,7 +233,7 @@ def test_application_received_as_file_becomes_the_board_paper(office, db_session
     assert answered.status_code == 303, answered.words
     assert "Ansökan så som den kom in" in office.get(url).words
     (itself,) = list_application_papers(db_session, application)
-    assert itself.title.startswith("Ansökan så som den kom in")
+    assert itself.title == "Ansökan, Vägen vidare"
 
 
 def test_custom_form_survives_json_export_and_import(client, office, db_session, fatima):

@@ -207,8 +207,8 @@ def test_file_is_replaced_on_the_agenda(office, db_session, placed, item, query,
     # Only what the applicant has sent anew is a completion.
     assert (placed.submissions[-1].is_correction, placed.submitted_at) == (bool(query), arrived_at)
     annexes, attachments = list_item_annexes(db_session, item)[1:], list_attachments(db_session, placed.id)
-    for rows in (annexes, attachments):
-        assert ([row.title for row in rows], read_all(rows)) == ([RECEIVED_TITLE], [BUDGET])
+    for rows, title in ((annexes, "Ansökan, Steget vidare"), (attachments, RECEIVED_TITLE)):
+        assert ([row.title for row in rows], read_all(rows)) == ([title], [BUDGET])
 
 
 def test_detached_file_leaves_an_unsent_agenda_and_can_return(office, db_session, placed, item):

@@ -58,7 +58,7 @@ def test_annex_title_from_an_earlier_release_loses_the_old_name(office, db_sessi
 
     correct(office, placed, name="Nästa steg")
 
-    assert [row.title for row in list_item_annexes(db_session, item)[1:]] == [RECEIVED_TITLE]
+    assert [row.title for row in list_item_annexes(db_session, item)[1:]] == ["Ansökan, Nästa steg"]
 
 
 def test_rewritten_paragraph_gets_a_warning_after_a_correction(office, db_session, sitting, placed):

@@ -89,7 +89,7 @@ def test_one_click_links_the_item_wherever_the_application_is(client, db_session
     (item,) = (each for each in list_items(db_session, meeting) if each.case_id)
     (pasted,) = (each for each in before if each.heading == HEADING)
     assert (item.id, item.label, item.heading) == (pasted.id, pasted.label, HEADING)
-    assert item.background.splitlines()[0] == "Egen text."
+    assert item.background == "Egen text."
     assert "380\xa0000" in item.clauses[0]
     assert item.clauses[item.ruled :] == ("följa upp insatsen i höst",)
     assert [annex.title for annex in item.annexes].count("Beredningsunderlag") == 1
@@ -222,3 +222,37 @@ def test_rule_k13_a_hint_about_the_applicant_stands_only_in_the_form_for_recusal
     (url,) = form.tree.xpath(f"//section[@class='entry-task']//a[.='{hints[0].name}']/@href")
     chosen = office.get(url).tree.xpath("string(//select[@name='person']/option[@selected])")
     assert chosen.startswith(hints[0].name)
+
+
+def test_a_pasted_line_fills_the_item_of_a_report_that_is_on_the_agenda(client, db_session, meeting):
+    matter = enqueue(db_session, meeting, "Rapport från Lokala samverkansgruppen (LSG)", WaitingReason.WISHED)
+    matter.kind = ItemKind.GROUP_REPORT
+    db_session.commit()
+    take_up(client, matter)
+
+    paste(client, "8. Rapport från möte med LSG 10/2\nFörbundschefen redovisar.")
+
+    assert [(item.heading, item.background) for item in list_pasted(db_session, meeting)] == [
+        ("Rapport från möte med LSG 10/2", "Förbundschefen redovisar."),
+        ("Lokalfrågan", ""),
+    ]
+
+
+def test_fixed_items_take_the_pasted_headings_but_no_gap_for_a_name(client, db_session, meeting):
+    attesters = next(item for item in list_items(db_session, meeting) if item.standing == "attesters")
+
+    paste(client, "1. Mötets öppnande\n2. Utse justerare\natt\tutse      att justera protokollet.")
+
+    items = {item.standing: item for item in list_items(db_session, meeting)}
+    assert (items["opening"].heading, items["attesters"].heading) == ("Mötets öppnande", "Utse justerare")
+    assert items["attesters"].clauses == attesters.clauses
+
+
+def test_a_few_pasted_words_above_a_sentence_are_a_subheading(client, db_session, meeting):
+    paste(client, "8. Stödjare\nTänkt upplägg\nAlla får en.\nAnnika Krook")
+
+    assert list_pasted(db_session, meeting)[0].background.blocks == [
+        {"mellanrubrik": "Tänkt upplägg"},
+        {"stycke": "Alla får en."},
+        {"stycke": "Annika Krook"},
+    ]

@@ -132,7 +132,7 @@ def test_a_pasted_agenda_is_merged_and_its_close_stays_last(office, db_session, 
     office.post(AGENDA, data={"do": f"up:{item_id(db_session, meeting, '9')}"})
 
     assert list_headings(db_session, meeting)[4:] == [
-        *("5 Hyran", "5 a Brev", "6 Avtal", "7 Informationsärenden", "8 Övriga frågor", "8 a Fest", "9 Avslutning")
+        *("5 Hyran", "5 a Brev", "6 Avtal", "7 Informationsärenden", "8 Övrigt", "8 a Fest", "9 Avslutning")
     ]
     letter = agenda.load_agenda(db_session, meeting.id)[5]
     assert (letter.kind, letter.background) == ("information", "Bilaga 1")
@@ -183,7 +183,7 @@ def test_a_paste_fills_a_fixed_item_but_replaces_nothing_typed(office, db_sessio
     assert (attesters.heading, attesters.presenter) == ("Justerare i dag", "Åsa Öberg")
     assert (attesters.details.planned_minutes, attesters.clauses) == (5, ("utse Bo Alm",))
     assert (
-        f"”{filled.heading}” har fått föredragande, minuter och att-satser ur din text. "
+        f"”{filled.heading}” har fått rubrik, föredragande, minuter och att-satser ur din text. "
         "Ångra tar bara bort de nya ärendena."
     ) in page.words
     assert "”Justerare i dag” behåller rubrik, föredragande, minuter och att-satser som redan stod där." in page.words

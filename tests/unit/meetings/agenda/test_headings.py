@@ -259,3 +259,14 @@ def test_an_unnumbered_agenda_is_read_like_a_numbered_one(proposal):
 
     expected = [("Resepolicy", ["Policyn är från 2019."], ["anta den"]), ("Attestordning", [], ["anta den"])]
     assert read("", "") == read("5. ", "6. ") == expected
+
+
+@pytest.mark.parametrize("att", ["att", "Att"])
+@pytest.mark.parametrize("heading", ["Ändring av delegationsordning m.m.", "Ny delegationsordning."])
+def test_the_line_before_the_next_att_sats_is_a_heading_whatever_it_ends_with(att, heading):
+    items = read_agenda(f"Budget 2027\n{att} fastställa budgeten\n{heading}\n{att} anta den nya ordningen")
+
+    assert [(item.heading, item.clauses) for item in items] == [
+        ("Budget 2027", ["fastställa budgeten"]),
+        (heading, ["anta den nya ordningen"]),
+    ]
