@@ -79,12 +79,10 @@ def _reword(
         held = wording if decides else format_advice(board_name, wording)
         if item.free_texts[: len(held)] == held:
             advice = () if decides else format_advice(board_name, ruling.clauses)
-            agenda_services.edit_item(
+            agenda_services.update_item(
                 session,
-                actor=actor,
-                meeting=item.meeting,
-                item_id=item.id,
-                version=item.version_id,
+                actor,
+                item,
                 clauses=(*advice, *item.free_texts[len(held) :]),
                 ruling=ruling if decides else None,
                 kind=ItemKind.DECISION if decides else item.kind,
