@@ -40,6 +40,8 @@ REASONS = {
         "The agreement sets the reports' dates and lines, and the terms in force include the reported costs.",
     ("funding/agreements", "funding/rulings"):
         "An agreement restates a decision, and revising a decision checks the agreement.",
+    ("funding/applications", "funding/rulings"):
+        "A ruling is on an application, and its meeting's day says whether the board may read a withdrawn one.",
     ("funding/applying", "funding/preparation"):
         "A submission or a completion notifies the group, and ending a preparation withdraws an open completion.",
     ("funding/applying", "funding/rulings"):

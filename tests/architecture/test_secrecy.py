@@ -41,6 +41,7 @@ NAMES_A_MARK = {
     "reads ItemRow.secrecy or AnnexRow.secrecy, which the query fills in": """
         app/decisions/public_minutes/services.py app/meetings/agenda/documents.py app/meetings/agenda/queries/by_link.py
         app/meetings/agenda/queries/meetings.py templates/meetings/agenda/_rows.html
+        app/funding/preparation/queries/round_table.py
     """,
 }
 # Columns that point at a file, and that no link leads through.

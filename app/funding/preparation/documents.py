@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -53,7 +54,7 @@ from app.funding.rulings.queries.agenda import find_difference, find_placement
 from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.queries.positions import get_position
-from app.kernel.core import clock, money
+from app.kernel.core import money
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.kernel.text.clauses import REASONS_LABEL
@@ -509,18 +510,9 @@ def build_report_title(meeting: GroupMeeting) -> str:
     return f"Rapport från {meeting.name} {meeting.held_on.isoformat()}"
 
 
-def build_report_filename(meeting: GroupMeeting, kind: str = "Rapport") -> str:
-    """Return the file's name: "Rapport LSG 2017-02-10.docx"."""
-    return f"{kind} {_clean_name(meeting.name)} {meeting.held_on.isoformat()}.docx"
-
-
-def build_brief_filename(application: Application) -> str:
-    """Return the file's name: "Beredningsunderlag Vägen vidare 2017-02-15.docx"."""
-    return f"Beredningsunderlag {_clean_name(application.name)} {clock.today().isoformat()}.docx"
-
-
-def _clean_name(name: str) -> str:
-    return clean_filename_part(name)[:60].strip()
+def build_filename(kind: str, name: str, day: date) -> str:
+    """Return a file's name: "Rapport LSG 2017-02-10.docx"."""
+    return f"{kind} {clean_filename_part(name)[:60].strip()} {day.isoformat()}.docx"
 
 
 def build_official_letter(session: Session, application: Application) -> Context:

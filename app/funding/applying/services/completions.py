@@ -194,12 +194,21 @@ def _send_request(session: Session, actor: Actor, completion: CompletionRequest,
     content = f"Begäran om komplettering, svar senast {due_on}"
     register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     attachments = notifications.screen_attachment(session, application, file)
-    values = {"application": application, "request": build_email_content(completion), "attachments": attachments}
     if after_idea:
-        email = render_email("funding/applying/email/full_application_request.txt", **values)
+        email = render_email(
+            "funding/applying/email/full_application_request.txt",
+            application=application,
+            request=build_email_content(completion),
+            attachments=attachments,
+        )
     else:
-        lead_in = completions.format_lead_in(format_day(completion.due_on))
-        email = render_email("funding/applying/email/completion_request.txt", lead_in=lead_in, **values)
+        email = render_email(
+            "funding/applying/email/completion_request.txt",
+            application=application,
+            request=build_email_content(completion),
+            lead_in=completions.format_lead_in(format_day(completion.due_on)),
+            attachments=attachments,
+        )
     notifications.queue_emails(session, application, email, attachments=attachments)
 
 

@@ -20,6 +20,7 @@ from app.funding.rulings.documents import UNNAMED_SIGNATORY
 from app.funding.rulings.domain import Ruling, frame, get_full_amounts
 from app.funding.rulings.queries import agenda as placed_queries
 from app.funding.rulings.queries import frame as frame_queries
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.services import attach_stored_files
@@ -158,7 +159,7 @@ def make_brief(session: Session, *, actor: Actor | None, application_id: int) ->
         kinds.BEREDNINGSUNDERLAG,
         context,
         actor=actor,
-        filename=preparation_documents.build_brief_filename(application),
+        filename=preparation_documents.build_filename("Beredningsunderlag", application.name, clock.today()),
         after=earlier,
     )
     register_records.register_record(

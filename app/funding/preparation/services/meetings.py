@@ -348,7 +348,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         GRUPPRAPPORT,
         context,
         actor=actor,
-        filename=preparation_documents.build_report_filename(meeting),
+        filename=preparation_documents.build_filename("Rapport", meeting.name, meeting.held_on),
         after=meeting.file_version,
     )
     case_ids.update(get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id))

@@ -360,7 +360,7 @@ def _register_notes(session: Session, actor: Actor, meeting: GroupMeeting, draft
         GRUPPRAPPORT,
         documents.build_notes_context(session, meeting),
         actor=actor,
-        filename=documents.build_report_filename(meeting, "Anteckningar"),
+        filename=documents.build_filename("Anteckningar", meeting.name, meeting.held_on),
         after=draft.earlier.file_version if draft.earlier else None,
     )
     _register(session, actor, meeting, "Anteckningar", file)

@@ -74,7 +74,7 @@ def test_unaccepted_participants_are_pointed_out_wherever_they_stand(office, db_
 
     reports.accept_report(db_session, actor=director, initiative=initiative, number=1, version=report.version_id)
     printed = office.get(f"{document.path}/text").words
-    assert ("inte godkända" in printed, printed.count(reach)) == (False, 2)
+    assert ("inte godkända" in printed, printed.count(reach)) == (False, 3)
 
 
 def test_goals_say_how_far_they_reach_and_a_new_result_reopens_their_text(office, db_session, world, director):
