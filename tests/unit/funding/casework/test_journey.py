@@ -186,3 +186,10 @@ def test_a_signed_paragraph_without_a_ruling_asks_for_one(stated):
 )
 def test_the_next_step_follows_the_open_round(facts, label):
     assert list_next_step_labels(state=ApplicationState.IN_PREPARATION, round_open=True, **facts)[0] == label
+
+
+def test_the_board_is_not_ticked_for_an_application_that_was_withdrawn_from_its_agenda():
+    day = date(2017, 2, 15)
+    events = (ApplicationEvent.PREPARE, ApplicationEvent.MAKE_READY, ApplicationEvent.PUT_ON_AGENDA)
+    steps = build_office_steps(ProgressFacts(S.WITHDRAWN, day, dict.fromkeys(events, day)))
+    assert [(step.label, step.day) for step in steps[3:5]] == [("Beredning", day), ("Styrelsen", None)]
