@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from sqlalchemy import Connection, Engine, event
 from sqlalchemy.engine import make_url
 
-from app.kernel.database import secrecy_cache, storage, time_limits, write_lock
+from app.kernel.database import memo, secrecy_cache, storage, time_limits, write_lock
 
 BUSY_TIMEOUT_MS = time_limits.LOCK_SECONDS * 1000
 PRAGMAS = (
@@ -50,6 +50,7 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
         **({} if is_in_memory else pool),
     )
     event.listen(engine, "handle_error", _strip_error_detail)
+    memo.install(engine)
     secrecy_cache.install(engine)
     if is_sqlite:
         event.listen(engine, "connect", _configure_sqlite)

@@ -45,7 +45,7 @@ from app.kernel.core.days import is_office_hours, is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, db, memo, secrecy, write_lock
+from app.kernel.database import audit_log, db, secrecy, write_lock
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, withhold
@@ -147,12 +147,11 @@ def list_awaited_states(session: Session) -> list[AwaitedState]:
 
 def _load_states(session: Session, *, is_urgent: bool) -> list[AwaitedState]:
     hook = urgently_awaited if is_urgent else awaited
-    with memo.memoizing(session):
-        pending_items = [
-            pending
-            for list_awaited in filter_shown(hook, get_hidden_features(session))
-            for pending in list_awaited(session, clock.today())
-        ]
+    pending_items = [
+        pending
+        for list_awaited in filter_shown(hook, get_hidden_features(session))
+        for pending in list_awaited(session, clock.today())
+    ]
     return build_states(session, pending_items, is_urgent=is_urgent)
 
 

@@ -9,7 +9,7 @@ from app.documents.files import services as files
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, memo
+from app.kernel.database import db
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import AnnexOffer
 from app.meetings.agenda.domain.offers import OfferButton, OfferOutcome, ReportOffer, build_dated_title, says_the_same
@@ -85,8 +85,7 @@ def accept_offer(session: Session, *, actor: Actor | None, meeting: Meeting, key
 def _attach_report(session: Session, actor: Actor | None, meeting: Meeting, offer: ReportOffer) -> OfferOutcome:
     """Store the report, as a new version of the one that the item has. A sent summons keeps the version it had."""
     ensure_agenda_open(session, actor, meeting)
-    with memo.memoizing(session):
-        data = offer.build(offer.year)
+    data = offer.build(offer.year)
     annex = _find_attached(offer, agenda.list_generated_annexes(session, [offer.item_id]))
     earlier = annex.file_version if annex else None
     if earlier and says_the_same(db.require(earlier.data), data):

@@ -16,7 +16,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.kernel.database import counters, db
+from app.kernel.database import counters, db, memo
 from app.kernel.database.audit_log import StateChange
 from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import ItemKind, MeetingEvent
@@ -173,8 +173,12 @@ def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
 
     Ten statements, whatever the number of people and §§; one more while §§ lack numbers, one if
     items were taken out of order, one if a § is attested at once, some if there were motions,
-    ballots, dissents or statements.
+    ballots, dissents or statements. Memoized.
     """
+    return memo.memoize(session, f"minutes of {meeting_id}", lambda: _load_minutes(session, meeting_id))
+
+
+def _load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     minutes = db.or_404(execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
     charter, size = _load_charter_and_size(session, minutes.meeting)
     paragraphs = _load_paragraphs(session, minutes.meeting, charter)

@@ -24,7 +24,7 @@ from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
 from app.documents.secret_text.domain.words import is_distinctive, list_keys
 from app.documents.secret_text.queries.fields import iter_passages_of
-from app.kernel.database import memo, secrecy
+from app.kernel.database import secrecy
 from app.kernel.mail.outbox import Clearance, OutboxMessage, mark_refused, pending_filters
 from app.kernel.mail.statuses import STOPPED_NOTE
 from app.kernel.text.sensitive import mask_personal_numbers
@@ -74,8 +74,7 @@ def map_unreviewed_copies(session: Session) -> dict[PublishedVersion, list[Publi
 
 def unpublish_copies(session: Session) -> None:
     """Unpublish minutes with unreviewed copies, in the transaction that sets a mark. The worker reports them later."""
-    with memo.memoizing(session):
-        versions = list(map_unreviewed_copies(session))
+    versions = list(map_unreviewed_copies(session))
     publishing.unpublish_as_secret(session, versions)
 
 

@@ -20,7 +20,7 @@ from app.documents.secret_text.queries.files import read_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import db, memo, secrecy
+from app.kernel.database import db, secrecy
 from app.kernel.text import sensitive
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
@@ -110,8 +110,7 @@ def answer_request(
     findings: list[SensitiveFinding] = []
     if answer.delivery is Delivery.EMAIL:
         _require_sendable_attachments(released_records, uploads)
-        with memo.memoizing(session):
-            findings = list(_scan_email(session, request, answer, released_records, uploads))
+        findings = list(_scan_email(session, request, answer, released_records, uploads))
         screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
         if unapproved := screening_queries.list_unapproved_findings(session, findings):
             names = "; ".join(finding.description for finding in unapproved)

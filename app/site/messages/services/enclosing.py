@@ -14,7 +14,7 @@ from app.documents.screening import services as screening
 from app.documents.secrecy import queries as secret_files
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import memo, secrecy
+from app.kernel.database import secrecy
 from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
 from app.kernel.text.sensitive import SensitiveFinding
 from app.site.messages import queries
@@ -88,10 +88,9 @@ def screen_message(
     filenames = [file.filename for file in enclosed]
     texts = {"text": message.text, "subject": message.subject, "file": "\n".join(filenames)}
     place = "\n".join([message.subject, message.text, *filenames])  # so an approval does not carry over to another text
-    with memo.memoizing(session):
-        findings = screen_typed_text(session, message, texts, place=place)
-        findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")
-        findings += screening_queries.list_file_findings(session, names, scan_all=True)
+    findings = screen_typed_text(session, message, texts, place=place)
+    findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")
+    findings += screening_queries.list_file_findings(session, names, scan_all=True)
 
     # An approval is stored by the finding's place, so the recipients are made a part of that.
     findings = [replace(finding, place=f"message:{sorted(addresses)}:{finding.place}") for finding in findings]

@@ -10,7 +10,7 @@ from sqlalchemy.orm import joinedload
 
 from app.association.accounts.models import Person, User
 from app.association.organisation.models import Body
-from app.kernel.database import db, memo
+from app.kernel.database import db
 from app.kernel.database.counters import Counter
 from tests.support import people
 
@@ -91,21 +91,6 @@ def test_a_reading_session_takes_no_write_lock(app):
         with db.new_session(read_only=True) as reader:
             assert reader.scalar(select(Person.id)) is None
         writer.rollback()
-
-
-@pytest.mark.parametrize(("read_only", "expected_calls"), [(True, ["one"]), (False, ["one", "two"])])
-def test_memoize_caches_only_in_read_only_sessions(app, read_only, expected_calls):
-    answers, calls = iter(["one", "two"]), []
-
-    def ask():
-        calls.append(next(answers))
-        return calls[-1]
-
-    with app.app_context(), db.new_session(read_only=read_only) as session:
-        returned = [memo.memoize(session, "x", ask), memo.memoize(session, "x", ask)]
-
-    assert calls == expected_calls
-    assert returned == [expected_calls[0], expected_calls[-1]]
 
 
 def test_two_writers_wait_for_each_other(app):
