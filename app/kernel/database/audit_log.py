@@ -11,9 +11,8 @@ from enum import StrEnum
 from itertools import takewhile
 from typing import Any, Protocol, cast
 
-from sqlalchemy import ColumnElement, Connection, Index, func, insert, select
-from sqlalchemy.event import listens_for
-from sqlalchemy.orm import Mapped, Mapper, Session, column_property, mapped_column
+from sqlalchemy import ColumnElement, Index, func, insert, select
+from sqlalchemy.orm import Mapped, Session, column_property, mapped_column
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -56,17 +55,6 @@ class AuditEntry(Base):
     details: Mapped[dict[str, Any]] = _read_text("details", id, sealed_details)  # noqa: A003 -- the column
 
 
-@listens_for(AuditEntry, "before_insert")
-def _take_out_text(_mapper: Mapper[Any], _connection: Connection, entry: AuditEntry) -> None:
-    text = vars(entry)["text_to_store"] = prepare_text(entry.sentence, entry.details)
-    entry.text_sha256 = text.sha256
-
-
-@listens_for(AuditEntry, "after_insert")
-def _store_text(_mapper: Mapper[Any], connection: Connection, entry: AuditEntry) -> None:
-    store_texts(connection, [(entry.id, vars(entry).pop("text_to_store"))])
-
-
 class StateChange(Base):
     """One state machine transition: the object, its old and new state, when and by whom."""
 
@@ -89,7 +77,8 @@ append_only(AuditEntry, erasable={"actor_name": ERASED_NAME, "sentence": ERASED_
 append_only(StateChange, erasable={"note": ERASED_TEXT})
 
 SYSTEM_NAME = "Klubba"
-_BATCH, _BATCHED_IDS = "audit_log.batch", "audit_log.batched_ids"  # keys of session.info
+_BATCH, _INSERTED_IDS = "audit_log.batch", "audit_log.inserted_ids"  # keys of session.info
+_INSERT_ENTRIES = insert(get_table(AuditEntry)).returning(*get_table(AuditEntry).c["id", "text_sha256"])
 
 
 class HasIdentity(Protocol):
@@ -134,8 +123,11 @@ def _add(session: Session, model: type[Base], subject: HasIdentity, values: dict
     values |= {"at": clock.now(), "subject_type": subject.__tablename__}
     if _BATCH in session.info:
         session.info[_BATCH][model].append((subject, values))
+        return
+    session.flush()  # gives a new subject its id
+    if model is AuditEntry:
+        _insert_entries(session, [values | {"subject_id": subject.id}])
     else:
-        session.flush()  # gives a new subject its id
         session.add(model(subject_id=subject.id, **values))
 
 
@@ -156,26 +148,26 @@ def batch(session: Session) -> Iterator[None]:
     if changes:
         session.execute(insert(get_table(StateChange)), changes)
     if entries:
-        get_batched_ids(session).extend(_insert_entries(session, entries))
+        _insert_entries(session, entries)
     for subject, values in pending[AuditEntry]:
         recorded(session, AuditEntry(subject_id=subject.id, **values), subject)
 
 
-def _insert_entries(session: Session, entries: list[dict[str, Any]]) -> list[int]:
-    """Insert many entries and their texts in two statements, and return their ids in order."""
-    table, texts = get_table(AuditEntry), {}
+def _insert_entries(session: Session, entries: list[dict[str, Any]]) -> None:
+    """Insert entries and their texts, in two statements however many they are."""
+    texts = {}
     for values in entries:
         text = prepare_text(values.pop("sentence"), values.pop("details"))
         values["text_sha256"] = text.sha256
         texts[values["text_sha256"]] = text
-    inserted = session.execute(insert(table).returning(table.c.id, table.c.text_sha256), entries).all()
+    inserted = session.connection().execute(_INSERT_ENTRIES, entries).all()
     store_texts(session, [(entry_id, texts[sha256]) for entry_id, sha256 in inserted])
-    return sorted(entry_id for entry_id, _ in inserted)
+    get_inserted_ids(session).extend(sorted(entry_id for entry_id, _ in inserted))
 
 
-def get_batched_ids(session: Session) -> list[int]:
-    """Return the ids of the entries that batches inserted, which no flush has seen."""
-    return cast("list[int]", session.info.setdefault(_BATCHED_IDS, []))
+def get_inserted_ids(session: Session) -> list[int]:
+    """Return the ids of the entries that the session has inserted. No flush sees them."""
+    return cast("list[int]", session.info.setdefault(_INSERTED_IDS, []))
 
 
 @dataclass(frozen=True, slots=True)

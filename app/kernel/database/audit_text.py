@@ -7,7 +7,7 @@ import secrets
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import Connection, insert
+from sqlalchemy import insert
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel.database import holds
@@ -75,8 +75,10 @@ def change_words(value: Any, change: Callable[[str], str]) -> Any:
     return {key: None if key in outdated else item for key, item in changed.items()}
 
 
-def store_texts(executor: Session | Connection, texts: Sequence[tuple[int, SaltedText]]) -> None:
+# If somebody has removed the last entry, SQLite gives its id to the next, and logging must go on.
+_INSERT_TEXTS = insert(get_table(AuditText)).prefix_with("OR REPLACE", dialect="sqlite")
+
+
+def store_texts(session: Session, texts: Sequence[tuple[int, SaltedText]]) -> None:
     """Store the text of each entry id."""
-    # If somebody has removed the last entry, SQLite gives its id to the next, and logging must go on.
-    statement = insert(get_table(AuditText)).prefix_with("OR REPLACE", dialect="sqlite")
-    executor.execute(statement, [{"id": entry_id, **text._asdict()} for entry_id, text in texts])
+    session.connection().execute(_INSERT_TEXTS, [{"id": entry_id, **text._asdict()} for entry_id, text in texts])

@@ -50,13 +50,13 @@ def track_created_rows(session: Session) -> Iterator[dict[str, list[Any]]]:
 
     session.flush()
     event.listen(session, "after_flush", record_new_rows)
-    batched = audit_log.get_batched_ids(session)
-    before = len(batched)
+    entry_ids = audit_log.get_inserted_ids(session)
+    before = len(entry_ids)
     try:
         yield created_keys
         session.flush()
-        if batched[before:]:
-            created_keys[queries.LOG] = sorted([*created_keys.get(queries.LOG, ()), *batched[before:]])
+        if entry_ids[before:]:
+            created_keys[queries.LOG] = entry_ids[before:]
     finally:
         event.remove(session, "after_flush", record_new_rows)
 
