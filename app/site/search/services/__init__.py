@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import lru_cache
 from typing import Any
 
-from sqlalchemy import bindparam, delete, event, insert, select, tuple_, update
+from sqlalchemy import bindparam, delete, event, insert, inspect, select, tuple_, update
 from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
@@ -180,7 +180,13 @@ def _record_flushed_changes(session: Session, _context: object) -> None:
     touched: dict[Kind, set[Any]] = session.info.setdefault(_TOUCHED, defaultdict(set))
     for row in (*session.new, *session.dirty, *session.deleted):
         for kind, name, column in _AFFECTED_KINDS.get(type(row), ()):
-            touched[kind].add((column, getattr(row, name)))
+            if column is None or not _has_only_new_state(row):
+                touched[kind].add((column, getattr(row, name)))
+
+
+def _has_only_new_state(row: Base) -> bool:
+    """Tell whether a row, such as a meeting, has only moved to another state. That changes no word of its parts."""
+    return {attribute.key for attribute in inspect(row).attrs if attribute.history.added} - {"version_id"} == {"state"}
 
 
 def _index_touched(session: Session) -> None:
