@@ -138,6 +138,10 @@ class PositionForm(NumbersForm, InlineConflictForm):
             "is_correction": not self.column.is_open,
         }
 
+    @property
+    def is_stored(self) -> bool:
+        return positions.is_stored(self.column, self.share, self.text.data or "", self.notes.data or "")
+
     def save(self, session: Session, *, is_final: bool = False) -> None:
         save = self.with_number_explanation(get_screening_place(self.column.application), positions.save_share)
         save(session, actor=require_actor(), is_final=is_final, **self.service_kwargs)

@@ -42,10 +42,9 @@ def save_share(
         divisible = sheet.can_divide(round_.application, applied, round_.seen_answers)
         if share == sheet.read_share(round_, applied, divisible=divisible) and (text.strip() or stance is Stance.GRANT):
             stance, ore, share = round_.position, round_.position_ore, Share()
-    is_early = round_.position is None and (round_.meets_on or clock.today()) > clock.today()
     lacks_reasons = stance is not Stance.GRANT and not text.strip()
     is_followed = round_.position is not None and (is_correction or find_proposal(session, application_id) is not None)
-    if is_early or (lacks_reasons and not is_final and not is_followed):
+    if _is_early(round_) or (lacks_reasons and not is_final and not is_followed):
         stance, ore = None, None
     if is_correction and stance is None:
         raise DomainError("preparation.position_missing")
@@ -62,3 +61,15 @@ def save_share(
             share=share,
             is_correction=is_correction,
         )
+
+
+def is_stored(column: sheet.Column, share: Share, text: str, notes: str) -> bool:
+    """Tell whether saving would change neither what was entered nor the position that follows from it."""
+    round_ = column.round
+    if (share, text.strip(), notes.strip()) != (column.share, round_.position_text, round_.notes):
+        return False
+    return _is_early(round_) or derive_position(share, column.applied) == (round_.position, round_.position_ore)
+
+
+def _is_early(round_: Preparation) -> bool:
+    return round_.position is None and (round_.meets_on or clock.today()) > clock.today()
