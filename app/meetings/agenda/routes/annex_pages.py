@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import Any
 from urllib.parse import urlencode
+from zipfile import BadZipFile, ZipFile
 
 from flask import Response, render_template, request
 
@@ -32,6 +33,7 @@ _PAGE_SIZES_CACHE_SIZE = 2048  # files whose pages are known
 _PAGE_IMAGE_CACHE_SIZE = 256  # pages, some 50 to 100 kB each
 _MAX_PAGES, _MAX_CHARACTERS = 200, 200_000  # on one page; the rest is read in the file
 _MAX_PAGES_AT_ONCE = 10  # of all the annexes that are parsed before a page is shown; each takes some 30 ms
+_XML_BYTES_PER_PAGE = 10_000  # of a Word file's body: as much as takes as long as a PDF's page
 _WAIT_ARGUMENT = "vanta"  # papers-worker.js sends it too
 _WAITING = "Bilagan är inte omvandlad till PDF ännu. Ladda om sidan om en stund."
 _NO_COPY = "Bilagan finns inte som PDF."
@@ -65,9 +67,20 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
     )
 
 
-def are_slow_to_parse(pdf_sha256s: Iterable[str | None]) -> bool:
-    """Whether a page should be shown before some annexes are parsed, given their PDFs. One without counts as a page."""
-    return sum(len(get_page_sizes(sha256)) or 1 for sha256 in pdf_sha256s) > _MAX_PAGES_AT_ONCE
+def are_slow_to_parse(annexes: Iterable[AnnexRow]) -> bool:
+    """Whether a page should be shown before some annexes are parsed."""
+    return sum(max(_estimate_pages(annex), 1) for annex in annexes) > _MAX_PAGES_AT_ONCE
+
+
+def _estimate_pages(annex: AnnexRow) -> int:
+    """Count a PDF's pages, or a Word file's by the size of its text, without parsing either."""
+    if annex.media_type != files.DOCX:
+        return len(get_page_sizes(get_pdf_sha256(annex, None)))
+    try:
+        with get_storage().open(annex.sha256) as file, ZipFile(file) as archive:
+            return archive.getinfo("word/document.xml").file_size // _XML_BYTES_PER_PAGE
+    except OSError, BadZipFile, KeyError:  # the parser names the fault
+        return 0
 
 
 def is_waiting_request() -> bool:

@@ -187,8 +187,7 @@ def _is_screening_slow(session: Session, annexes: Sequence[queries.AnnexRow]) ->
     if not annexes or annex_pages.is_waiting_request():
         return False
     to_parse = screening.list_files_to_parse(session, {annex.sha256 for annex in annexes})
-    pdfs = (annex_pages.get_pdf_sha256(annex, None) for annex in annexes if annex.sha256 in to_parse)
-    return annex_pages.are_slow_to_parse(pdfs)
+    return annex_pages.are_slow_to_parse(annex for annex in annexes if annex.sha256 in to_parse)
 
 
 def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:

@@ -47,7 +47,7 @@ def map_texts(pdf_sha256s: Mapping[AnnexRow, str | None]) -> dict[int, FileText 
     """Return the texts by file id, given each annex's PDF. A file that there was no time for is left out."""
     seconds = _SECONDS_PER_WAIT
     if not annex_pages.is_waiting_request():
-        seconds = _NO_TIME if annex_pages.are_slow_to_parse(pdf_sha256s.values()) else _SECONDS_PER_PAGE
+        seconds = _NO_TIME if annex_pages.are_slow_to_parse(pdf_sha256s) else _SECONDS_PER_PAGE
     deadline = time.thread_time() + seconds
     texts = {}
     for annex, pdf_sha256 in pdf_sha256s.items():

@@ -1,5 +1,8 @@
 """An annex that has not been scanned is never treated as clean. No worker runs unless a test says so."""
 
+from io import BytesIO
+
+import docx
 import pytest
 
 from app.documents.files import services as files
@@ -82,6 +85,20 @@ def test_the_review_comes_without_its_form_until_a_long_annex_is_screened(db_ses
 
     run_worker(db_session)
     assert office.get(SUMMONS).form() == waited.form()
+
+
+@pytest.mark.parametrize(("lines", "has_form"), [(20, True), (1500, False)])
+def test_the_review_does_not_wait_for_a_long_word_annex(db_session, director, meeting, office, lines, has_form):
+    document, file = docx.Document(), BytesIO()
+    for number in range(lines):
+        document.add_paragraph(f"Avsnitt {number} beskriver hur teamet har ordnat sina veckor.")
+    document.save(file)
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ärendet")
+    word = {"filename": "Utredning.docx", "content": file.getvalue()}
+    annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, **word)
+
+    pages = [office.get(url) for url in (SUMMONS, f"{SUMMONS}?vanta=1")]
+    assert [bool(page.tree.xpath("//input[@name='after_version']")) for page in pages] == [has_form, True]
 
 
 def test_a_long_annex_with_a_finding_needs_a_login(add, office, client, world, outbox):

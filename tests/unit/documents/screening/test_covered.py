@@ -19,6 +19,7 @@ from app.documents.file_text.queries import extract_text
 from app.documents.files.domain import DOCX, PDF, XLSX
 from app.documents.screening.queries.scanners import scan_file
 from app.imports.existing_data.documents.pdf import read_pdf
+from app.kernel.text.sensitive import SensitiveKind
 from tests.unit.documents.screening.test_files import make_docx
 
 pytestmark = pytest.mark.slow  # the libraries that read files load slowly
@@ -254,3 +255,17 @@ def test_excel(settings, expected):
         sheet.add_table(Table(displayName="Lista", ref=settings["table"]))
     workbook.save(stream)
     assert examine(stream.getvalue(), XLSX) == expected
+
+
+def test_a_personnummer_in_font_size_zero_is_found():
+    """PDFium leaves such text out, so the scan cannot take its text from there."""
+
+    def draw(canvas):
+        canvas.setFontSize(0)
+        canvas.drawString(148, 650, "811228-9874")
+
+    def list_kinds(*steps):
+        return [kind for kind, _, _ in scan_file(make_pdf(text(), *steps), PDF)]
+
+    assert list_kinds() == []
+    assert list_kinds(draw).count(SensitiveKind.PERSONAL_NUMBER) == 1
