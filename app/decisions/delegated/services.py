@@ -368,11 +368,11 @@ def mark_notified(
     Rules F17/K16 and PC. ``get_id`` gives a matter's decision if it is of that kind, and ``find``
     returns None when there is no row to mark.
     """
-    facts = minutes.load_minutes(session, attested.meeting_id)
     for matter in agenda_queries.list_matters_on_agenda(session, attested.meeting_id):
         decision_id = get_id(matter)
         if decision_id is None:
             continue
+        facts = minutes.load_minutes(session, attested.meeting_id)
         decision = find(session, decision_id)
         item_id = matter.agenda_item_id
         paragraph = next((candidate for candidate in facts.paragraphs if candidate.agenda_item_id == item_id), None)

@@ -72,7 +72,7 @@ def find_association(session: Session) -> Association | None:
 
 def find_page_head(session: Session) -> PageHead | None:
     """Return the name and addresses that pages show of the association, or None before set-up."""
-    return memo.memoize(session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head()))
+    return memo.memoize_in_batch(session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head()))
 
 
 def get_hidden_features(session: Session) -> frozenset[Feature]:
@@ -103,7 +103,7 @@ def get_row[R: Base](session: Session, model: type[R], row_id: int) -> R:
 
 def get_association(session: Session) -> Association:
     """Return the association; raises NotFound before the set-up."""
-    return get_row(session, Association, 1)
+    return memo.memoize_in_batch(session, "association", lambda: get_row(session, Association, 1))
 
 
 def not_ended_before(last_day: SQLColumnExpression[date | None], day: date | None) -> ColumnElement[bool]:
@@ -140,7 +140,7 @@ def get_body(session: Session, body_id: int) -> Body:
 
 def get_board(session: Session) -> Body:
     """Return the association's board; raises NotFound before the set-up."""
-    return db.or_404(memo.memoize(session, "board", lambda: session.scalar(_select_board())))
+    return db.or_404(memo.memoize_in_batch(session, "board", lambda: session.scalar(_select_board())))
 
 
 @cache

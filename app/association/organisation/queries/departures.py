@@ -64,7 +64,9 @@ def may_email(session: Session, address: str) -> bool:
 
     They may not if everybody who has the address has left. A successor who has the same address keeps it open.
     """
-    return bool(address) and address.lower() not in memo.memoize(session, "silenced", lambda: _list_silenced(session))
+    if not address:
+        return False
+    return address.lower() not in memo.memoize_in_batch(session, "silenced", lambda: _list_silenced(session))
 
 
 def _list_silenced(session: Session) -> set[str]:

@@ -19,7 +19,7 @@ from app.association.organisation.queries import not_ended_before
 from app.association.organisation.queries.last_days import LAST_DAY, select_last_day
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared import Statement, prepared
 from app.kernel.text.swedish import format_day
@@ -136,7 +136,8 @@ def _select_seats_on(*, body_id: int, day: date) -> Statement:
 
 def list_office_seats(session: Session, day: date) -> list[SeatRow]:
     """Return the director and the administrators on a day."""
-    return _fetch_seats(session, Seat.role.in_(sorted(OFFICE_ROLES)), _seat_valid_on(day))
+    conditions = Seat.role.in_(sorted(OFFICE_ROLES)), _seat_valid_on(day)
+    return memo.memoize_in_batch(session, f"office on {day}", lambda: _fetch_seats(session, *conditions))
 
 
 def list_coming_starts(session: Session, day: date) -> Sequence[date]:

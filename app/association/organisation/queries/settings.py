@@ -80,8 +80,8 @@ def get_charter(session: Session) -> Charter:
 
 
 def get_board_register(session: Session) -> BoardRegister:
-    """Return the settings with the board's seats over time, cached in sessions that do not write."""
-    return memo.memoize(session, "charter", lambda: _load_board_register(session))
+    """Return the settings with the board's seats over time; memoized."""
+    return memo.memoize_in_batch(session, "charter", lambda: _load_board_register(session))
 
 
 def count_board_seats(session: Session, day: date) -> BoardSize:

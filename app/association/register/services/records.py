@@ -63,9 +63,8 @@ def register_record(
     today = clock.today()
     facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
-    record = add_record(session, actor, queries.get_case(session, case_id), facts, file_version_ids, moved_in=moved_in)
-    record.is_public = is_public
-    return record
+    case = queries.get_case(session, case_id)
+    return add_record(session, actor, case, facts, file_version_ids, moved_in=moved_in, is_public=is_public)
 
 
 def register_document(
@@ -111,6 +110,7 @@ def add_record(
     file_ids: Sequence[int],
     *,
     moved_in: bool = False,
+    is_public: bool = False,
     serial: int | None = None,
 ) -> Record:
     """Add and audit a record, allocating the case's next serial unless one is given."""
@@ -120,6 +120,7 @@ def add_record(
         registered_at=clock.now(),
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
         moved_in=moved_in,
+        is_public=is_public,
         files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(file_ids)],
         direction=facts.direction,
         dated=facts.dated,
@@ -221,7 +222,6 @@ def register_decision(
     content = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
     facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
     files = () if file_version_id is None else (file_version_id,)
-    record = add_record(session, actor, queries.get_case(session, case_id), facts, files)
-    record.is_public = True
+    record = add_record(session, actor, queries.get_case(session, case_id), facts, files, is_public=True)
     session.flush()
     return record

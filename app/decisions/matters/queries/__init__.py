@@ -12,6 +12,8 @@ from app.association.register.domain.authority import BY_DELEGATE
 from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import shared
+from app.kernel.database import memo
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
@@ -57,10 +59,15 @@ def describe_shared(session: Session, row: SignedRuling) -> DecisionRecorded:
 
 def list_applied(session: Session, case_id: int, record_id: int | None = None) -> Sequence[SignedRuling]:
     """List the rulings that have been applied to a case, or by one of its §§, the one in effect last."""
-    statement = select(SignedRuling).where(SignedRuling.case_id == case_id, SignedRuling.applied_at.is_not(None))
-    if record_id is not None:
-        statement = statement.where(SignedRuling.record_id == record_id)
-    return session.scalars(statement.order_by(SignedRuling.id)).all()
+    statement = _select_applied(case_id=case_id)
+    rows = memo.memoize(session, f"applied to {case_id}", lambda: execute(session, statement).scalars().all())
+    return [row for row in rows if record_id in {None, row.record_id}]
+
+
+@prepared
+def _select_applied(*, case_id: int) -> Statement:
+    is_applied = SignedRuling.applied_at.is_not(None)
+    return select(SignedRuling).where(SignedRuling.case_id == case_id, is_applied).order_by(SignedRuling.id)
 
 
 def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence[SignedRuling]:

@@ -13,6 +13,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.models import SignedRuling
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.kernel.text.swedish import format_day
 
 _UNLISTED = (PcState.DRAFT, PcState.WITHDRAWN)
@@ -38,22 +39,31 @@ def is_being_asked(session: Session, case_id: int) -> bool:
 
 def list_notes(session: Session, case_id: int) -> list[Note]:
     """List the sent questions and the delegates' decisions in a case that put no ruling into effect."""
-    questions = select(PerCapsulamDecision).filter_by(case_id=case_id).order_by(PerCapsulamDecision.id)
-    texts = select(DelegatedDecision).filter_by(case_id=case_id).where(~_HAS_RULING).order_by(DelegatedDecision.id)
-    texts = texts.where(~DelegatedDecision.replacement.has())
     return [
         *(
             Note(True, row.id, _describe_question(row))
-            for row in session.scalars(questions.where(PerCapsulamDecision.state.not_in(_UNLISTED)))
+            for row in execute(session, _select_questions(case_id=case_id)).scalars()
             if not (row.carried and row.ruling)
         ),
         *(
             Note(
                 False, row.id, f"{row.label}, ”{row.heading}”, fattades den {format_day(row.decided_on)}. {_ONLY_TEXT}"
             )
-            for row in session.scalars(texts)
+            for row in execute(session, _select_texts(case_id=case_id)).scalars()
         ),
     ]
+
+
+@prepared
+def _select_questions(*, case_id: int) -> Statement:
+    questions = select(PerCapsulamDecision).filter_by(case_id=case_id).order_by(PerCapsulamDecision.id)
+    return questions.where(PerCapsulamDecision.state.not_in(_UNLISTED))
+
+
+@prepared
+def _select_texts(*, case_id: int) -> Statement:
+    texts = select(DelegatedDecision).filter_by(case_id=case_id).order_by(DelegatedDecision.id)
+    return texts.where(~_HAS_RULING, ~DelegatedDecision.replacement.has())
 
 
 def map_corrections(session: Session, decisions: Collection[DelegatedDecision]) -> dict[int, DelegatedDecision]:

@@ -77,7 +77,7 @@ def store(
         document = queries.get_document_for_update(session, after.document_id)
     version = FileVersion(
         document_id=document.id,
-        number=queries.get_last_version_number(session, document.id) + 1,
+        number=queries.get_last_version_number(session, document.id) + 1 if after else 1,
         sha256=hash_file(file),
         size=file.seek(0, SEEK_END),
         media_type=media_type,

@@ -116,19 +116,22 @@ def map_answers_by_application(
     session: Session, application_ids: Sequence[int]
 ) -> dict[int, dict[str, dict[str, Any]]]:
     """Return :func:`get_answers` for several applications, by application id."""
-    section = models.ApplicationSection
     by_id: dict[int, dict[str, dict[str, Any]]] = {key: {} for key in application_ids}
-    is_borrowed = section.key.in_(changes.OWNER_PAGES) & (changes.Topic.OWNER.value != TOPIC)
-    statement = (
-        select(Application.id, section)
-        .join(section, section.application_id.in_([Application.id, PEOPLE_ID]))
-        .where(
-            Application.id.in_(by_id), section.application_id == case((is_borrowed, PEOPLE_ID), else_=Application.id)
-        )
-    )
-    for application_id, row in session.execute(statement):
+    for application_id, row in execute(session, _select_answers(application_ids=list(by_id))):
         by_id[application_id][row.key] = row.content
     return by_id
+
+
+@prepared
+def _select_answers(*, application_ids: list[int]) -> Statement:
+    section = models.ApplicationSection
+    is_borrowed = section.key.in_(changes.OWNER_PAGES) & (changes.Topic.OWNER.value != TOPIC)
+    return (
+        select(Application.id, section)
+        .join(section, section.application_id.in_([Application.id, PEOPLE_ID]))
+        .where(Application.id.in_(application_ids))
+        .where(section.application_id == case((is_borrowed, PEOPLE_ID), else_=Application.id))
+    )
 
 
 def find_section_row(session: Session, application_id: int, key: str) -> models.ApplicationSection | None:

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy import Select, exists, func, select
-from sqlalchemy.orm import Session, joinedload, object_session, selectinload
+from sqlalchemy.orm import Session, joinedload, object_session
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
@@ -26,6 +26,7 @@ from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries.writing import find_adjournment_of
@@ -62,10 +63,9 @@ def get_current_round(session: Session, application_id: int) -> int:
 def list_rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
     """List every proposal and decision, including superseded ones, latest round first.
 
-    A round's proposal comes before its decision. Memoized for pages that only read.
+    A round's proposal comes before its decision. Memoized.
     """
-    key = f"rulings of {application_id}"
-    return memo.memoize(session, key, lambda: session.scalars(_select_rulings([application_id])).all())
+    return memo.memoize(session, f"rulings of {application_id}", lambda: _fetch_rulings(session, [application_id]))
 
 
 def list_budget_decisions(session: Session, application_id: int) -> list[ApplicationDecision]:
@@ -73,11 +73,16 @@ def list_budget_decisions(session: Session, application_id: int) -> list[Applica
     return [row for row in reversed(list_rulings(session, application_id)) if row.moved_in and row.round > 1]
 
 
-def _select_rulings(application_ids: Sequence[int]) -> Select[ApplicationDecision]:
+def _fetch_rulings(session: Session, application_ids: Sequence[int]) -> Sequence[ApplicationDecision]:
+    return execute(session, _select_rulings(application_ids=application_ids)).scalars().unique().all()
+
+
+@prepared
+def _select_rulings(*, application_ids: Sequence[int]) -> Statement:
     return (
         select(ApplicationDecision)
         .where(ApplicationDecision.application_id.in_(application_ids))
-        .options(selectinload(ApplicationDecision.lines))
+        .options(joinedload(ApplicationDecision.lines))
         .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
         .order_by(ApplicationDecision.id.desc())
     )
@@ -85,7 +90,7 @@ def _select_rulings(application_ids: Sequence[int]) -> Select[ApplicationDecisio
 
 def preload_rulings(session: Session, application_ids: Sequence[int]) -> None:
     """Read the rulings of many applications at once, with their §§ and letters."""
-    rulings = session.scalars(_select_rulings(application_ids)).all()
+    rulings = _fetch_rulings(session, application_ids)
     by_application = {key: [row for row in rulings if row.application_id == key] for key in application_ids}
     memo.preload(session, "rulings of", by_application)
     is_carrying = RecordedDecision.record_id.in_([row.record_id for row in rulings if row.record_id])
@@ -146,9 +151,7 @@ def find_decision_with_paragraph(
     decision_row = find_decision_in_effect(session, application_id)
     if decision_row is None:
         return None
-    query = select(RecordedDecision).where(RecordedDecision.record_id == decision_row.record_id)
-    key = f"paragraph of record {decision_row.record_id}"
-    return decision_row, memo.memoize(session, key, lambda: session.scalars(query).one())
+    return decision_row, db.require(find_recorded_decision(session, db.require(decision_row.record_id)))
 
 
 def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
@@ -287,7 +290,8 @@ def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
 
 def find_recorded_decision(session: Session, record_id: int) -> RecordedDecision | None:
     """Return the § of a record, or None."""
-    return session.scalar(select(RecordedDecision).where(RecordedDecision.record_id == record_id))
+    key = f"paragraph of record {record_id}"
+    return memo.memoize(session, key, lambda: session.scalar(select(RecordedDecision).filter_by(record_id=record_id)))
 
 
 def find_delegate(session: Session, record_id: int | None) -> str | None:
@@ -299,16 +303,14 @@ def find_delegate(session: Session, record_id: int | None) -> str | None:
 
 def find_paragraph_awaiting_ruling(session: Session, application: Application) -> RecordedDecision | None:
     """Return the last attested § of this round that has had no ruling yet."""
-    return session.scalar(
-        select(RecordedDecision)
-        .where(
-            RecordedDecision.case_id == application.case_id,
-            RecordedDecision.round == get_current_round(session, application.id),
-            AWAITS_RULING,
-        )
-        .order_by(RecordedDecision.id.desc())
-        .limit(1)
-    )
+    statement = _select_awaiting(case_id=application.case_id, number=get_current_round(session, application.id))
+    return memo.memoize(session, f"awaiting in {application.id}", lambda: execute(session, statement).scalar())
+
+
+@prepared
+def _select_awaiting(*, case_id: int | None, number: int) -> Statement:
+    of_round = select(RecordedDecision).filter_by(case_id=case_id, round=number)
+    return of_round.where(AWAITS_RULING).order_by(RecordedDecision.id.desc()).limit(1)
 
 
 def find_letter(session: Session, decision_id: int) -> models.DecisionLetter | None:

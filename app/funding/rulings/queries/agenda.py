@@ -123,6 +123,11 @@ def _select_placements_at(*, meeting_id: int) -> Statement:
     return _select_placements().where(Meeting.id == meeting_id)
 
 
+@prepared
+def _select_placements_of(*, application_id: int) -> Statement:
+    return _select_placements().where(Application.id == application_id)
+
+
 def _fetch_placements(session: Session, statement: Statement | BoundStatement) -> list[Placement]:
     return [Placement(item, proposal) for item, proposal in execute(session, statement).unique()]
 
@@ -131,7 +136,7 @@ def find_placement(session: Session, application: Application) -> Placement | No
     """Return where an application is up for a decision; None also for an item of 0.1.0 and 0.2.0."""
     if application.state is not ApplicationState.ON_AGENDA:
         return None
-    statement = _select_placements().where(Application.id == application.id)
+    statement = _select_placements_of(application_id=application.id)
     placements = memo.memoize(session, f"placement of {application.id}", lambda: _fetch_placements(session, statement))
     return placements[-1] if placements else None
 

@@ -118,6 +118,7 @@ def write_ruling(
     Raises:
         EditConflict: when the stored one is another than ``version`` was.
     """
+    lines = build_grant_lines(session, application, ruling)
     round_number = queries.get_current_round(session, application.id)
     row = queries.find_ruling_row(session, application.id, stage, round_number)
     if row is None:
@@ -136,9 +137,9 @@ def write_ruling(
     row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
     row.written_at = clock.now()
     row.written_by = actor.name if actor else audit_log.SYSTEM_NAME
-    lines = build_grant_lines(session, application, ruling)
-    row.lines = []
-    session.flush()  # the old rows leave before the new ones take their places
+    if row.lines:
+        row.lines = []
+        session.flush()  # the old rows leave before the new ones take their places
     row.lines = lines
     session.flush()
     return row

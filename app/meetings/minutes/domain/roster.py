@@ -191,10 +191,12 @@ def _format_role(person: Attendee, *, serving: bool = False) -> str:
 
 def _is_elected_chair(facts: MinutesFacts, person: Attendee, place: int) -> bool:
     """Return whether she chairs a § as the chair that the meeting has elected. The seats do not show that yet."""
-    clauses = (clause for paragraph in facts.paragraphs if paragraph.place <= place for clause in paragraph.clauses)
-    return facts.table.chair(place) == person and any(
+    if person.capacity is Capacity.CHAIR or facts.table.chair(place) != person:
+        return False
+    return any(
         election.office is Office.CHAIR and mentions_name(election.names, person.name)
-        for clause in clauses
+        for paragraph in facts.paragraphs[:place]
+        for clause in paragraph.clauses
         for election in read_elections(clause)
         if (election.first_day or facts.held_on) <= facts.held_on
     )

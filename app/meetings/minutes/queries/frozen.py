@@ -231,8 +231,14 @@ def list_versions_of_records(session: Session, record_ids: Collection[int]) -> l
 
 def get_version(session: Session, version_id: int) -> MinutesVersion:
     """Return one frozen version with signers and signatures; raises NotFound."""
-    minutes_version = session.scalar(select_versions_with_signatures().where(MinutesVersion.id == version_id))
-    return db.or_404(minutes_version)
+    statement = _select_version(version_id=version_id)
+    version = memo.memoize_in_batch(session, f"version {version_id}", lambda: execute(session, statement).scalar())
+    return db.or_404(version)
+
+
+@prepared
+def _select_version(*, version_id: int) -> Statement:
+    return select_versions_with_signatures().where(MinutesVersion.id == version_id)
 
 
 def list_versions(session: Session, meeting_id: int, paragraph_id: int | None = None) -> Sequence[MinutesVersion]:

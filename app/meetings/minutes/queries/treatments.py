@@ -7,6 +7,8 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.domain.rulings import MatterRuling
+from app.kernel.database import memo
+from app.kernel.database.prepared import Statement, execute, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
@@ -31,18 +33,32 @@ class Treatment:
 
 def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
     """List the open agenda items and unsigned §§ that may decide a case, earliest first."""
-    items = session.scalars(
+    treatments = []
+    for item in execute(session, _select_open_items(case_id=case_id)).scalars():
+        proposed = MatterRuling.from_json(item.ruling)
+        treatments.append(Treatment(item.meeting, proposed, proposed=proposed))
+    for row in execute(session, _select_unsigned(case_id=case_id)):
+        ruling = MatterRuling.from_json(row.Paragraph.ruling or row.proposed)
+        if ruling or row.Paragraph.kind is ItemKind.DECISION:
+            proposed = MatterRuling.from_json(row.proposed)
+            treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, proposed))
+    return sorted(treatments, key=lambda treatment: (treatment.meeting.held_on, treatment.meeting.starts_at))
+
+
+@prepared
+def _select_open_items(*, case_id: int) -> Statement:
+    return (
         select(AgendaItem)
         .join(AgendaItem.meeting)
         .where(AgendaItem.case_id == case_id, AgendaItem.kind == ItemKind.DECISION)
         .where(Meeting.state.in_(sorted(AGENDA_OPEN)))
         .options(joinedload(AgendaItem.meeting))
     )
-    treatments = []
-    for item in items:
-        proposed = MatterRuling.from_json(item.ruling)
-        treatments.append(Treatment(item.meeting, proposed, proposed=proposed))
-    paragraphs = session.execute(
+
+
+@prepared
+def _select_unsigned(*, case_id: int) -> Statement:
+    return (
         select(Paragraph, Meeting, AgendaItem.ruling.label("proposed"))
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .outerjoin(Paragraph.agenda_item)
@@ -50,12 +66,6 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
         .where(Meeting.state.in_(sorted({*WRITING_STATES, MeetingState.FROZEN})))
         .order_by(Paragraph.position)
     )
-    for row in paragraphs:
-        ruling = MatterRuling.from_json(row.Paragraph.ruling or row.proposed)
-        if ruling or row.Paragraph.kind is ItemKind.DECISION:
-            proposed = MatterRuling.from_json(row.proposed)
-            treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, proposed))
-    return sorted(treatments, key=lambda treatment: (treatment.meeting.held_on, treatment.meeting.starts_at))
 
 
 def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> bool:
@@ -82,14 +92,20 @@ def list_locked_rulings(session: Session, case_ids: Collection[int | None]) -> l
 
 def list_signed_treatments(session: Session, case_id: int) -> list[Treatment]:
     """List the attested §§ about a case in the order in which they were decided."""
-    rows = session.execute(
+    statement = _select_signed(case_id=case_id)
+    rows = memo.memoize(session, f"signed about {case_id}", lambda: execute(session, statement).all())
+    return [Treatment(meeting, MatterRuling.from_json(paragraph.ruling), paragraph) for paragraph, meeting in rows]
+
+
+@prepared
+def _select_signed(*, case_id: int) -> Statement:
+    return (
         select(Paragraph, Meeting)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .where(Paragraph.case_id == case_id)
         .where(Meeting.state.in_(sorted(ATTESTED)) | Paragraph.record_id.is_not(None))
         .order_by(Meeting.held_on, Meeting.starts_at, Paragraph.number)
     )
-    return [Treatment(meeting, MatterRuling.from_json(paragraph.ruling), paragraph) for paragraph, meeting in rows]
 
 
 def list_confirmations(session: Session, meeting_id: int) -> dict[int, str]:

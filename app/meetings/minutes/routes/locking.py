@@ -1,10 +1,11 @@
 """The page that locks (freezes) the minutes for signing. It previews them, with notes to answer in the margin."""
 
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
-from app.association.organisation import queries as organisation
 from app.association.organisation.queries.settings import get_charter
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -46,8 +47,12 @@ def do_freeze(day: date) -> ViewResponse:
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     form = _build_freeze_form(meeting)
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
-    is_answered = form.validate_on_submit() and form.run_service(require_answers, meeting_id=meeting.id)
-    if is_answered and form.run_on_submit(service, meeting=meeting):
+
+    def freeze_if_answered(session: Session, **arguments: Any) -> None:
+        require_answers(session, meeting_id=meeting.id)
+        service(session, **arguments)
+
+    if form.run_on_submit(freeze_if_answered, meeting=meeting):
         is_transcript = isinstance(form, FreezeClosedForm) and form.is_transcript.data
         message = "Avskriften är låst." if is_transcript else "Protokollet är låst och kan justeras."
         return flash_and_redirect(message, "signing.attestation", day=day)
@@ -78,8 +83,6 @@ def _build_freeze_form(meeting: Meeting) -> FreezeForm:
 def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.load_minutes(session, meeting.id)
-    # The session caches a row only while it is referenced, so this spares the calls below from loading it again.
-    _association = organisation.get_association(session)
     problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
     problems += freezing.warn_of_seats(session, facts)
     if isinstance(form, CloseAndFreezeForm):  # this form asks for the closing time, so that is not a problem
@@ -108,7 +111,7 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         subject=build_subject(facts),
         is_blocked=is_blocked,
         unsaved=queries.list_unsaved_texts(session, meeting.id),
-        left_out=freezing.list_texts_missing_from_word(session, facts),
+        left_out=freezing.list_texts_missing_from_word(session, facts, context),
         signers=[{"name": signer.name, "note": _describe_signer(facts, signer)} for signer in signers],
         dates=compute_attestation_dates(facts),
         open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),

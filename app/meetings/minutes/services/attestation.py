@@ -24,7 +24,7 @@ from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook, QuestionHook
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db, memo
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
@@ -36,6 +36,7 @@ from app.meetings.minutes.documents import Context, build_extract_context
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.returning import list_returning
 from app.meetings.minutes.domain.terms import ATTESTED, METHOD_SHORT, AttestationMethod
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
 from app.meetings.minutes.queries.frozen import (
@@ -85,9 +86,11 @@ def sign_version(
             ``attest.twice``, ``attest.other_bytes``; on ``attested_on``.
         NotFound: when there is no such version.
     """
+    version = db.or_404(session.get(MinutesVersion, version_id))
     # The lock makes one of two concurrent last signers see the other's signature.
-    lock_and_refresh_meeting(session, queries.get_version(session, version_id).meeting_id)
-    version = get_signable_version(session, version_id)
+    meeting = lock_and_refresh_meeting(session, version.meeting_id)
+    session.expire(version, ["voided_at", "attestations"])
+    _require_signable(version)
     signer = get_pending_signer(actor, version, person_id)
     if version.is_transcript and proof.method is not AttestationMethod.ON_PAPER:
         raise DomainError("attest.transcript")
@@ -106,7 +109,7 @@ def sign_version(
     )
     session.add(attestation)
     _audit_signature(session, actor, version, signer, attestation)
-    _finish_when_all_have_signed(session, actor, version.id)
+    _finish_when_all_have_signed(session, actor, meeting, version)
     return attestation
 
 
@@ -145,11 +148,15 @@ def get_signable_version(session: Session, version_id: int) -> MinutesVersion:
         DomainError: ``attest.not_frozen`` when it has been unlocked, ``attest.done``.
     """
     version = queries.get_version(session, version_id)
+    _require_signable(version)
+    return version
+
+
+def _require_signable(version: MinutesVersion) -> None:
     if version.voided_at is not None:
         raise DomainError("attest.not_frozen")
     if not version.waiting:
         raise DomainError("attest.done")
-    return version
 
 
 def get_pending_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> Signer:
@@ -180,13 +187,15 @@ def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date
         raise DomainError("attest.in_future", field="attested_on")
 
 
-def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_id: int) -> None:
+def _finish_when_all_have_signed(
+    session: Session, actor: Actor | None, meeting: Meeting, version: MinutesVersion
+) -> None:
     """Once all have signed, mark the minutes attested, register them and call the hook.
 
     For a § attested at once, only its hook is called.
     """
     session.flush()
-    version = queries.get_version(session, version_id)
+    session.expire(version, ["attestations"])
     if version.waiting:
         return
     attested_minutes = build_attested_minutes(session, version)
@@ -197,12 +206,13 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
     agenda_services.transition_meeting(
         session,
         actor=actor,
-        meeting=agenda_queries.get_meeting(session, version.meeting_id),
+        meeting=meeting,
         event=MeetingEvent.ATTEST,
         sentence=f"justerade sist. Protokollet {facts.span} är justerat",
     )
-    _register_minutes(session, actor, facts, version)
-    attested(session, actor, attested_minutes)  # a hook
+    with memo.batch(session):
+        _register_minutes(session, actor, facts, version)
+        attested(session, actor, attested_minutes)  # a hook
 
 
 def build_attested_minutes(session: Session, version: MinutesVersion) -> AttestedMinutes:
@@ -259,7 +269,8 @@ def record_decision(
     text_only = paragraph.stored_draft is None
     ruling = compute_decision(facts, paragraph).ruling if text_only else paragraph.ruling
     # Asked here, before the hook changes the matter.
-    matter_handles_postponement = _matter_handles_postponement(session, facts, paragraph, ruling)
+    is_postponed = bool(list_returning(facts, paragraph))
+    must_queue = is_postponed and not _matter_handles_postponement(session, facts, paragraph, ruling)
     if paragraph.case_id is not None:
         record = register_records.register_decision(
             session,
@@ -284,7 +295,7 @@ def record_decision(
             text_only=text_only,
         )
         register_hooks.decision_recorded(session, actor, event)
-    if not matter_handles_postponement:
+    if must_queue:
         returning.queue_postponed(session, facts, paragraph)
 
 

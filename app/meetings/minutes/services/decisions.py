@@ -6,7 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, selectinload
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.register.domain.rulings import ruling_to_json
@@ -73,6 +73,13 @@ def _lock_paragraph(*, paragraph_id: int, meeting_id: int) -> Statement:
     return statement.with_for_update(of=Paragraph).execution_options(populate_existing=True)
 
 
+def lock_paragraphs(session: Session, meeting: Meeting) -> Sequence[Paragraph]:
+    """Lock all §§ of a meeting until the commit, and return them with their att-satser."""
+    statement = select(Paragraph).filter_by(meeting_id=meeting.id).options(selectinload(Paragraph.clauses))
+    locking = statement.order_by(Paragraph.id).with_for_update(of=Paragraph)
+    return session.scalars(locking, execution_options={"populate_existing": True}).all()
+
+
 def lock_and_read(session: Session, meeting: Meeting, paragraph_id: int, *, alone: bool) -> LockedMinutes:
     """Lock a § and read the minutes, for a form that is built before it is saved.
 
@@ -107,8 +114,14 @@ def store_decision(
         facts = queries.load_minutes(session, row.meeting_id)
     else:
         facts = queries.with_saved_paragraph(facts, row)
+    return write_decision(session, row, facts, draft or facts.by_id(row.id).draft, touches=touches)
+
+
+def write_decision(
+    session: Session, row: Paragraph, facts: MinutesFacts, draft: Draft, *, touches: bool = True
+) -> Decision:
+    """As :func:`store_decision`, for a § that has not changed since ``facts`` were loaded."""
     stored = facts.by_id(row.id)
-    draft = draft or stored.draft
     decision = compute_decision(facts, replace(stored, stored_draft=draft))
     if draft.confirmation and draft.confirmation.digest != decision.digest:
         draft = replace(draft, confirmation=None)

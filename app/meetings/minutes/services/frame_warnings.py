@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from functools import cache
 
 from sqlalchemy.orm import Session
 
@@ -20,6 +21,7 @@ def warn_of_frame(session: Session, facts: MinutesFacts, *paragraphs: ParagraphF
     A year gets one warning, at the last § that exceeds its frame, since that § has the whole excess.
     """
     warning_by_year: dict[int, Problem] = {}
+    list_uses = cache(lambda place: _list_uses(session, facts, facts.paragraphs[place - 1]))
     for paragraph in paragraphs:
         adoption = _find_adoption(session, facts, paragraph)
         if adoption is None:
@@ -27,10 +29,10 @@ def warn_of_frame(session: Session, facts: MinutesFacts, *paragraphs: ParagraphF
         matter, ruling = adoption
         for sentence in matter.list_cautions(ruling):
             yield replace(paragraph.warning("ruling_caution", sentence), field=VERDICT_FIELD)
-        uses = [use for use in matter.list_frame_uses(ruling) if use.ore > 0]
+        uses = [use for use in list_uses(paragraph.place) if use.ore > 0]
         earlier: Counter[int] = Counter()
-        for other in facts.paragraphs[: paragraph.place - 1] if uses else ():
-            earlier.update({use.year: use.ore for use in _list_uses(session, facts, other)})
+        for place in range(1, paragraph.place) if uses else ():
+            earlier.update({use.year: use.ore for use in list_uses(place)})
         for use in uses:
             for sentence in describe_excesses([replace(use, left=use.left - earlier[use.year])]):
                 warning_by_year[use.year] = replace(paragraph.warning("frame_exceeded", sentence), field=VERDICT_FIELD)

@@ -10,7 +10,7 @@ from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from sqlalchemy import update
+from sqlalchemy import case, update
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -148,9 +148,8 @@ def hash_context(context: Mapping[str, Any]) -> str:
     return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
 
 
-def list_texts_missing_from_word(session: Session, facts: MinutesFacts) -> list[str]:
+def list_texts_missing_from_word(session: Session, facts: MinutesFacts, context: Mapping[str, Any]) -> list[str]:
     """Return the texts of the §§, and on who signs for whom, that the Word template leaves out."""
-    context = access.build_current_context(session, facts)
     stand_in_titles = [signer.title for signer in list_signers(facts) if signer.replaced]
     return files.list_omitted_texts(session, PROTOKOLL, context, among=[context["paragrafer"], *stand_in_titles])
 
@@ -183,15 +182,14 @@ def freeze_minutes(
     if locked_meeting.state is not MeetingState.MINUTES_DRAFTING:
         raise DomainError("freeze.not_drafting")
     facts = queries.load_minutes(session, locked_meeting.id)
-    _require_complete_and_unchanged(
-        "freeze", list_freezing_problems(session, facts), version, access.build_current_context(session, facts)
-    )
+    context = access.build_current_context(session, facts)
+    _require_complete_and_unchanged("freeze", list_freezing_problems(session, facts), version, context)
     unsaved_authors = {
         unsaved_text.written_by for unsaved_text in queries.list_unsaved_texts(session, locked_meeting.id)
     }
     if unsaved_authors and not without_unsaved:
         raise DomainError("freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(unsaved_authors)))
-    if not without_left_out and list_texts_missing_from_word(session, facts):
+    if not without_left_out and list_texts_missing_from_word(session, facts, context):
         raise DomainError("freeze.left_out", field="without_left_out")
     _assign_numbers(session, locked_meeting)
     for paragraph in facts.paragraphs:
@@ -255,10 +253,10 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
         return
     series = series_of(meeting.body_id, meeting.held_on.year)
     first = counters.allocate(session, counter_name(series), count=len(rows))
-    for number, row in enumerate(rows, start=first):
-        # Without bumping the version: getting a number is no edit conflict.
-        session.execute(update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number))
-        session.refresh(row, ["series", "number"])
+    numbers = {row.id: number for number, row in enumerate(rows, start=first)}
+    # Without bumping the version: getting a number is no edit conflict.
+    numbering = update(Paragraph).where(Paragraph.id.in_(numbers))
+    session.execute(numbering.values(series=series, number=case(numbers, value=Paragraph.id)))
 
 
 def _pin_wording(session: Session, paragraph: ParagraphFacts) -> None:

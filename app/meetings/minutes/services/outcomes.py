@@ -24,7 +24,7 @@ from app.meetings.minutes.services.decisions import (
     lock_decision_for_edit,
     make_ending,
     reload_paragraph_facts,
-    store_decision,
+    write_decision,
 )
 from app.meetings.minutes.services.deliberating import remove_from_paragraph, save_proposition
 
@@ -72,17 +72,17 @@ def set_outcome(
         draft = draft.with_postponement(ending, keys)
     else:
         draft = draft.with_outcome(outcome)
-    _store_outcome(session, actor, row, paragraph, draft, ending)
+    _store_outcome(session, actor, row, reload_paragraph_facts(session, row)[0], draft, ending)
     return row
 
 
 def _store_outcome(
-    session: Session, actor: Actor | None, row: Paragraph, paragraph: ParagraphFacts, draft: Draft, ending: Ending
+    session: Session, actor: Actor | None, row: Paragraph, facts: MinutesFacts, draft: Draft, ending: Ending
 ) -> None:
     """Store the draft's decision, mark the § as reviewed, and log the outcome."""
-    texts = store_decision(session, row, draft).texts
+    texts = write_decision(session, row, facts, draft).texts
     row.from_proposal = False
-    replaced = [("Att-sats", text) for text in paragraph.clauses if text not in texts]
+    replaced = [("Att-sats", text) for text in facts.by_id(row.id).clauses if text not in texts]
     outcome_text = outcomes.describe_ending(ending) or outcomes.OUTCOME_WORDS[ending.outcome]
     record_audit(session, actor, row, "outcome", f"angav utfallet: {outcome_text.rstrip('.')}", replaced=replaced)
 
@@ -133,9 +133,14 @@ def approve_decision(
     row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if as_proposed and paragraph.clauses != paragraph.proposal:
         raise DomainError("decision.not_as_proposed")
-    ending = Ending(Outcome.DECIDED)
+    conclude_as_written(session, actor, row, facts, Outcome.DECIDED)
+
+
+def conclude_as_written(session: Session, actor: Actor, row: Paragraph, facts: MinutesFacts, outcome: Outcome) -> None:
+    """Give a locked § an outcome that changes nothing else in its draft."""
+    paragraph, ending = facts.by_id(row.id), Ending(outcome)
     _validate_outcome(facts, paragraph, ending)
-    _store_outcome(session, actor, row, paragraph, replace(paragraph.draft, outcome=ending.outcome), ending)
+    _store_outcome(session, actor, row, facts, replace(paragraph.draft, outcome=outcome), ending)
 
 
 def save_finding(
@@ -151,7 +156,7 @@ def save_finding(
         return None
     _validate_outcome(facts, paragraph, Ending(Outcome.DECIDED))
     if questions.is_plain_approval(paragraph, prompt.question):
-        approve_decision(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
+        conclude_as_written(session, actor, row, facts, Outcome.DECIDED)
     else:
         winner = prompt.option(side)
         finding = PropositionFacts(0, winner=winner, loser=prompt.question.opposite(winner))
@@ -162,11 +167,11 @@ def save_finding(
 
 def undo_finding(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int) -> None:
     """Undo the chair's last finding; the decision reads as it did before."""
-    row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if not leading.may_undo(paragraph):
         return
     if leading.has_stated_outcome(paragraph):
-        _store_outcome(session, actor, row, paragraph, paragraph.draft.with_outcome(Outcome.NONE), Ending())
+        _store_outcome(session, actor, row, facts, paragraph.draft.with_outcome(Outcome.NONE), Ending())
     else:
         remove_from_paragraph(
             session,

@@ -7,17 +7,20 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import shortcuts
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.shortcuts import Shortcut
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import outcomes
 from app.meetings.minutes.services.access import record_audit, require_writable
-from app.meetings.minutes.services.decisions import lock_decision_for_edit
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, lock_paragraphs
 from app.meetings.minutes.services.duties import set_duties
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import Paragraph
 
 
 def apply_shortcut(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, shortcut: Shortcut) -> None:
@@ -29,28 +32,36 @@ def apply_shortcut(session: Session, *, actor: Actor, meeting: Meeting, paragrap
     row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if shortcuts.find_shortcut(facts, paragraph) is not shortcut:
         raise DomainError("minutes.shortcut_outdated", label=paragraph.label)
+    _finish(session, actor, row, facts, shortcut)
+
+
+def apply_shortcuts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]) -> list[int]:
+    """Apply one-click outcomes to the given §§ that still have one; return their ids.
+
+    The minutes are loaded once, since such an outcome changes nothing in any other §.
+    """
+    require_writable(session, meeting)
+    rows = {row.id: row for row in lock_paragraphs(session, meeting)}
+    facts = queries.load_minutes(session, meeting.id)
+    finished_ids = []
+    with audit_log.batch(session):
+        for paragraph in facts.paragraphs:
+            if paragraph.id in paragraph_ids and (shortcut := shortcuts.find_shortcut(facts, paragraph)):
+                _finish(session, actor, rows[paragraph.id], facts, shortcut)
+                finished_ids.append(paragraph.id)
+    return finished_ids
+
+
+def _finish(session: Session, actor: Actor, row: Paragraph, facts: MinutesFacts, shortcut: Shortcut) -> None:
     if shortcut is Shortcut.AS_PROPOSED:
-        outcomes.approve_decision(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
+        outcomes.conclude_as_written(session, actor, row, facts, Outcome.DECIDED)
     elif shortcut is Shortcut.NOTED:
-        outcomes.set_outcome(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, outcome=Outcome.NOTED)
+        outcomes.conclude_as_written(session, actor, row, facts, Outcome.NOTED)
     else:
         if sentence := shortcuts.SENTENCES_BY_SHORTCUT.get(shortcut):
             row.background = sentence
         row.from_proposal = False
         record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
-
-
-def apply_shortcuts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]) -> list[int]:
-    """Apply one-click outcomes to the given §§ that still have one; return their ids."""
-    require_writable(session, meeting)
-    facts = queries.load_minutes(session, meeting.id)
-    finished_ids = []
-    for paragraph in facts.paragraphs:
-        shortcut = shortcuts.find_shortcut(facts, paragraph)
-        if shortcut and paragraph.id in paragraph_ids:
-            apply_shortcut(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, shortcut=shortcut)
-            finished_ids.append(paragraph.id)
-    return finished_ids
 
 
 def undo_shortcuts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Iterable[int]) -> None:

@@ -60,8 +60,7 @@ def plan_file_erasure(session: Session, case: Case, file_version_id: int) -> Pla
         NotFound: for any other file.
     """
     records = [row for row in list_holding_records(session, file_version_id) if row.case is case]
-    annex_ids = {file.id for file in list_unregistered_annexes(session, case.id)}
-    if not records and file_version_id not in annex_ids:
+    if not records and file_version_id not in {file.id for file in list_unregistered_annexes(session, case.id)}:
         raise NotFound
     file = session.get_one(FileVersion, file_version_id)
     place = f"handling {records[0].number}" if records else f"ärende {case.number}"

@@ -10,6 +10,7 @@ from app.documents.kinds import PROTOKOLL
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
 from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.access import build_current_context
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -37,7 +38,7 @@ def drop_field_from_template(field):
 def test_a_template_that_only_looks_otherwise_leaves_nothing_out(db_session, world_and_meeting):
     files.copy_template_to_folder(PROTOKOLL)
     facts = queries.load_minutes(db_session, world_and_meeting[1].id)
-    assert freezing.list_texts_missing_from_word(db_session, facts) == []
+    assert freezing.list_texts_missing_from_word(db_session, facts, build_current_context(db_session, facts)) == []
 
 
 def test_text_omitted_by_the_template_needs_confirmation(db_session, world_and_meeting, as_user):
