@@ -17,7 +17,7 @@ class PressForm(Form):
 
     @classmethod
     def of(cls, rows: Iterable[Row], *, is_sent: bool) -> Self:
-        choices = (request.form.getlist("only") or request.form.getlist("row")) if is_sent else []
+        choices = read_choices() if is_sent else []
         ticked_keys = {choice.partition(":")[0] for choice in choices}
         fields = {
             row.field_name: _build_field(row.question, is_ticked=row.key in ticked_keys) for row in rows if row.question
@@ -36,6 +36,10 @@ def read_own_lines() -> dict[str, str]:
     return {
         name.removesuffix(suffix): text for name, text in request.form.items() if name.endswith(suffix) and text.strip()
     }
+
+
+def read_choices() -> list[str]:
+    return request.form.getlist("only") or request.form.getlist("row")
 
 
 def read_press(plan: Plan) -> Press:

@@ -9,11 +9,11 @@ from sqlalchemy.exc import OperationalError
 
 from app.association.accounts.services.send_check import check_before_send
 from app.decisions.after_meeting import domain, forms, services
-from app.decisions.after_meeting.domain import Press, Row, Stage, join_topics
+from app.decisions.after_meeting.domain import Plan, Press, Row, Stage, join_topics
 from app.decisions.after_meeting.forms import PressForm
 from app.decisions.notice_board import queries as notice_board
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db
+from app.kernel.database import db, memo
 from app.kernel.http.authz import authorize, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
@@ -45,7 +45,7 @@ def index(day: date) -> ViewResponse:
 @pages.post("/utfor")
 @requires(domain.CARRY_OUT)
 def carry_out(day: date) -> ViewResponse:
-    """Do what is ticked, and say what was left. Only the turns hold the database's write lock.
+    """Do what is ticked, and say what was left.
 
     With ``visa`` nothing is done: the page shows that row's document, and keeps what is ticked and typed.
     """
@@ -54,14 +54,22 @@ def carry_out(day: date) -> ViewResponse:
         authorize(domain.CARRY_OUT, meeting)
         if not _has_attested(meeting):
             raise NotFound
-        rows = services.list_rows(session, meeting, require_actor())
-        form = PressForm.of(rows, is_sent=True)
         if "visa" in request.args:
+            rows = services.list_rows(session, meeting, require_actor())
+            form = PressForm.of(rows, is_sent=True)
             form.choices = domain.keep_choices(rows, form.choices)
             return render_page(meeting, press=form, is_reading=True)
-        is_valid = form.validate_on_submit()
-    press = forms.read_press(domain.plan_press(rows, form.choices))
-    is_stalled = is_valid and not _take_turns(form, meeting.id, press)
+    is_stalled = False
+    if len(forms.read_choices()) <= domain.ORDINARY_ROWS:
+        with memo.batch(db.session()):
+            rows, form, press = _read_press(services.lock_meeting(db.session(), meeting.id))
+            if form.validate_on_submit() and form.run_service(services.run_press, press, form.data):
+                press.record(Plan(press.pending, []))
+    else:
+        with db.without_lock() as session:  # only the turns hold the database's write lock
+            rows, form, press = _read_press(agenda_queries.get_meeting(session, meeting.id))
+            is_valid = form.validate_on_submit()
+        is_stalled = is_valid and not _take_turns(form, meeting.id, press)
     unsent_lines = _list_unsent_lines(rows, press)
     with db.without_lock() as session:
         meeting = agenda_queries.get_meeting_on(session, day)
@@ -86,12 +94,17 @@ def carry_out(day: date) -> ViewResponse:
         )
 
 
+def _read_press(meeting: Meeting) -> tuple[list[Row], PressForm, Press]:
+    rows = services.list_rows(db.session(), meeting, require_actor())
+    form = PressForm.of(rows, is_sent=True)
+    return rows, form, forms.read_press(domain.plan_press(rows, form.choices))
+
+
 def _take_turns(form: PressForm, meeting_id: int, press: Press) -> bool:
     """Carry out this request's share, up to a refusal; False if the database fails after a part is done.
 
     A post that does not ask for progress is carried out to its end.
     """
-    is_ordinary = len(press.pending) <= domain.ORDINARY_ROWS
     deferrable = domain.count_deferrable(press.pending, forms.read_own_lines()) if "progress" in request.form else 0
     turn = None
     while len(press.pending) > deferrable:
@@ -99,12 +112,7 @@ def _take_turns(form: PressForm, meeting_id: int, press: Press) -> bool:
             db.give_way(turn.waited_seconds)
         try:
             turn = form.run_for_result(
-                services.take_turn,
-                actor=require_actor(),
-                meeting_id=meeting_id,
-                press=press,
-                answers=form.data,
-                is_ordinary=is_ordinary,
+                services.take_turn, actor=require_actor(), meeting_id=meeting_id, press=press, answers=form.data
             )
         except OperationalError:
             if not press.done:

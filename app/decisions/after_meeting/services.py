@@ -45,22 +45,30 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, only: Sequence[R
     return domain.sort_rows(row for subscriber in subscribers for row in subscriber(session, meeting, actor, selection))
 
 
-def take_turn(
-    session: Session, *, actor: Actor, meeting_id: int, press: Press, answers: Mapping[str, Any], is_ordinary: bool
-) -> Turn:
-    """Carry out the next rows of a press, or all of an ordinary one. If one is refused, none of the turn is done.
+def lock_meeting(session: Session, meeting_id: int) -> Meeting:
+    """Lock a meeting until the commit, and read everything anew."""
+    agenda_queries.lock_meeting(session, meeting_id)
+    session.expire_all()
+    return agenda_queries.get_meeting(session, meeting_id)
+
+
+def run_press(session: Session, press: Press, answers: Mapping[str, Any]) -> list[Row]:
+    """Carry out a whole press whose rows were built under the meeting's lock. If one is refused, none is done."""
+    return _run_rows(session, press.pending, answers, seconds=inf)
+
+
+def take_turn(session: Session, *, actor: Actor, meeting_id: int, press: Press, answers: Mapping[str, Any]) -> Turn:
+    """Carry out the next rows of a large press. If one is refused, none of the turn is done.
 
     The rows are built anew under the meeting's lock, so one that is done, changed or in doubt by now is left.
     """
     asked_at = monotonic()
-    agenda_queries.lock_meeting(session, meeting_id)
+    meeting = lock_meeting(session, meeting_id)
     waited_seconds = monotonic() - asked_at
-    seen = press.pending if is_ordinary else press.pending[: press.turn_size]
-    with memo.memoizing(session):
-        session.expire_all()
-        current = list_rows(session, agenda_queries.get_meeting(session, meeting_id), actor, seen)
-    plan = domain.plan_turn(current, seen)
-    done = _run_rows(session, plan.to_run, answers, seconds=inf if is_ordinary else _TURN_SECONDS)
+    seen = press.pending[: press.turn_size]
+    with memo.batch(session):
+        plan = domain.plan_turn(list_rows(session, meeting, actor, seen), seen)
+        done = _run_rows(session, plan.to_run, answers, seconds=_TURN_SECONDS)
     return Turn(Plan(done, plan.left), waited_seconds)
 
 
@@ -68,16 +76,15 @@ def _run_rows(session: Session, ready: Sequence[Row], answers: Mapping[str, Any]
     """Carry out the first row, and more until the time is up; return those that were."""
     deadline = monotonic() + seconds
     done = []
-    with memo.batch(session):
-        for row in ready:
-            try:
-                db.require(row.run)(answers.get(row.field_name))
-            except DomainError as error:
-                if row.question and error.field == row.question:
-                    error.field = row.field_name
-                raise
-            session.flush()
-            done.append(row)
-            if monotonic() >= deadline:
-                break
+    for row in ready:
+        try:
+            db.require(row.run)(answers.get(row.field_name))
+        except DomainError as error:
+            if row.question and error.field == row.question:
+                error.field = row.field_name
+            raise
+        session.flush()
+        done.append(row)
+        if monotonic() >= deadline:
+            break
     return done

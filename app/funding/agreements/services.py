@@ -29,6 +29,7 @@ from app.funding.applications import documents as application_documents
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
+from app.funding.applications.documents import Context
 from app.funding.applications.domain import WriterPart, budget
 from app.funding.applications.domain.changes import Line, Topic
 from app.funding.applications.models import Application
@@ -65,9 +66,13 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         raise error
     if queries.find_agreement(session, application.id) is not None:
         raise DomainError("agreement.exists")
+    return _add_draft(session, actor, application, drafts.build_default_terms(session, application))
+
+
+def _add_draft(session: Session, actor: Actor, application: Application, terms: Terms) -> Agreement:
     number = queries.get_last_agreement_number(session, application.id) + 1
     agreement = Agreement(application=application, number=number, restates=application.topic is not None)
-    write_terms(agreement, drafts.build_default_terms(session, application))
+    write_terms(agreement, terms)
     session.add(agreement)
     session.flush()
     services.record_audit(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
@@ -201,11 +206,19 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     terms = drafts.get_draft_terms(session, application, agreement)
     for error in drafts.list_open_points(session, application, terms):
         raise error
+    context = agreement_documents.build_agreement_context(session, application, terms)
+    return offer_checked_draft(session, actor, application, terms, context)
+
+
+def offer_checked_draft(
+    session: Session, actor: Actor, application: Application, terms: Terms, context: Context
+) -> Agreement:
+    """Offer a draft, saved or not, whose terms and document the transaction has built and found no fault in."""
+    agreement = queries.find_agreement(session, application.id) or _add_draft(session, actor, application, terms)
     stored = drafts.read_terms(agreement)
     if terms.payments != stored.payments or terms.reports != stored.reports:  # the plans have followed the settings
         replace_terms(session, agreement, terms)
     agreement.terms, agreement.our_signatory = terms.terms, terms.our_signatory
-    context = agreement_documents.build_agreement_context(session, application, terms)
     file = agreement.file_version = files.render_and_store(
         session,
         kinds.OVERENSKOMMELSE,

@@ -33,7 +33,6 @@ from app.funding.rulings.domain import (
 from app.funding.rulings.queries.cases import list_earlier_entries, list_own_clauses
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
-from app.kernel.database import memo
 from app.kernel.text.notation import Block
 from app.kernel.text.swedish import format_day, join_words
 
@@ -82,7 +81,7 @@ UNNAMED_SIGNATORY = {"namn": "Kansliet", "roll": ""}
 
 def get_office_signatory(session: Session, application: Application) -> dict[str, str]:
     """Return the director's name and title, or "Kansliet" if there is no director or she is recused in the case."""
-    seats = memo.memoize(session, "office today", lambda: seat_queries.list_office_seats(session, clock.today()))
+    seats = seat_queries.list_office_seats(session, clock.today())
     director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
     recused_ids = {recusal.person_id for recusal in queries.list_application_recusals(session, application)}
     if director is None or director.person_id in recused_ids:
@@ -145,8 +144,7 @@ def build_letter_context(
         "andring": format_comparison(table),
         "skal": [{"stycke": " ".join(reasons.split())}] if reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
-        # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
-        "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends) if row.kind in OUTCOMES else "",
+        "overklagande": format_appeal_text(session, row, appeal_ends),
         "underskrift": get_office_signatory(session, application),
     }
 
@@ -224,9 +222,12 @@ def _describe_change_by_letter(session: Session, application: Application) -> tu
     return (*_CHANGE_APPLIES, f"Ni lämnar {join_words(reports)}.") if reports else _CHANGE_APPLIES
 
 
-def _format_appeal_text(text: str, last_day: date | None) -> str:
+def format_appeal_text(session: Session, row: models.ApplicationDecision, last_day: date | None) -> str:
+    """Say how a grant or a refusal is appealed, in the charter's words (rule A5)."""
+    if row.kind not in OUTCOMES:
+        return ""
     deadline_text = f"Sista dagen att överklaga det här beslutet är den {format_day(last_day)}." if last_day else ""
-    return "\n".join(filter(None, [text, deadline_text]))
+    return "\n".join(filter(None, [settings_queries.get_charter(session).how_to_appeal, deadline_text]))
 
 
 def _format_address_lines(address: str) -> str:

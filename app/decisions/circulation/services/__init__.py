@@ -21,7 +21,7 @@ from app.documents.sealing import queries as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, memo
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.kernel.text.swedish import join_words, pluralize
@@ -78,6 +78,10 @@ def find_signed_minutes(session: Session, meeting: Meeting) -> SignedMinutes | N
     """Return None until all have signed, and for minutes that were signed in another installation."""
     if meeting.state not in ATTESTED:
         return None
+    return memo.memoize_in_batch(session, f"signed {meeting.id}", lambda: _load_signed_minutes(session, meeting))
+
+
+def _load_signed_minutes(session: Session, meeting: Meeting) -> SignedMinutes | None:
     version = db.require(minutes_queries.find_current_version(session, meeting.id))
     document = signing.find_attested_document(session, version.id)
     if document is None:

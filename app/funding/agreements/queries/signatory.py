@@ -70,7 +70,7 @@ def describe_recused_signatory(session: Session, application: Application, text:
 
 def _list_signing_seats(session: Session) -> list[SeatRow]:
     """List the seats, at any time, of chairs, vice chairs and directors, in that order."""
-    return memo.memoize(session, "signing seats", lambda: _load_signing_seats(session))
+    return memo.memoize_in_batch(session, "signing seats", lambda: _load_signing_seats(session))
 
 
 def _load_signing_seats(session: Session) -> list[SeatRow]:

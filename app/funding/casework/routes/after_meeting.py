@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_association
 from app.association.organisation.queries.settings import get_charter
 from app.decisions.after_meeting.domain import Action, Preview, Question, Row, Stage, Topic, Wanted, describe_mail
 from app.documents.screening import queries as screening
@@ -31,7 +30,7 @@ from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import format_error
-from app.kernel.database import db, editing, memo
+from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
@@ -55,14 +54,14 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
     if not decisions:
         return []
     application_ids = [decision.application_id for decision in decisions]
-    with memo.memoizing(session):
-        # The session forgets a row that nobody holds, and each document would read this one again.
-        memo.memoize(session, "association", lambda: get_association(session))
-        ruling_queries.preload_rulings(session, application_ids)
-        application_queries.preload_answers(session, application_ids)
-        application_queries.preload_last_submissions(session, application_ids)
-        agreement_queries.preload_agreements(session, application_ids)
-        return list(_iter_rows(session, meeting, actor, decisions))
+    if not db.is_read_only(session):  # the rows send what they are built from
+        for application_id in sorted(application_ids):
+            application_queries.get_application_for_update(session, application_id)
+    ruling_queries.preload_rulings(session, application_ids)
+    application_queries.preload_answers(session, application_ids)
+    application_queries.preload_last_submissions(session, application_ids)
+    agreement_queries.preload_agreements(session, application_ids)
+    return list(_iter_rows(session, meeting, actor, decisions))
 
 
 def _iter_rows(
@@ -97,8 +96,9 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         return replace(row, note=obstacle, state="Inte skickat", actions=actions)
 
     def send(own_lines: str | None) -> None:
-        application_queries.get_application_for_update(session, application.id)
-        letters.send_letter(session, actor=actor, application_id=application.id, own_lines=own_lines or "")
+        letters.send_letter(
+            session, actor=actor, application_id=application.id, own_lines=own_lines or "", built=context
+        )
 
     appeals = [doubt.sentence for doubt in list_doubts(session, [application.id])]
     note = " ".join([_describe_recipients(session, application), *appeals])
@@ -233,8 +233,7 @@ def _add_offer(
         return replace(row, state="Inte skickad", note=note)
 
     def offer(_answer: object) -> None:
-        application_queries.get_application_for_update(session, application.id)
-        agreements.prepare_and_offer(session, actor=actor, application_id=application.id)
+        agreements.offer_checked_draft(session, actor, application, terms, context)
 
     note = f"Skickas för underskrift. {_describe_recipients(session, application)}"
     if recusals := ruling_queries.list_application_recusals(session, application):

@@ -30,8 +30,12 @@ from app.kernel.text.swedish import pluralize
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
 
 
-def get_decision_and_letter(session: Session, application: Application) -> tuple[ApplicationDecision, Context]:
+def get_decision_and_letter(
+    session: Session, application: Application, built: Context | None = None
+) -> tuple[ApplicationDecision, Context]:
     """Return the decision in effect and its letter's template data, as sent or built now.
+
+    Data that was ``built`` earlier in the transaction only gets the last day to appeal, which a notice may have set.
 
     Raises:
         DomainError: ``agreement.nothing_decided`` before a § has been attested (rule DEC).
@@ -44,11 +48,14 @@ def get_decision_and_letter(session: Session, application: Application) -> tuple
     if sent_letter is not None and sent_letter.file_version.data is not None:
         return decision, sent_letter.file_version.data
     last_day = notice_board.find_last_day_to_appeal(session, paragraph.record_id)
-    context = documents.build_letter_context(session, application, decision, paragraph, appeal_ends=last_day)
-    return decision, context
+    if built:
+        return decision, {**built, "overklagande": documents.format_appeal_text(session, decision, last_day)}
+    return decision, documents.build_letter_context(session, application, decision, paragraph, appeal_ends=last_day)
 
 
-def send_letter(session: Session, *, actor: Actor, application_id: int, own_lines: str = "") -> DecisionLetter:
+def send_letter(
+    session: Session, *, actor: Actor, application_id: int, own_lines: str = "", built: Context | None = None
+) -> DecisionLetter:
     """Store, register and e-mail the decision letter; close a rejected application, or a change that needs no more.
 
     Those who could not read it through the e-mail get none: the office sends it to them by post.
@@ -57,7 +64,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int, own_line
         DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time; on ``own_lines``.
     """
     application = application_queries.get_application(session, application_id)
-    decision, context = get_decision_and_letter(session, application)
+    decision, context = get_decision_and_letter(session, application, built)
     if queries.find_letter(session, decision.id) is not None:
         raise DomainError("agreement.letter_sent")
     require_no_doubt(session, application.id)
