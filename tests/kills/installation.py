@@ -43,7 +43,6 @@ class Installation:
             "KLUBBA_FILES": str(self.files),
             "SECRET_KEY": SECRET,
             "TMPDIR": str(self.temporary),
-            "WEB_WORKERS": "2",
             "LOG_LEVEL": "warning",
         }
         self.log = folder / "log"

@@ -7,10 +7,11 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import date, time
 from pathlib import Path
-from typing import Self
+from typing import Any, Self
 
 from flask import Flask
 from flask.testing import FlaskClient
+from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from app import PACKAGES, create_app
@@ -123,6 +124,22 @@ def create_large_meeting(
     for item, filename, content in annexes:
         add_annex(**cast.on(meeting), item_id=agenda[item].id, filename=filename, content=content)
     return cast.director
+
+
+@contextmanager
+def record_statements(app: Flask) -> Iterator[list[tuple[str, Any]]]:
+    """Collect the SQL statements that run inside the block, except BEGIN, each with its parameters."""
+    statements: list[tuple[str, Any]] = []
+
+    def record(_connection: Any, _cursor: Any, statement: str, parameters: Any, *_: Any) -> None:
+        if not statement.startswith("BEGIN"):
+            statements.append((statement, parameters))
+
+    event.listen(app.extensions["engine"], "before_cursor_execute", record)
+    try:
+        yield statements
+    finally:
+        event.remove(app.extensions["engine"], "before_cursor_execute", record)
 
 
 def read_csrf_token(client: FlaskClient, path: str) -> str:

@@ -37,11 +37,18 @@ _PAUSE_SECONDS = 0.2
 
 def create_signed_meeting(session: Session, applications: int, extracts: int) -> str:
     """Create an association with signed minutes of which nothing is sent; return the path of their page."""
+    player, items = prepare_items(session, applications, extracts)
+    player.play(DemoMeeting(-8, MeetingState.ATTESTED, items), sends_decisions=False)
+    return f"/sammantraden/{session.scalars(select(Meeting)).one().day.slug}/efter"
+
+
+def prepare_items(session: Session, applications: int, extracts: int) -> tuple[Player, tuple[DemoItem, ...]]:
+    """Create an association, and return its player with an agenda of applications and of items that need extracts."""
     cast = load_association(session)
     charter = replace(get_charter(session), payment_rhythm=PaymentRhythm.YEAR_IN_ADVANCE.value, report_dates="01-15")
     change_settings(session, actor=cast.director, charter=charter)
     # The demo's ``Player`` acts out a meeting through the real services. Its ``desk`` handles the applications, which
-    # here are copies of one demo application. Days (-70, -8) are counted from today.
+    # here are copies of one demo application. Days (-70) are counted from today.
     player = Player(cast)
     player.desk.set_up_frames_and_calls(player.desk.today.year - 1)
     plan = player.desk.plans["vaxtplats"]
@@ -56,8 +63,7 @@ def create_signed_meeting(session: Session, applications: int, extracts: int) ->
         DemoItem(f"Ärende {number}", background, ("godkänna förslaget",), dispatch_to=(cast.people["lena"].email,))
         for number in range(1, extracts + 1)
     ]
-    player.play(DemoMeeting(-8, MeetingState.ATTESTED, tuple(items)), sends_decisions=False)
-    return f"/sammantraden/{session.scalars(select(Meeting)).one().day.slug}/efter"
+    return player, tuple(items)
 
 
 def measure(folder: Path) -> BenchRow:

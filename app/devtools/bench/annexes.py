@@ -13,8 +13,10 @@ from app.kernel.http import warm_up
 
 _PAGES, _LINES = 28, 40
 _VIEWS = (
-    ("papers", "las-handlingar", budgets.LONG_ANNEX),
-    ("the summons's review", "kallelse", budgets.LONG_ANNEX),
+    ("papers, before the annex's text", "las-handlingar", budgets.STEP),
+    ("papers, then its text", "las-handlingar?vanta=1", budgets.ANNEX_PARSING),
+    ("the summons's review, before its form", "kallelse", budgets.STEP),
+    ("the summons's review, then its form", "kallelse?vanta=1", budgets.ANNEX_PARSING),
     ("a page image", "las-handlingar/bilaga/1/sida/1.webp", budgets.PAGE_IMAGE),
 )
 

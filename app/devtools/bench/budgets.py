@@ -4,7 +4,8 @@ PAGE = 50  # any page that is not named below
 YEAR_DOCUMENT = 200  # a page that computes a whole document for the year
 WORKSPACE, SAVING = 12, 12  # the meeting page, and saving a §
 SEARCH, FILE_SEARCH, FINDING_EVERYWHERE = 60, 100, 2000
-LONG_ANNEX, PAGE_IMAGE, FIRST_SEARCH = 300, 250, 250  # each at its first view in a process
+STEP = 300  # any step of the main job
+ANNEX_PARSING, PAGE_IMAGE, FIRST_SEARCH = 1200, 250, 250  # each at its first view in a process
 IMPORT = 10_000
 
 _YEAR_DOCUMENT_PAGES = {"annual_report", "indicators.publish", "social_accounts.make_final", "social_documents"}

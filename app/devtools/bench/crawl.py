@@ -9,10 +9,10 @@ from urllib.parse import unquote, urljoin, urlsplit
 from flask import Flask
 from flask.testing import FlaskClient
 from lxml import html
-from sqlalchemy import event
 from werkzeug.exceptions import HTTPException
 from werkzeug.test import TestResponse
 
+from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, pages
 from app.kernel.core import clock
 
@@ -55,20 +55,12 @@ def crawl(
 
 def measure_page(app: Flask, client: FlaskClient, path: str, rounds: int) -> tuple[PageCost, TestResponse]:
     """Measure a page's best time over several views, and count its SQL statements."""
-    statements: list[str] = []
-
-    def count(_connection: object, _cursor: object, statement: str, *_: object) -> None:
-        if not statement.startswith("BEGIN"):
-            statements.append(statement)
-
     times = []
-    event.listen(app.extensions["engine"], "before_cursor_execute", count)
     for _ in range(1 + rounds):
-        statements.clear()
-        start = time.process_time()
-        response = client.get(path, buffered=True)
-        times.append((time.process_time() - start) * 1000)
-    event.remove(app.extensions["engine"], "before_cursor_execute", count)
+        with bench.record_statements(app) as statements:
+            start = time.process_time()
+            response = client.get(path, buffered=True)
+            times.append((time.process_time() - start) * 1000)
     endpoint, is_page = _find_endpoint(app, path), response.mimetype == "text/html"
     return PageCost(endpoint, path, response.status_code, is_page, min(times), len(statements)), response
 

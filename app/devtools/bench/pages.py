@@ -6,7 +6,6 @@ text and sends the same bytes: what remains when nothing is decided, named or la
 
 import statistics
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
@@ -16,7 +15,7 @@ from typing import Any, NamedTuple
 
 from flask import Flask, Response, session
 from flask.testing import FlaskClient
-from sqlalchemy import Engine, event
+from sqlalchemy import Engine
 
 from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, figures, outcomes, reference, years
@@ -212,30 +211,13 @@ class _PreparedPage(NamedTuple):
 
 
 def _prepare_page(app: Flask, client: FlaskClient, path: str) -> _PreparedPage:
-    engine: Engine = app.extensions["engine"]
     client.get(path)
-    with _record_statements(engine) as statements:
+    with bench.record_statements(app) as statements:
         response = client.get(path)
     if response.status_code != 200:
         raise RuntimeError(f"{path} answered {response.status_code}")
     floor = _build_floor_client(app, client, list(statements), response.data)
     return _PreparedPage(partial(floor.get, "/"), partial(client.get, path), len(statements), len(response.data))
-
-
-@contextmanager
-def _record_statements(engine: Engine) -> Iterator[list[tuple[str, Any]]]:
-    """Collect every statement with its parameters that runs inside the block."""
-    statements: list[tuple[str, Any]] = []
-
-    def note(_c: Any, _cursor: Any, statement: str, parameters: Any, *_: Any) -> None:
-        if not statement.startswith("BEGIN"):
-            statements.append((statement, parameters))
-
-    event.listen(engine, "before_cursor_execute", note)
-    try:
-        yield statements
-    finally:
-        event.remove(engine, "before_cursor_execute", note)
 
 
 def _build_floor_client(app: Flask, client: FlaskClient, statements: list[tuple[str, Any]], body: bytes) -> FlaskClient:

@@ -24,6 +24,7 @@ from app.devtools.bench import (
     reference,
     saving,
     start,
+    steps,
     waiting,
 )
 from app.kernel.core import clock
@@ -72,6 +73,7 @@ def _map_parts(
         "search": lambda: file_search.measure(folder),
         "import": lambda: [importing.measure(folder)],
         "saving": lambda: [*saving.measure(folder / "saving"), after_meeting.measure(folder / "after-meeting")],
+        "steps": lambda: steps.measure(folder / "steps"),
         "start": lambda: start.measure(folder / "start"),
         "annexes": lambda: annexes.measure(folder / "annexes"),
         "word": documents.measure,
@@ -95,7 +97,7 @@ def write_report(log: Path, rows: Sequence[BenchRow], slowest_pages: Sequence[Be
         f"{machine}; the reference workload took {reference.measure_slowness(50):.2f} times its usual time.",
         _format_table(rows),
         "## The slowest pages",
-        f"Errors, and pages whose statements grow with the data: {'; '.join(faults) or 'none'}.",
+        f"Errors, and pages whose statements grow with the years: {'; '.join(faults) or 'none'}.",
         _format_table(slowest_pages),
     )
     text = "\n\n".join(sections) + "\n"

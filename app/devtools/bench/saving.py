@@ -10,7 +10,6 @@ from typing import Any
 from flask import Flask
 from flask.testing import FlaskClient
 from lxml import html
-from sqlalchemy import event
 from werkzeug.datastructures import MultiDict
 
 from app.devtools import bench
@@ -68,13 +67,6 @@ def make_autosave(client: FlaskClient, field: str) -> Callable[[], None]:
 
 def list_statements(app: Flask, work: Callable[[], object]) -> list[str]:
     """Run the work, and return the SQL statements that it executed, except BEGIN."""
-    statements: list[str] = []
-
-    def record(_connection: Any, _cursor: Any, statement: str, *_: Any) -> None:
-        if not statement.startswith("BEGIN"):
-            statements.append(statement)
-
-    event.listen(app.extensions["engine"], "before_cursor_execute", record)
-    work()
-    event.remove(app.extensions["engine"], "before_cursor_execute", record)
-    return statements
+    with bench.record_statements(app) as statements:
+        work()
+    return [statement for statement, _ in statements]

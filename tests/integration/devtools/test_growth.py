@@ -19,6 +19,13 @@ from app.records.retention.queries.due import find_expired_items
 TERM = Term(1, "Styrelsen, § 12", date(2017, 1, 20))
 
 
+@pytest.fixture(autouse=True)
+def _stopped_clock():
+    """A survey's pages cache a query for a second, so a running clock would let their counts vary."""
+    with clock.frozen_at(clock.now()):
+        yield
+
+
 @requires(PUBLIC)
 def planted():
     """A page with the fault: one statement for each initiative."""
