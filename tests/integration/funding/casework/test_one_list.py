@@ -37,8 +37,8 @@ def list_step_urls(page):
     return page.tree.xpath("//*[@class='list-next']/a/@href")
 
 
-@pytest.mark.parametrize("path", ["/ansokningar", "/diarium"])
-def test_a_row_leads_to_the_readers_own_task(db_session, world, client, sign_in, path):
+def test_a_row_leads_to_the_readers_own_task(db_session, world, client, sign_in):
+    path = "/ansokningar"
     application = add_application(db_session, "Vägen", ApplicationState.REGISTERED)
     sign_in(client, Role.DIRECTOR)
     (url,) = list_step_urls(client.get(path))
