@@ -23,6 +23,7 @@ class Membership:
     member_id: int
     first_day: date
     last_day: date
+    name: str = ""
 
 
 @dataclass(frozen=True, slots=True)

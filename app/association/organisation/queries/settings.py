@@ -63,7 +63,9 @@ def _select_settings() -> Statement:
             "pattern", name=pattern.pattern, id=pattern.id, owner_id=pattern.body_id, number=pattern.from_year
         ),
         _select_settings_part("size", number=size.seats, first_day=size.valid_from),
-        _select_settings_part("member", id=member.id, first_day=member.joined_on, last_day=member.left_on),
+        _select_settings_part(
+            "member", name=member.name, id=member.id, first_day=member.joined_on, last_day=member.left_on
+        ),
         _select_settings_part(
             "seat",
             id=Seat.person_id,
@@ -100,7 +102,9 @@ def _load_board_register(session: Session) -> BoardRegister:
     values = {row.name: row.value for row in rows["setting"] if row.name in domain.SETTING_NAMES}
     patterns = [BodyPattern(row.owner_id, row.number, row.name, row.id) for row in rows["pattern"]]
     patterns.sort(key=lambda pattern: (pattern.body_id, pattern.from_year))
-    memberships = [Membership(row.id, row.first_day or date.min, row.last_day or date.max) for row in rows["member"]]
+    memberships = [
+        Membership(row.id, row.first_day or date.min, row.last_day or date.max, row.name) for row in rows["member"]
+    ]
     sizes = sorted((row.first_day, row.number) for row in rows["size"])
     # Version 1.0.0 stored the board's size as this setting, with no first day, so the day it was saved is needed.
     saved_at = next((row.changed_at for row in rows["setting"] if row.name == "board_seats"), None)

@@ -8,10 +8,10 @@ from wtforms.utils import unset_value
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import HiddenInput
 
-from app.association.organisation.queries import list_members
+from app.association.organisation.queries.settings import get_board_register
 from app.association.register.domain.rulings import MatterStage, Verdict
 from app.kernel.core import clock
-from app.kernel.database import db, memo
+from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import KIND_WORDS
@@ -113,9 +113,8 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     @property
     def offered_recipients(self) -> list[str]:
         """The lines for "Expedieras till" whose addresses the register has."""
-        session = db.session()
-        members = memo.memoize(session, "present members", lambda: list_members(session, clock.today()))
-        return [ALL_MEMBERS, AUDITORS, *(member.name for member in members)]
+        members = get_board_register(db.session()).memberships  # which the page has already loaded
+        return [ALL_MEMBERS, AUDITORS, *sorted(member.name for member in members if member.last_day >= clock.today())]
 
     @property
     def whole_text(self) -> str:

@@ -71,7 +71,7 @@ def test_the_editor_offers_the_registers_recipients(db_session, world, as_user):
 
     page = as_user(world.director).get(f"/sammantraden/{meeting.day}/protokoll/skriv?oppen=5")
 
-    names = [member.name for member in list_members(db_session, clock.today())]
+    names = sorted(member.name for member in list_members(db_session, clock.today()))
     assert " ".join([LINE, "Revisorerna", *names]) in page.words
 
 
