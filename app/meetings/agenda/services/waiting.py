@@ -578,25 +578,20 @@ _STANDING_HEADING = re.compile(  # what every agenda has already, in whatever wo
 )
 
 
-def _find_item_id_by_heading(row: ItemRow, items: Collection[AgendaItem]) -> int | None:
-    """Return the id of the item with the same heading as the row, or None."""
-    matching_items = (item for item in items if item.heading.casefold() == row.heading.casefold())
-    return next((item.id for item in matching_items), None)
+def _map_ids_by_heading(items: Sequence[AgendaItem]) -> dict[str, int]:
+    """Map each casefolded heading to the id of the first item that has it."""
+    return {item.heading.casefold(): item.id for item in reversed(items)}
 
 
 def list_items_to_copy(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow]:
     """Return the items of the ``source`` that the meeting's agenda does not have."""
-    current_items = item_queries.list_item_entities(session, meeting.id)
-    return [
-        row
-        for row in item_queries.load_agenda(session, source.id)
-        if _find_item_id_by_heading(row, current_items) is None
-    ]
+    present = _map_ids_by_heading(item_queries.list_item_entities(session, meeting.id))
+    return [row for row in item_queries.load_agenda(session, source.id) if row.heading.casefold() not in present]
 
 
 def list_imported_headings_to_copy(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
     """Return the latest imported minutes' date, and by § the headings that the agenda lacks."""
-    current_headings = {item.heading.casefold() for item in item_queries.list_item_entities(session, meeting.id)}
+    current_headings = _map_ids_by_heading(item_queries.list_item_entities(session, meeting.id))
     last_minutes = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
     held_on, headings = last_minutes or (None, {})
     return held_on, {
@@ -633,8 +628,9 @@ def copy_agenda(
     queries.lock_meeting(session, meeting.id)
     current_items = item_queries.list_item_entities(session, meeting.id)
     order, index, has_parent = [item.id for item in current_items], 0, False
+    ids_by_heading = _map_ids_by_heading(current_items)
     for row in item_queries.load_agenda(session, source.id):
-        existing_id = _find_item_id_by_heading(row, current_items)
+        existing_id = ids_by_heading.get(row.heading.casefold())
         has_parent = has_parent if row.subordinate else bool(existing_id or row.id in items)
         if existing_id:
             index = order.index(existing_id) + 1
