@@ -41,7 +41,6 @@ def init_app(app: Flask) -> None:
     app.add_template_global(timeline.list_upcoming, "list_grant_upcoming")
     app.add_template_global(timeline.list_history, "list_grant_history")
     register_hooks.matter_panels.subscribe(workspace.build_matter_panel)
-    register_hooks.case_subjects.provide(tasks.map_case_subjects)
     todo.tasks.subscribe(tasks.list_preparation_tasks)
     todo.tasks.subscribe(tasks.list_handling_tasks)
     todo.tasks.subscribe(tasks.list_post_decision_tasks)

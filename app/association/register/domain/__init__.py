@@ -341,14 +341,6 @@ class CasePanel:
     links: tuple[PanelLink, ...] = ()
 
 
-class CaseSubject(NamedTuple):
-    """The thing that a case is about, such as an application. The tasks under its URL are the case's next steps."""
-
-    href: str
-    name: str  # as its tasks name it
-    waiting: str = ""  # what comes next, for a reader without a task
-
-
 @dataclass(frozen=True, slots=True)
 class MeetingAhead:
     """A meeting whose agenda can still be written."""

@@ -1,31 +1,19 @@
 """The applications and questions that wait for the office."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import Row, Select, and_, func, literal, or_, select, union_all
+from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Collaborator, CompletionRequest
 from app.funding.applications.queries import HAS_LEFT, WORKS_ON
 from app.funding.applying.models import Question
-from app.funding.initiatives.models import Initiative
 from app.kernel.database import db
 from app.kernel.database.prepared import Statement, execute, prepared
-
-
-def list_case_subjects(session: Session, case_ids: Collection[int]) -> Sequence[Row[*tuple[Any, ...]]]:
-    """List (case id, id, name, is an initiative) for the applications of some cases, and then their initiatives."""
-    selects = [
-        select(model.case_id, model.id, model.name, literal(model is Initiative).label("is_initiative")).where(
-            model.case_id.in_(case_ids)
-        )
-        for model in (Application, Initiative)
-    ]
-    return session.execute(union_all(*selects).order_by("is_initiative")).all()
 
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:

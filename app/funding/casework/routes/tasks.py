@@ -1,6 +1,6 @@
 """What applications put on the list "Att göra"."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import TYPE_CHECKING
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CaseSubject, compute_registration_deadline
+from app.association.register.domain import compute_registration_deadline
 from app.decisions.after_meeting.domain import Topic, build_task
 from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.domain.opinions import Unity
@@ -20,7 +20,6 @@ from app.funding.casework.queries import after_decision
 from app.funding.casework.queries.reminders import list_unsigned_agreements
 from app.funding.casework.queries.tasks import (
     WaitingRow,
-    list_case_subjects,
     list_own_open_completions,
     list_unanswered_questions,
     list_waiting_applications,
@@ -360,18 +359,3 @@ def map_waiting_texts(session: Session) -> dict[int, str]:
         if row.due_on and row.answered_at is None:
             texts[row.application_id] = f"Svar senast {row.due_on}"
     return texts
-
-
-def map_case_subjects(session: Session, case_ids: Collection[int]) -> dict[int, CaseSubject]:
-    """Map case ids to their applications, or to the initiatives that these have become."""
-    rows = list_case_subjects(session, case_ids)
-    texts = map_waiting_texts(session) if rows else {}
-    subjects = {}
-    for case_id, key, name, is_initiative in rows:
-        if is_initiative:
-            subjects[case_id] = CaseSubject(url_for("followup.initiative", initiative_id=key), name)
-        else:
-            subjects[case_id] = CaseSubject(
-                url_for("applications.workspace", application_id=key), name, texts.get(key, "")
-            )
-    return subjects

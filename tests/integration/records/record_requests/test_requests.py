@@ -84,7 +84,7 @@ def test_an_anonymous_request_is_a_task_from_its_first_day_until_it_is_answered(
     lease, other = add_record("Hyresavtal", "Hyra 4 500 kr"), add_record("Offert", "Annat")
     request, page = ask(lease, other)
     assert list_due_days() == [date(2017, 2, 14)]
-    assert office.get("/diarium").tree.xpath("//*[@class='list-next']/a/@href") == [page]
+    assert page in office.get("/oversikt").tree.xpath("//main//a/@href")
     assert page in office.get(f"/diarium/{request.case_id}").text
     office.post(f"{page}/handlingar", data={"remove": other.id})
     for text in ("offert", "2017/0001-2", "2017/1"):
