@@ -69,10 +69,9 @@ _LIST_LEAD = re.compile(
     r"(?i)(?:(?:\w+ ){1,4}(?:föreslås|beslutar?)|(?:\w+ )?(?:besluts)?förslag(?: till beslut)?)(?: att| följande)?:?"
 )
 _ATT = re.compile(r"(?i)att\b\s*")
-# "Att" with a capital may also begin a heading, such as "Att arbeta med unga". Before these verbs it does not.
-_CAPITAL_ATT = re.compile(
-    r"^Att(?=\s(?:anta|anteckna|avslå|bevilja|bifalla|fastställa|förlänga|godkänna|lägga|notera|uppdra|utse)\b)"
-)
+# "Att" may also begin or continue a heading, such as "Att arbeta med unga". Before these verbs it does not.
+_DECIDING = r"(?:anta|anteckna|avslå|bevilja|bifalla|fastställa|förlänga|godkänna|lägga|notera|uppdra|utse)\b"
+_CAPITAL_ATT = re.compile(rf"^Att(?=\s{_DECIDING})")
 _ABBREVIATION_END = re.compile(r"\b(?:m\. ?m|m\. ?fl|o\.s\.v|osv|etc)\.$")
 _EXPECTS_ATT = re.compile(r"(?i)\b(?:om|för|med|till|på|av|i|och|förslag)$|^(?:uppdrag|bemyndigande|rätt)\b")
 _SHORTEST_WRAPPED_LINE = 55  # characters
@@ -421,7 +420,8 @@ def _begins_clause(item: PastedItem, words: str) -> bool:
         return False
     if item.notes:
         return item.notes[-1].endswith(".")
-    may_be_wrapped = len(item.heading) >= _SHORTEST_WRAPPED_LINE and not states_verdict(_strip_att(words))
+    decides = states_verdict(_strip_att(words)) or re.match(_DECIDING, _strip_att(words))
+    may_be_wrapped = len(item.heading) >= _SHORTEST_WRAPPED_LINE and not decides
     return not may_be_wrapped and not _EXPECTS_ATT.search(item.heading)
 
 

@@ -6,6 +6,8 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.domain.heading_words import read_kind
 from app.meetings.agenda.domain.headings import read_agenda
 
+LONG_HEADING = "Samverkan kring personer utan sjukpenninggrundande inkomst"
+
 
 def split_headings(text):
     return tuple(item.heading for item in read_agenda(text))
@@ -194,6 +196,7 @@ def test_a_date_above_the_agenda_does_not_swallow_it():
         ("Hyran\nDen höjs.\natt godta avtalet", "Hyran", ["godta avtalet"]),
         ("Hyran\nFörslag till beslut: att godta avtalet", "Hyran", ["godta avtalet"]),
         ("Hyran\nVärden har meddelat\natt den höjs.", "Hyran", []),
+        (f"{LONG_HEADING}\natt uppdra åt gruppen att utreda", LONG_HEADING, ["uppdra åt gruppen att utreda"]),
         ("Fråga om\natt flytta", "Fråga om att flytta", []),
     ],
 )
