@@ -1,4 +1,4 @@
-"""Reads the demonstration's data: TOML files in ``demonstration/``, into dataclasses.
+"""Reads the demonstration's data: TOML files in ``demonstration/``, into dataclasses. Also makes its PDFs.
 
 A key is called as its field, and may be left out when the field has a default.
 """
@@ -35,3 +35,27 @@ def _coerce(kind: Any, value: Any) -> Any:
     if isinstance(kind, type) and is_dataclass(kind) and isinstance(value, dict):
         return to_dataclass(kind, value)
     return value
+
+
+def one_page_pdf(title: str) -> bytes:
+    """Return a small PDF with one line of text, for papers whose content does not matter."""
+    line = title.encode("cp1252", "replace").replace(b"(", b"[").replace(b")", b"]")
+    stream = b"BT /F1 18 Tf 72 720 Td (" + line + b") Tj ET"
+    objects = [
+        b"<< /Type /Catalog /Pages 2 0 R >>",
+        b"<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
+        (
+            b"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 4 0 R "
+            b"/Resources << /Font << /F1 5 0 R >> >> >>"
+        ),
+        b"<< /Length %d >>\nstream\n%s\nendstream" % (len(stream), stream),
+        b"<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding >>",
+    ]
+    content, offsets = b"%PDF-1.4\n", []
+    for number, body in enumerate(objects, start=1):
+        offsets.append(len(content))
+        content += b"%d 0 obj\n%s\nendobj\n" % (number, body)
+    table = b"".join(b"%010d 00000 n \n" % offset for offset in offsets)
+    head = b"xref\n0 %d\n0000000000 65535 f \n" % (len(objects) + 1)
+    tail = b"trailer << /Size %d /Root 1 0 R >>\nstartxref\n%d\n%%%%EOF\n"
+    return content + head + table + tail % (len(objects) + 1, len(content))

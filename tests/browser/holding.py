@@ -8,7 +8,6 @@ from playwright.sync_api import Locator, expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.devtools import seed_summons
 from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
 from app.kernel.core import clock as kernel_clock
@@ -17,6 +16,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.services import access
 from tests.browser.acts import House, Visitor
+from tests.factories import seed_summons
 
 DAY = "2017-02-24"
 MEETING = f"/sammantraden/{DAY}"

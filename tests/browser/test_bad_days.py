@@ -8,12 +8,12 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import LoginSession
-from app.devtools import seed_summons
 from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
 from app.kernel.core import clock as kernel_clock
 from app.meetings.agenda.domain import MeetingState
 from tests.browser import acts, agenda
+from tests.factories import seed_summons
 
 pytestmark = pytest.mark.thorough(reason="CI has the rules of writing and autosave in the browser")
 

@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 
 from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.core.actor import Role
 from tests.browser import acts, agenda
 from tests.browser.association.test_set_up import PASSWORD, load_nothing, log_in

@@ -6,13 +6,13 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.devtools import seed_summons
 from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import InviteePart
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import summoning
+from tests.factories import seed_summons
 from tests.factories.people import World, create_person
 from tests.support.snapshots import snapshot
 

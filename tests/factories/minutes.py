@@ -6,7 +6,6 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.devtools import seed_minutes, seed_minutes_play
 from app.devtools.demo.people import Cast, load_association
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.models import Meeting
@@ -17,6 +16,7 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import attendance, changes
 from app.meetings.minutes.services.attendance import RosterMark
 from app.meetings.minutes.services.session import open_meeting
+from tests.factories import seed_minutes, seed_minutes_play
 from tests.support.snapshots import snapshot
 
 

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import Verdict
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
 from app.finance.books.domain import AccountChart

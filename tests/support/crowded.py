@@ -13,7 +13,6 @@ from app import create_app
 from app.decisions.extracts import queries as extracts_queries
 from app.decisions.extracts import services as extracts
 from app.decisions.extracts.domain import DeliveryMethod
-from app.devtools import seed_minutes, seed_minutes_play, seed_summons
 from app.devtools.demo import (
     budgeting,
     earlier_years,
@@ -49,6 +48,7 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing
+from tests.factories import seed_minutes, seed_minutes_play, seed_summons
 
 _SEED = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
 MEETINGS = read_meetings(_SEED)

@@ -18,7 +18,7 @@ from werkzeug.datastructures import MultiDict
 from app.devtools import bench
 from app.devtools.bench import BenchRow, after_meeting, budgets, reference
 from app.devtools.demo.plans import DemoMeeting
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.funding.applications.models import Preparation
 from app.kernel.core import clock
 from app.meetings.agenda.domain import MeetingState

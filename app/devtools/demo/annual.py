@@ -12,7 +12,7 @@ from app.association.organisation import queries as organisation
 from app.devtools.demo import earlier_years, frozen_on, office_day, year_drafts
 from app.devtools.demo.people import Cast
 from app.devtools.demo.play import Player
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.funding.figures.services.paging import measuring_in_place

@@ -10,7 +10,7 @@ from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, office_day,
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import Plan, load_application_plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
 from app.funding.agreements.queries.drafts import read_terms

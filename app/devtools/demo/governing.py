@@ -10,7 +10,7 @@ from app.decisions.own_duties import services as own_duties
 from app.decisions.own_duties.domain import Recurrence
 from app.devtools.demo import frozen_on, workday_on_or_before
 from app.devtools.demo.people import Cast
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.models import Meeting
 

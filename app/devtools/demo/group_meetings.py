@@ -9,7 +9,7 @@ from app.devtools import seed_people
 from app.devtools.demo import frozen_on, workday_on_or_before
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import OFFICE_ROOM
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.queries import summonses as summons_queries

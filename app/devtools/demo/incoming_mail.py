@@ -10,8 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox.services.downloading import Fetched, build_row
 from app.association.inbox.services.listing import add_message
 from app.devtools.demo import frozen_on, workday_on_or_before
-from app.devtools.seed_files import read_seed
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf, read_seed
 from app.kernel.core import clock
 
 

@@ -16,7 +16,7 @@ from app.devtools.demo import between, budgeting, frozen_on, governing, meeting_
 from app.devtools.demo.applications import ApplicationPlayer
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import DemoItem, DemoMeeting
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.days import next_working_day

@@ -14,7 +14,7 @@ from app.association.inbox.services import fetching
 from app.association.organisation.queries import get_association
 from app.association.register.models import Record
 from app.config import ImapSettings
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.devtools.seed_applications import SeedInitiative, build_answers
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.funding.applications.domain.tailoring import TailoredForm, find_section
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts, agenda

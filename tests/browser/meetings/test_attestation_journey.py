@@ -10,13 +10,13 @@ from playwright.sync_api import expect
 from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.queries import list_missing_boards
-from app.devtools import seed_minutes_play
 from app.devtools.demo.people import load_association
 from app.documents.sealing.services.export_job import run_next_export
 from app.kernel.core import clock as kernel_clock
 from app.kernel.database import db
 from app.meetings.agenda.queries import get_meeting_on
 from tests.browser import acts
+from tests.factories import seed_minutes_play
 
 pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 

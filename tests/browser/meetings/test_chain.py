@@ -7,9 +7,9 @@ import pytest
 from docx import Document
 from playwright.sync_api import expect
 
-from app.devtools import seed_summons
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from tests.browser import acts, agenda
+from tests.factories import seed_summons
 
 pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 

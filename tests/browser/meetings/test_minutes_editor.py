@@ -8,10 +8,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.devtools import seed_minutes_play
 from app.meetings.minutes import queries
 from app.meetings.minutes.services import session as session_services
 from tests.browser.acts import SAVED
+from tests.factories import seed_minutes_play
 
 PAGE = "/sammantraden/2016-11-18"
 WRITE = f"{PAGE}/protokoll/skriv"

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.association.organisation.models import Seat
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, WithdrawnAnnex
 from app.meetings.agenda.queries import sending

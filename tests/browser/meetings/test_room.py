@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from app.devtools import seed_summons
 from tests.browser import acts
 from tests.browser.acts import House
 from tests.browser.holding import (
@@ -25,6 +24,7 @@ from tests.browser.holding import (
     open_meeting_mode,
     step_to_paragraph,
 )
+from tests.factories import seed_summons
 
 
 @pytest.fixture(autouse=True)

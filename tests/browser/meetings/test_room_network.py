@@ -9,7 +9,6 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import LoginSession
-from app.devtools import seed_summons
 from app.kernel.core import clock as kernel_clock
 from tests.browser import acts
 from tests.browser.acts import House
@@ -30,6 +29,7 @@ from tests.browser.holding import (
     step_to_paragraph,
     wait_until_no_local_copies,
 )
+from tests.factories import seed_summons
 
 pytestmark = pytest.mark.thorough(reason="CI has the rules of writing and autosave in the browser")
 

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 
 from playwright.sync_api import Error, Page
 
-from app.devtools import seed_minutes_play, seed_summons
 from app.devtools.demo.people import load_association
 from app.kernel.database import engines
 from app.meetings.minutes.services import session as session_services
+from tests.factories import seed_minutes_play, seed_summons
 from tests.support.paper import confirm_attendance, decline_follow_up
 
 MINUTES, AGENDA = "/sammantraden/2016-11-18", "/sammantraden/2017-02-24"

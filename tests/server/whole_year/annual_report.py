@@ -1,6 +1,6 @@
 """The årsredovisning: written, locked, adopted, signed, audited and sent to the members."""
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.core.clock import today
 from tests.server.whole_year.person import File, Person
 

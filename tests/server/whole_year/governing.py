@@ -1,6 +1,6 @@
 """A yearly duty and a styrdokument, on their way to the board."""
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from tests.server.whole_year.person import File, Person
 
 DUTY, NAME = "Firmatecknare", "Delegationsordning"

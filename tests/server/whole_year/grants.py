@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.core.clock import today
 from tests.server.whole_year.person import File, Person
 

@@ -1,6 +1,6 @@
 """A group's meeting without applications."""
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from tests.server.whole_year.person import File, Person
 
 

@@ -11,7 +11,7 @@ from sqlalchemy import insert, select
 from app.association.inbox import queries
 from app.association.inbox.models import InboxMessage, TakenMessage
 from app.association.register.services.cases import open_case
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from tests.factories.inbox import create_inbox_message
 from tests.integration.association.inbox.test_pages import INBOX, MAILBOX, list_records, list_subjects
 from tests.support.emails import build_eml

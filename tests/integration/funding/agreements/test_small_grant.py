@@ -5,7 +5,7 @@ from io import BytesIO
 
 import pytest
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.funding.agreements.queries import find_agreement
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.ledger.domain import Measure

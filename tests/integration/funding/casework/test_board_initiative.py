@@ -13,7 +13,7 @@ from app.association.register.models import Record
 from app.decisions.matters.queries import list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.finance.budget import queries as budgets
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.domain.changes import Topic

@@ -11,7 +11,7 @@ from sqlalchemy import select
 
 from app.association.inbox.models import InboxMessage
 from app.association.register.models import Record
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.documents.files.models import FileVersion
 from app.documents.files.services import read_content
 from app.funding.applications import queries

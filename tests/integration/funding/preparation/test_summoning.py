@@ -13,7 +13,7 @@ from app.association.organisation.models import MemberOrganisation, Seat
 from app.association.organisation.queries import get_association
 from app.association.register.models import Record
 from app.association.register.services import cases as register_cases
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import SendingKind

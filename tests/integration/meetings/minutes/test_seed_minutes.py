@@ -5,10 +5,10 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
-from app.devtools import seed_minutes as seed
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.roster import build_roster, build_roster_at
 from app.meetings.minutes.domain.sentences import presence_sentences
+from tests.factories import seed_minutes as seed
 from tests.factories.minutes import seed_minutes_closed
 
 pytestmark = pytest.mark.slow

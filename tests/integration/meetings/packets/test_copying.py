@@ -4,7 +4,7 @@ import pytest
 from flask import current_app
 from sqlalchemy import select
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE

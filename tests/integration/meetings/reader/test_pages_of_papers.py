@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE

@@ -3,7 +3,7 @@
 import io
 import re
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from tests.integration.site.dashboard import test_first_meeting as first_meeting
 from tests.integration.site.dashboard.newcomer import Newcomer
 from tests.support.page_lint import text_of

@@ -15,7 +15,7 @@ from app.decisions.matters.services import appeals
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import hash_finding_key
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.finance.ledger.queries import read_outlook

@@ -12,7 +12,7 @@ import pytest
 from flask.testing import FlaskClient
 
 from app import create_app
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.documents.pdf import libreoffice
 from app.kernel.core import clock
 from app.kernel.core.actor import is_signed_in, permission

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import Verdict
 from app.association.register.services import cases as register_cases
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.finance.budget import services as budgets
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain.earlier_grants import EarlierGrant

@@ -15,7 +15,7 @@ from PIL import Image
 from sqlalchemy import select, text
 from wtforms import BooleanField, FieldList, FileField, FormField, PasswordField, SelectFieldBase
 
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf
 from app.devtools.seed_people import PASSWORD
 from app.kernel.core import clock
 from app.kernel.database import db

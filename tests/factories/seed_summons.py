@@ -13,15 +13,14 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.register.services import cases as register_cases
-from app.devtools.seed_files import read_seed, to_dataclass
-from app.devtools.seed_minutes import SeedAnnex
-from app.devtools.seed_minutes_play import one_page_pdf
+from app.devtools.seed_files import one_page_pdf, read_seed, to_dataclass
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes
+from tests.factories.seed_minutes import SeedAnnex
 
 HELD_ON = date(2017, 2, 24)
 SENT_ON = date(2017, 2, 16)

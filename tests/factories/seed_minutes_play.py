@@ -1,8 +1,7 @@
 """Plays the meeting of 2016-11-18 through the services, from an empty agenda to closed."""
 
-from app.devtools import seed_minutes as seed
 from app.devtools.demo.people import Cast
-from app.devtools.seed_minutes import SeedParagraph
+from app.devtools.seed_files import one_page_pdf
 from app.kernel.database import counters
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts
@@ -12,6 +11,8 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, counter_name, series_of
 from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.services import attendance, changes, duties, session, writing
+from tests.factories import seed_minutes as seed
+from tests.factories.seed_minutes import SeedParagraph
 
 
 def plan_meeting(cast: Cast) -> Meeting:
@@ -143,27 +144,3 @@ def write_paragraphs(cast: Cast, meeting: Meeting) -> None:
             dispatch_to=paragraph.dispatch_to,
             confirmed=True,
         )
-
-
-def one_page_pdf(title: str) -> bytes:
-    """Return a small PDF with one line of text, for papers whose content does not matter."""
-    line = title.encode("cp1252", "replace").replace(b"(", b"[").replace(b")", b"]")
-    stream = b"BT /F1 18 Tf 72 720 Td (" + line + b") Tj ET"
-    objects = [
-        b"<< /Type /Catalog /Pages 2 0 R >>",
-        b"<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
-        (
-            b"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 4 0 R "
-            b"/Resources << /Font << /F1 5 0 R >> >> >>"
-        ),
-        b"<< /Length %d >>\nstream\n%s\nendstream" % (len(stream), stream),
-        b"<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding >>",
-    ]
-    content, offsets = b"%PDF-1.4\n", []
-    for number, body in enumerate(objects, start=1):
-        offsets.append(len(content))
-        content += b"%d 0 obj\n%s\nendobj\n" % (number, body)
-    table = b"".join(b"%010d 00000 n \n" % offset for offset in offsets)
-    head = b"xref\n0 %d\n0000000000 65535 f \n" % (len(objects) + 1)
-    tail = b"trailer << /Size %d /Root 1 0 R >>\nstartxref\n%d\n%%%%EOF\n"
-    return content + head + table + tail % (len(objects) + 1, len(content))
