@@ -232,7 +232,9 @@ def list_versions_of_records(session: Session, record_ids: Collection[int]) -> l
 def get_version(session: Session, version_id: int) -> MinutesVersion:
     """Return one frozen version with signers and signatures; raises NotFound."""
     statement = _select_version(version_id=version_id)
-    version = memo.memoize_in_batch(session, f"version {version_id}", lambda: execute(session, statement).scalar())
+    version: MinutesVersion | None = memo.memoize_in_batch(
+        session, f"version {version_id}", lambda: execute(session, statement).scalar()
+    )
     return db.or_404(version)
 
 
