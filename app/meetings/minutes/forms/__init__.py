@@ -16,7 +16,7 @@ from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_FIELD
+from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_FIELD, has_fallen_without_ruling
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
@@ -69,6 +69,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
         facts.held_on,
         initial=decision.entered_ruling,
         proposed=paragraph.proposed_ruling,
+        has_fallen=has_fallen_without_ruling(decision),
         base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses) or matter.find_latest_ruling(),
         verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
         no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,

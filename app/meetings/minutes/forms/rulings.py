@@ -51,7 +51,8 @@ class RulingFields:
 
     ``initial`` is the ruling that fills them. Missing terms come from the ``base`` ruling that
     it replaces, or from the ``proposed`` one. ``no_ruling`` is the label of the choice to rule on
-    nothing, if that is offered. With ``asks_amounts``, an amount that no ruling gives starts empty.
+    nothing, if that is offered. With ``asks_amounts``, an amount that no ruling gives starts empty. So do the
+    reasons if the proposal ``has_fallen``, since they were given for another decision.
     """
 
     matter: RuledMatter
@@ -62,6 +63,7 @@ class RulingFields:
     verdicts: Collection[Verdict] = tuple(Verdict)
     no_ruling: str = ""
     asks_amounts: bool = False
+    has_fallen: bool = False
 
     @cached_property
     def _hinted(self) -> MatterRuling | None:
@@ -112,6 +114,8 @@ class RulingFields:
         """The form's initial values: from the shown ruling, else the base, else the proposed."""
         rulings = filter(None, (self.proposed, self.base, self.initial))
         stored = {name: value for ruling in rulings for name, value in ruling.terms.items()}
+        if self.has_fallen:
+            stored.pop("reasons", None)
         unchosen = NO_RULING if self.no_ruling else None
         data: dict[str, Any] = {VERDICT_FIELD: str(self.initial.verdict) if self.initial else unchosen}
         shown = next(filter(None, (self.initial, self.base)), None)

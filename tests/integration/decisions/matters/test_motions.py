@@ -99,6 +99,15 @@ def test_the_proposal_does_not_return_when_the_amendment_that_beat_it_is_rejecte
     assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
 
 
+def test_the_reasons_of_a_fallen_grant_are_not_offered_for_the_rejection(application, sitting):
+    sitting.save(**grant(100_000) | {"ruling_reasons": "Ett mindre belopp räcker."})
+    assert sitting.read_form()["ruling_reasons"].strip() == "Ett mindre belopp räcker."
+
+    sitting.vote(PROPOSAL, REJECTION, "jjnnn")
+
+    assert sitting.read_form()["ruling_reasons"].strip() == ""
+
+
 def test_the_proposal_returns_by_winning_a_new_question(application, sitting):
     amendment = sitting.amend(100_000)
     sitting.vote(PROPOSAL, amendment, "jnnnn")
