@@ -73,6 +73,11 @@ _ATT = re.compile(r"(?i)att\b\s*")
 _DECIDING = r"(?:anta|anteckna|avslå|bevilja|bifalla|fastställa|förlänga|godkänna|lägga|notera|uppdra|utse)\b"
 _CAPITAL_ATT = re.compile(rf"^Att(?=\s{_DECIDING})")
 _ABBREVIATION_END = re.compile(r"\b(?:m\. ?m|m\. ?fl|o\.s\.v|osv|etc)\.$")
+# A pronoun as its subject, a common finite verb, or more words than a heading has.
+_WHOLE_SENTENCE = re.compile(
+    r"^(?:Vi|De[nt]?|Detta|Här|Nu) |\b(?:är|var|har|hade|ska|kan|bör|måste|vill|får|blir|finns|behöver|föreslå[rs])\b"
+    r"|^(?:\S+ ){8}"
+)
 _EXPECTS_ATT = re.compile(r"(?i)\b(?:om|för|med|till|på|av|i|och|förslag)$|^(?:uppdrag|bemyndigande|rätt)\b")
 _SHORTEST_WRAPPED_LINE = 55  # characters
 _ENDING_LENGTH = 10  # characters that show whether a growing text ends in mid-sentence
@@ -175,13 +180,15 @@ def read_agenda(text: str) -> list[PastedItem]:
 def _is_item_text(line: _Line, following: _Line | None, above: PastedItem) -> bool:
     """Tell the text of the item above from the next heading, in an unnumbered agenda with proposals.
 
-    An att-sats needs a heading. Once the item above has its own, the line before the next is a heading, whatever it
-    ends with.
+    The line before an att-sats is a heading, whatever it ends with, unless it is a whole sentence under a heading that
+    has no att-sats yet. The full stop of an abbreviation does not make a sentence either.
     """
     if _PROPOSAL_LEAD.match(line.text) or line.text[0].islower():
         return True
     is_before_clause = following is not None and following.text.startswith(("att ", "att\t"))
-    if is_before_clause and (above.clauses or _ABBREVIATION_END.search(line.text)):
+    if is_before_clause and above.clauses:
+        return False
+    if (is_before_clause or _ABBREVIATION_END.search(line.text)) and not _WHOLE_SENTENCE.search(line.text):
         return False
     return _is_sentence(line.text)
 

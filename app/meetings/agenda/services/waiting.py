@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import BodyKind
 from app.association.register.domain import AgendaMatter
+from app.association.register.domain.funding_cases import states_verdict
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -55,6 +56,8 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     """
     meeting = queries.get_meeting(session, meeting_id)
     item = queries.find_item_about_case(session, meeting_id=meeting.id, case_id=matter.case_id)
+    if item is None and matter.ruling:
+        item = _link_by_heading(session, actor, meeting, matter)
     is_new = item is None or bool(matter.ruling and not item.ruling)
     former = _find_former_item(session, matter.case_id) if item is None and not matter.starts_anew else None
     if former and matter.ruling and former.ruling == matter.ruling.to_json():  # its text is about this proposal
@@ -91,6 +94,15 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
         references.carry_references(session, item, text, _map_files(former_annexes))
     if is_new:
         marks.follow_marks(session, item)
+
+
+def _link_by_heading(session: Session, actor: Actor, meeting: Meeting, matter: AgendaMatter) -> AgendaItem | None:
+    """Link the item that has the matter's own heading and no case, unless it proposes a grant or a refusal in words."""
+    for item in item_queries.list_item_entities(session, meeting.id):
+        is_free = item.case_id is None and not any(map(states_verdict, item.free_texts))
+        if is_free and item.heading.casefold() == matter.heading.casefold():
+            return agenda.update_item(session, actor, item, case_id=matter.case_id)
+    return None
 
 
 def extend_item(

@@ -97,6 +97,17 @@ def test_one_click_links_the_item_wherever_the_application_is(client, db_session
     assert list_links(client) == []
 
 
+def test_an_application_fills_the_pasted_item_that_has_its_heading(client, db_session, meeting, applications):
+    paste(client, f"5. {applications[1].heading}\nEgen text.")
+    (pasted,) = (each for each in list_items(db_session, meeting) if each.background == "Egen text.")
+
+    post(client, SUPPORTED | {"do": f"agenda:{meeting.id}"})
+
+    (item,) = (each for each in list_items(db_session, meeting) if each.heading == pasted.heading)
+    assert (item.id, item.case_id, item.background) == (pasted.id, applications[1].case_id, "Egen text.")
+    assert "380\xa0000" in item.clauses[0]
+
+
 @pytest.mark.parametrize("clause", ["bevilja 250 000 kr", "avslå ansökan", "bevilja 380 000 kr, om lokal finns"])
 def test_a_typed_proposal_that_says_something_else_is_kept_and_asked_about(client, meeting, clause):
     paste(client, f"5. {HEADING}\natt {clause}")

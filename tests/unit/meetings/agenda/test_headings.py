@@ -273,3 +273,20 @@ def test_the_line_before_the_next_att_sats_is_a_heading_whatever_it_ends_with(at
         ("Budget 2027", ["fastställa budgeten"]),
         (heading, ["anta den nya ordningen"]),
     ]
+
+
+def test_only_a_whole_sentence_before_an_att_sats_is_the_text_of_the_heading_above():
+    lines = [
+        "Ansökan om medfinansiering, Ny kurs",
+        "Konferens i Malmö.",
+        "att anmäla två ledamöter",
+        "Ny hemsida m.m.",
+        "Vi behöver en ny hemsida.",
+        "att upphandla en hemsida",
+    ]
+
+    assert [(item.heading, item.notes, item.clauses) for item in read_agenda("\n".join(lines))] == [
+        (lines[0], [], []),
+        (lines[1], [], ["anmäla två ledamöter"]),
+        (lines[3], [lines[4]], ["upphandla en hemsida"]),
+    ]
