@@ -160,8 +160,12 @@ def _select_unreported() -> Statement:
 
 
 def list_open_to(session: Session, name: str) -> list[CommissionRow]:
-    """List the attested, unreported commissions that the decision gives to a name. Secret ones are left out."""
-    rows = [row for row in list_unreported(session) if re.search(rf"(?i)\b{re.escape(name)}(e?n)?\b", row.to_words)]
+    """List the attested, unreported commissions that the decision gives to a name. Secret ones are left out.
+
+    Either part of a name such as "Lokala samverkansgruppen (LSG)" is enough.
+    """
+    names = "|".join(re.escape(part.strip()) for part in re.split(r"[()]", name) if part.strip())
+    rows = [row for row in list_unreported(session) if re.search(rf"(?i)\b({names})(e?n)?\b", row.to_words)]
     secret_ids = secrecy.map_grounds(session, Commission, [row.id for row in rows])
     return [row for row in rows if row.id not in secret_ids]
 

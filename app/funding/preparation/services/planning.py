@@ -6,10 +6,10 @@ from collections import Counter
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import asdict
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.models import Body
 from app.decisions.assignments.queries import list_for_meeting, list_open_to
 from app.documents.files import services as files
 from app.documents.files.services.versions import unlink_source
@@ -26,6 +26,9 @@ from app.kernel.database import audit_log, db, editing
 from app.kernel.text.cleaning import BULLET
 from app.meetings.agenda.domain.agenda import strip_heading_number
 from app.meetings.minutes.domain.freezing import AttestedMinutes
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
 
 _record_audit = audit_log.Recorder("group_meeting")
 _LABELS = {"starts_at": "Börjar", "ends_at": "Slutar", "place": "Plats", "digital_link": "Länk till mötet"}

@@ -553,6 +553,7 @@ def test_a_commission_to_a_group_is_a_point_at_its_next_meeting(scenario, db_ses
         days = [kernel_clock.today() + timedelta(days=days) for days in (200, 230)]
         return [group_meetings.create_meeting(db_session, **about, held_on=day) for day in days]
 
+    world.group.name = "Lokala samverkansgruppen (LSG)"
     scenario.give(to_words="LSG")
     scenario.give(what="boka en lokal")
     planned = plan() if is_planned else []
