@@ -491,8 +491,7 @@ def withdraw_application(
         services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
     event = application_domain.ApplicationEvent.WITHDRAW
     log_text = f"registrerade att den sökande återtog ansökan {reported.words}" if reported else "återtog ansökan"
-    why = f": {reason}" if reason else ""
-    advance_application(session, actor, application, event, log_text + why, reason=reason)
+    advance_application(session, actor, application, event, log_text, reason=reason)
     attachments_left = application_queries.list_attachments(session, application.id)
     file_services.files_detached(session, actor, [row.file_version_id for row in attachments_left])
     if case_id is None:
@@ -502,6 +501,7 @@ def withdraw_application(
     content = f"Återtagande av ansökan {reported.words}" if reported else "Återtagande av ansökan"
     registrar = actor if reported else _get_registrar(actor, application)
     dated = reported.received_on if reported else None
+    why = f": {reason}" if reason else ""
     register_in_case(session, registrar, application, RecordDirection.IN, content + why, dated=dated)
     email = render_email(
         "funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name, reported=reported

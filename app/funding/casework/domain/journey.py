@@ -32,6 +32,7 @@ class ProgressFacts:
     agreed_on: date | None = None
     completion_open: bool = False
     declined: bool = False
+    has_position: bool = False  # of a group
 
 
 # Each step's label, and the event whose date is shown under it.
@@ -65,7 +66,8 @@ def build_office_steps(progress: ProgressFacts) -> tuple[Step, ...]:
     days["Överenskommelse"] = progress.agreed_on
     if progress.state in {_S.WITHDRAWN, _S.DISMISSED}:
         # A step that was only begun is not done.
-        days["Beredning"] = days["Beredning"] if _E.MAKE_READY in progress.taken else None
+        is_prepared = progress.has_position or _E.MAKE_READY in progress.taken
+        days["Beredning"] = days["Beredning"] if is_prepared else None
         days["Styrelsen"] = progress.taken.get(_E.TABLE) or progress.taken.get(_E.REFER_BACK)
         return tuple(_build_ended_step(label, days[label]) for label, _ in _STEPS)
     return tuple(_build_office_step(progress, number, days[label]) for number, (label, _) in enumerate(_STEPS))

@@ -60,7 +60,19 @@ if TYPE_CHECKING:
 _BREAK = ("Överenskommelse", "Överens\u00adkommelse")  # where the longest word may be broken
 
 
-def _build_step_rows(application: Application, access: Access, progress: HandlingProgress) -> list[Step]:
+def _list_events(application: Application, *, is_for_office: bool) -> list[dict[str, Any]]:
+    """List the application's events. Only the office is told why it was withdrawn."""
+    entries = workspace_queries.list_events(db.session(), application.id)
+    events = ui.event_rows(entries)
+    for entry, event in zip(entries, events, strict=True):
+        if is_for_office and entry.action == "application.withdraw" and entry.details.get("note"):
+            event["text"] += f": {entry.details['note']}"
+    return events
+
+
+def _build_step_rows(
+    application: Application, access: Access, progress: HandlingProgress, latest_round: Preparation | None
+) -> list[Step]:
     office_steps = build_office_steps(
         ProgressFacts(
             state=application.state,
@@ -71,6 +83,7 @@ def _build_step_rows(application: Application, access: Access, progress: Handlin
             agreed_on=progress.agreed_on,
             declined=application.declined_on is not None,
             completion_open=access.completion_open,
+            has_position=bool(latest_round and latest_round.position),
         )
     )
     return [replace(step, label=step.label.replace(*_BREAK)) for step in office_steps]
@@ -330,7 +343,9 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
         undecided=is_pending or is_on_agenda,
         grant=build_application_home(application, access),
-        steps=progress and not application.is_board_initiated and _build_step_rows(application, access, progress),
+        steps=progress
+        and not application.is_board_initiated
+        and _build_step_rows(application, access, progress, latest_round),
         next=progress and _build_next_step_links(application, access, progress, completion_requests, latest_round),
         missing=list(_iter_attention_items(application, access, content, completion_requests))
         if can_handle and is_pending
@@ -342,7 +357,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         writers=build_collaborator_rows(session, application.id),
         board_panel=None if is_writing else render_board_panel(session, application, access, actor, rounds),
         proposed=placed_queries.list_shown_clauses(session, application, for_office=False) if reads_proposal else (),
-        entries=workspace_queries.list_events(session, application.id),
+        application_events=_list_events(application, is_for_office=can_handle),
     )
 
 

@@ -39,7 +39,7 @@ def build_round_table(session: Session, meeting_id: int, items: Sequence[ItemRow
         _name(each, open_items[each.item.id]): _build_cells(session, each, ruling)
         for each, ruling in zip(shown, rulings, strict=True)
     }
-    groups = dict.fromkeys(name for cells in rows.values() for name in cells if name not in {_ASKED, _PROPOSED})
+    groups = sorted({name for cells in rows.values() for name in cells} - {_ASKED, _PROPOSED})
     columns = [_ASKED, *groups, _PROPOSED]
     rows["Summa"] = {
         column: sum(ore for cells in rows.values() if isinstance(ore := cells.get(column), int)) for column in columns

@@ -66,7 +66,7 @@ def tell_of_completion(session: Session, application: Application, *, is_new_fil
 def release_group(session: Session, round_: Preparation, sentence: str) -> None:
     """Take an application off the group's coming meeting, and e-mail ``sentence`` to those asked for an opinion."""
     meetings.leave_meeting(round_)
-    if round_.meeting_only or round_.awaits_summons:  # nobody was asked for a written opinion
+    if round_.meeting_only or round_.awaits_summons or round_.position:  # no written opinion is awaited
         return
     email = render_email(
         "funding/preparation/email/opinion_not_needed.txt",

@@ -89,7 +89,7 @@ def name_change(last_notified: Occasion, present: Occasion) -> str:
     if last_notified.day != present.day:
         return "är flyttat"
     if last_notified.hours != present.hours:
-        return "har ny tid"
+        return "har ny tid" if last_notified.place == present.place else "har ny tid och plats"
     if last_notified.is_remote != present.is_remote:
         return "hålls helt på distans" if present.is_remote else "hålls på plats"
     return "har ny plats eller länk"

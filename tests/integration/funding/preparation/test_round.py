@@ -110,7 +110,7 @@ def test_briefs_keep_the_money_where_the_offices_summons_has_no_table(db_session
 
 
 def test_a_withdrawal_is_told_in_the_summons_the_report_the_events_and_the_steps(
-    client, db_session, world, applications, meeting, as_user
+    db_session, world, applications, meeting, as_user
 ):
     withdrawn = applications[1]
     send_summons(db_session, world, meeting)
@@ -133,7 +133,10 @@ def test_a_withdrawal_is_told_in_the_summons_the_report_the_events_and_the_steps
     item = report["arenden"][1]
     assert (item["stallning"], item["utan_stallning"]) == ([], "Sökanden har återtagit ansökan.")
     latest, before = [event.sentence for event in list_events(db_session, withdrawn.id)[:2]]
-    assert (latest, "åter klart" in before) == ("återtog ansökan: Lokal saknas.", False)
+    assert (latest, "åter klart" in before) == ("återtog ansökan", False)
+    pages = [as_user(reader).get(f"/ansokningar/{withdrawn.id}") for reader in (world.director, world.chair)]
+    assert [page.text.count("återtog ansökan") for page in pages] == [1, 1]
+    assert [page.text.count("Lokal saknas.") for page in pages] == [1, 0]
     assert as_user(world.chair).get(f"/ansokningar/{withdrawn.id}").status_code == 200
     assert filter_readable_ids(db_session, world.actor(world.chair, Role.CHAIR), [withdrawn.id]) == {withdrawn.id}
 
