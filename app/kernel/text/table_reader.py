@@ -4,6 +4,7 @@ import csv
 import io
 import re
 from collections import Counter
+from collections.abc import Sequence
 from contextlib import suppress
 
 from app.kernel.text.charsets import decode_text
@@ -90,6 +91,10 @@ def as_plain_text(text: str) -> str | None:
     """Normalize line breaks and letters, and drop padding. Returns None for markup and binary data."""
     text = re.sub(r"\r+\n?", "\n", _PADDING.sub("", fix_mojibake(text))).rstrip("\x1a")
     return None if _BINARY.search(text) or _MARKUP.match(text) else text
+
+
+def get_cell(row: Sequence[str], column: int | None) -> str:
+    return row[column] if column is not None and column < len(row) else ""
 
 
 def fix_mojibake(text: str) -> str:

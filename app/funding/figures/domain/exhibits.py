@@ -8,6 +8,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from app.funding.figures.domain.display import HIDDEN, format_count
+from app.kernel.core.money import NBSP
 
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
 _LONGEST_GAUGE = 150  # per cent of its outline; a longer bar is cut, or it would dwarf the others
@@ -40,6 +41,10 @@ _EMPTY = Cell("")
 def build_count_cell(value: int | None) -> Cell:
     """Build the cell for a count; None is a hidden group."""
     return Cell(format_count(value), value)
+
+
+def build_per_cent_cell(percent: int | None) -> Cell:
+    return Cell("–") if percent is None else Cell(f"{format_count(percent)}{NBSP}%", percent, Unit.PER_CENT)
 
 
 class RowWeight(StrEnum):
