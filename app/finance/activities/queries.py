@@ -1,6 +1,6 @@
 """The stored activities, and those that costs can be placed on."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
@@ -14,6 +14,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.ledger.queries import add_activity_columns, build_initiative_activity, read_grants, to_activity
+from app.kernel.core.lazy import LazyMapping
 from app.kernel.database import db, memo
 from app.kernel.database.prepared import Statement, execute, prepared
 
@@ -34,28 +35,10 @@ def _select_stored_activities() -> Statement:
     return add_activity_columns(statement).order_by(stored.id)
 
 
-class _ActivitiesById(Mapping[int, Activity]):
-    """Builds each activity when it is first asked for, since a year uses few of all that there have been."""
-
-    def __init__(self, rows: Iterable[Any]) -> None:
-        self._rows = {row.id: row for row in rows}
-        self._built: dict[int, Activity] = {}
-
-    def __getitem__(self, activity_id: int) -> Activity:
-        if activity_id not in self._built:
-            row = self._rows[activity_id]
-            self._built[activity_id] = (
-                to_activity(row)
-                if row.first_application_id
-                else build_project_activity(row.name, row.id, row.direction, row.former_names, row.ends_on)
-            )
-        return self._built[activity_id]
-
-    def __iter__(self) -> Iterator[int]:
-        return iter(self._rows)
-
-    def __len__(self) -> int:
-        return len(self._rows)
+def _build_activity(row: Any) -> Activity:
+    if row.first_application_id:
+        return to_activity(row)
+    return build_project_activity(row.name, row.id, row.direction, row.former_names, row.ends_on)
 
 
 def read_activities(session: Session) -> Activities:
@@ -67,7 +50,8 @@ def read_activities(session: Session) -> Activities:
         for row in rows:
             if row.year:
                 joins.setdefault(row.id, {})[row.year] = row.target_id
-        return Activities(_ActivitiesById(rows), joins)
+        # Each is built when it is first asked for, since a year uses few of all that there have been.
+        return Activities(LazyMapping({row.id: row for row in rows}, _build_activity), joins)
 
     return memo.memoize(session, "activities", load)
 

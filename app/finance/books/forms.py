@@ -208,8 +208,7 @@ def build_placing_form(
     widget = _PlacingSelect()
     activities_by_value = {_activity_choice_value(activity): activity for activity in activities}
     activity_choices = {"": SelectChoice("", "Ingen")} | {
-        _activity_choice_value(activity): SelectChoice(_activity_choice_value(activity), text)
-        for activity, text in activities.items()
+        value: SelectChoice(value, activities[activity]) for value, activity in activities_by_value.items()
     }
     line_choices = {
         line.key: SelectChoice(line.key, line.name, optgroup=SECTION_LABELS[line.section]) for line in lines.values()

@@ -105,18 +105,14 @@ def _select_placements(*, book_ids: Sequence[int]) -> Statement:
     return select(*columns).where(Placement.book_id.in_(book_ids))
 
 
-def _map_placements_by_key(book: Book, activities: Activities) -> dict[str, LinePlacement]:
-    return {row.key: LinePlacement(row.line, activities.get(row.activity_id)) for row in book.placements}
-
-
-def _load_placed_book(session: Session, book: Book) -> _PlacedBook:
-    activities = read_activities(session)
-    return _PlacedBook(book, _map_placements_by_key(book, activities), activities)
+def _place_book(book: Book, activities: Activities) -> _PlacedBook:
+    places = {row.key: LinePlacement(row.line, activities.get(row.activity_id)) for row in book.placements}
+    return _PlacedBook(book, places, activities)
 
 
 def load_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
     """Return the placements of a book's accounts and objects, by key."""
-    return dict(_load_placed_book(session, book).places)
+    return dict(_place_book(book, read_activities(session)).places)
 
 
 def _load_books_in_use(session: Session, first_year: int, last_year: int) -> list[_PlacedBook]:
@@ -144,9 +140,7 @@ def compute_book_outcome(
     book: Book, lines_by_key: dict[str, BookLine], activities: Activities, *, before: bool = False
 ) -> BookOutcome | None:
     """Compute a book's outcome for its year, or the year ``before``; None if it has none."""
-    return _get_cached_outcome(
-        _PlacedBook(book, _map_placements_by_key(book, activities), activities), lines_by_key, before=before
-    )
+    return _get_cached_outcome(_place_book(book, activities), lines_by_key, before=before)
 
 
 def _get_cached_outcome(
@@ -234,9 +228,7 @@ def find_last_booked_day(session: Session, year: int) -> date | None:
 
 def map_outcomes_by_year(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
     """Return the latest outcome of each given year, omitting years without books."""
-    return {
-        period_outcome.year: period_outcome for period_outcome in map_outcomes_by_end_date(session, set(years)).values()
-    }
+    return {booked.year: booked for booked in map_outcomes_by_end_date(session, set(years)).values()}
 
 
 def find_outcome(session: Session, year: int) -> BookOutcome | None:
@@ -339,14 +331,12 @@ def has_other_organisation_number(session: Session, book: Book) -> bool:
 def find_inherited_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
     """Return placements from other books for a book's new keys, nearest book in use first."""
     day = book.ends_on or date.max
-    other_books = [other_book for other_book in list_books(session) if other_book is not book]
-    other_books.sort(
-        key=lambda other_book: (other_book.state is not BookState.IN_USE, abs((other_book.ends_on or date.min) - day))
-    )
+    other_books = [other for other in list_books(session) if other is not book]
+    other_books.sort(key=lambda other: (other.state is not BookState.IN_USE, abs((other.ends_on or date.min) - day)))
     placements: dict[str, LinePlacement] = {}
     new_keys, activities = set(book.new), read_activities(session)
     for other_book in other_books:
-        for key, placement in _map_placements_by_key(other_book, activities).items():
+        for key, placement in _place_book(other_book, activities).places.items():
             if key in new_keys and key not in placements and other_book.has_placed_same_account(book, key):
                 placements[key] = placement
     return placements
@@ -392,7 +382,7 @@ def list_opening_gaps_for_book(session: Session, book: Book) -> list[checks.Open
 
     The list is empty when either side is unknown.
     """
-    return _list_opening_gaps(session, _load_placed_book(session, book))
+    return _list_opening_gaps(session, _place_book(book, read_activities(session)))
 
 
 def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[checks.OpeningGap]:
@@ -402,29 +392,24 @@ def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[check
     if not (book.ends_on and opening_balances):
         return []
     previous_year_end = date(book.ends_on.year - 1, 12, 31)
-    previous_books = [
-        candidate
-        for candidate in _load_books_in_use(session, previous_year_end.year, previous_year_end.year)
-        if candidate.book.ends_on == previous_year_end
-    ]
-    if not previous_books:
+    previous_books = _load_books_in_use(session, previous_year_end.year, previous_year_end.year)
+    previous = next((placed for placed in previous_books if placed.book.ends_on == previous_year_end), None)
+    if previous is None:
         return []
-    previous_book, lines_by_key = previous_books[0].book, load_lines(session)
+    previous_book, lines_by_key = previous.book, load_lines(session)
     closing_balances = previous_book.parsed.years[previous_book.year_index].closing
     if closing_balances.keys() & opening_balances.keys() and previous_book.chart is book.chart:
         equity_keys = [
             key
-            for key, placement in {**previous_books[0].places, **placed_book.places}.items()
+            for key, placement in {**previous.places, **placed_book.places}.items()
             if placement.line and lines_by_key[placement.line].section is StatementSection.EQUITY
         ]
         return checks.list_opening_gaps(
             closing_balances, opening_balances, previous_book.parsed.names | book.parsed.names, equity_keys
         )
     # The accounts differ (a new bookkeeper), so only the section totals can be compared.
-    previous_outcome, current_outcome = (
-        db.require(_get_cached_outcome(previous_books[0], lines_by_key)),
-        db.require(_get_cached_outcome(placed_book, lines_by_key)),
-    )
+    previous_outcome = db.require(_get_cached_outcome(previous, lines_by_key))
+    current_outcome = db.require(_get_cached_outcome(placed_book, lines_by_key))
     return checks.list_opening_gaps_by_section(previous_outcome, db.require(current_outcome.opening))
 
 
@@ -433,18 +418,14 @@ def list_placement_suggestions(session: Session, book: Book) -> list[charts.Plac
 
     A placement that has been saved since, in any book, is deliberate and is not questioned.
     """
-    return _list_placement_suggestions(session, _load_placed_book(session, book))
+    return _list_placement_suggestions(session, _place_book(book, read_activities(session)))
 
 
 def find_books_to_review(
     session: Session, year: int, book_ids: Collection[int]
 ) -> list[tuple[Book, list[charts.PlacementSuggestion]]]:
     """List the given books that have placement suggestions, each with its suggestions."""
-    used_books = (
-        placed_book
-        for placed_book in _load_books_in_use(session, year - 1, year + 1)
-        if placed_book.book.id in book_ids
-    )
+    used_books = (placed for placed in _load_books_in_use(session, year - 1, year + 1) if placed.book.id in book_ids)
     suggestions_by_book = ((placed.book, _list_placement_suggestions(session, placed)) for placed in used_books)
     return [(book, book_suggestions) for book, book_suggestions in suggestions_by_book if book_suggestions]
 

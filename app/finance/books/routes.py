@@ -2,7 +2,6 @@
 
 import zlib
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
 from datetime import date
 from functools import partial
 from typing import Any
@@ -91,9 +90,8 @@ def _build_list_row(book: Book, href: str) -> dict[str, str]:
         "text": outcome.format_period(book.ends_on) if book.ends_on else "År inte angivet",
         "note": f"{book.filename}, inläst {format_day(book.read_on)} av {book.read_by}",
         "kind": book.tag[0],
-        "state": book.tag[1]
-        if book.state in PENDING_STATES
-        else "",  # For the other states, the list's heading shows it.
+        # For the other states, the list's heading shows it.
+        "state": book.tag[1] if book.state in PENDING_STATES else "",
     }
 
 
@@ -135,12 +133,11 @@ def place(book_id: int) -> ViewResponse:
     choices = label_activities([*queries.list_activity_choices(session, book), *placed_activities])
     placements = queries.suggest_placements(session, book) | saved_placements
     form = forms.build_placing_form(book, placements, queries.load_lines(session), choices)
-    is_submitted = form.validate_on_submit()
-    changed_books = (
-        form.run_for_result(services.place_accounts, actor=require_actor(), book=book, **form.service_kwargs)
-        if is_submitted
-        else None
-    )
+    changed_books = None
+    if form.validate_on_submit():
+        changed_books = form.run_for_result(
+            services.place_accounts, actor=require_actor(), book=book, **form.service_kwargs
+        )
     if changed_books is not None:
         if changed_books:
             book_names = join_words(sorted({other_book.display_name for other_book in changed_books}))
@@ -209,8 +206,7 @@ def _describe_consequences(book: Book) -> Iterator[str]:
     previous, book_in_use = (outcomes.get(year - 1), queries.find_book_in_use_ending_on(session, book.ends_on))
     if previous and book_in_use and previous.book_id == book_in_use.id and not book.previous_year_confirmed:
         yield (
-            f"Beloppen för {year - 1} kommer ur jämförelsetalen i {book_in_use.filename}, "
-            "och används "
+            f"Beloppen för {year - 1} kommer ur jämförelsetalen i {book_in_use.filename}, och används "
             "inte längre när den filen ersätts."
         )
 
@@ -276,31 +272,17 @@ def remove(book_id: int) -> ViewResponse:
 _YEAR = "/<int(min=2000, max=2100):year>"
 
 
-@dataclass(frozen=True, slots=True)
-class _YearSelection:
-    """The selected outcome and its comparison (``years``), and all the year's outcomes."""
-
-    years: list[outcome.BookOutcome]
-    others: list[outcome.BookOutcome]
-
-    @classmethod
-    def from_request(cls, year: int) -> _YearSelection:
-        """Select a year's outcome by the ``till`` argument, and one to compare it with."""
-        outcomes_by_end = queries.map_outcomes_by_end_date(db.session(), [year - 1, year])
-        year_outcomes = {
-            str(day): period_outcome for day, period_outcome in outcomes_by_end.items() if day.year == year
-        }
-        selected = year_outcomes.get(request.args.get("till", "")) or next(reversed(year_outcomes.values()), None)
-        if selected is None:
-            return cls([], [])
-        # Compare a part-year with the same part of last year, if there is such a book.
-        previous_outcomes = [period_outcome for day, period_outcome in outcomes_by_end.items() if day.year < year]
-        same_period = [
-            period_outcome
-            for period_outcome in previous_outcomes
-            if period_outcome.ends_on.month == selected.ends_on.month
-        ]
-        return cls([selected, *(same_period or previous_outcomes)[-1:]], list(year_outcomes.values()))
+def _select_outcomes(year: int) -> list[outcome.BookOutcome]:
+    """Select a year's outcome by the ``till`` argument, and one to compare it with; none without books."""
+    outcomes_by_end = queries.map_outcomes_by_end_date(db.session(), [year - 1, year])
+    this_year = {str(day): booked for day, booked in outcomes_by_end.items() if day.year == year}
+    selected = this_year.get(request.args.get("till", "")) or next(reversed(this_year.values()), None)
+    if selected is None:
+        return []
+    # Compare a part-year with the same part of last year, if there is such a book.
+    last_year = [booked for day, booked in outcomes_by_end.items() if day.year < year]
+    same_period = [booked for booked in last_year if booked.ends_on.month == selected.ends_on.month]
+    return [selected, *(same_period or last_year)[-1:]]
 
 
 def _outcome_url(endpoint: str, book_outcome: outcome.BookOutcome, **values: Any) -> str:
@@ -310,10 +292,10 @@ def _outcome_url(endpoint: str, book_outcome: outcome.BookOutcome, **values: Any
     )
 
 
-def _build_year_tables(selection: _YearSelection) -> list[Table]:
-    session, book_outcome = db.session(), selection.years[0]
+def _build_year_tables(outcomes: list[outcome.BookOutcome]) -> list[Table]:
+    session, book_outcome = db.session(), outcomes[0]
     tables = book_tables.build_statement_tables(
-        selection.years,
+        outcomes,
         queries.load_lines(session),
         lambda column_outcome, key: _outcome_url(".line", column_outcome, key=key),
     )
@@ -325,9 +307,9 @@ def _build_year_tables(selection: _YearSelection) -> list[Table]:
 @requires(SEE_BOOKS)
 def year(year: int) -> ViewResponse:
     """Show the year line by line; ``till`` picks one of its part-year books."""
-    session, selection = db.session(), _YearSelection.from_request(year)
+    session, outcomes = db.session(), _select_outcomes(year)
     pending_book = queries.find_pending_book(session, year)
-    if not selection.years:
+    if not outcomes:
         next_outcome = queries.find_outcome(session, year + 1)
         source_book = (
             queries.get_book(session, next_outcome.book_id) if next_outcome and not next_outcome.compared else None
@@ -338,7 +320,7 @@ def year(year: int) -> ViewResponse:
             waiting=pending_book,
             unconfirmed=source_book if source_book and source_book.has_previous_year else None,
         )
-    book_outcome = selection.years[0]
+    book_outcome = outcomes[0]
     book = queries.get_book(session, book_outcome.book_id)
     return render_template(
         "finance/books/year.html",
@@ -346,15 +328,15 @@ def year(year: int) -> ViewResponse:
         period=outcome.format_period(book_outcome.ends_on),
         book=book,
         waiting=pending_book,
-        tables=_build_year_tables(selection),
+        tables=_build_year_tables(outcomes),
         breaks=[] if book_outcome.compared else queries.list_opening_gaps_for_book(session, book),
         periods=[
             {
-                "label": outcome.format_period(period_outcome.ends_on),
-                "href": url_for(".year", year=year, till=period_outcome.ends_on),
-                "current": period_outcome is book_outcome,
+                "label": outcome.format_period(day),
+                "href": url_for(".year", year=year, till=day),
+                "current": day == book_outcome.ends_on,
             }
-            for period_outcome in selection.others
+            for day in queries.map_outcomes_by_end_date(session, [year])
         ],
         excel=_outcome_url(".workbook", book_outcome),
     )
@@ -364,10 +346,10 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def workbook(year: int) -> ViewResponse:
     """Download the year's tables and every account's placement as an Excel file."""
-    selection = _YearSelection.from_request(year)
-    book_outcome = db.or_404(next(iter(selection.years), None))
+    outcomes = _select_outcomes(year)
+    book_outcome = db.or_404(next(iter(outcomes), None))
     title = f"Bokföring {outcome.format_period(book_outcome.ends_on)}"
-    tables = [*_build_year_tables(selection), book_tables.build_posts_table(book_outcome)]
+    tables = [*_build_year_tables(outcomes), book_tables.build_posts_table(book_outcome)]
     return download_xlsx(render_workbook(title, tables), title)
 
 
@@ -408,16 +390,16 @@ def project(year: int, project_id: int) -> ViewResponse:
 def _render_accounts_page(
     year: int, name: str, include_post: Callable[[outcome.AccountPost], bool], *, equity: bool = False
 ) -> ViewResponse:
-    selection = _YearSelection.from_request(year)
-    if not selection.years:
+    outcomes = _select_outcomes(year)
+    if not outcomes:
         return render_template("finance/books/no_year.html", year=year, waiting=None, unconfirmed=None)
-    book_outcome = selection.years[0]
+    book_outcome = outcomes[0]
     return render_template(
         "finance/books/behind.html",
         name=name,
         period=outcome.format_period(book_outcome.ends_on),
         book=queries.get_book(db.session(), book_outcome.book_id),
-        accounts=book_tables.build_accounts_table("Konton", selection.years, include_post, equity=equity),
+        accounts=book_tables.build_accounts_table("Konton", outcomes, include_post, equity=equity),
         back=_outcome_url(".year", book_outcome),
         excel=_outcome_url(".workbook", book_outcome),
     )

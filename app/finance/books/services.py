@@ -79,13 +79,9 @@ def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
     """Store a parsed upload as a book, or return the pending book with the same content."""
     _lock_books(session)
     existing_books = queries.list_books(session)
-    duplicates = [
-        existing
-        for existing in existing_books
-        if existing.sha256 == upload.sha256 and existing.state in domain.PENDING_STATES
-    ]
-    if duplicates:
-        return duplicates[0]
+    for existing in existing_books:
+        if existing.sha256 == upload.sha256 and existing.state in domain.PENDING_STATES:
+            return existing
     parsed = replace(upload.parsed, names=_repair_names(upload.parsed.names, existing_books))
     book = Book(
         filename=upload.filename,
@@ -220,27 +216,17 @@ def place_accounts(
             changed[key] = _resolve_placement(session, actor, book, key, placement)
         elif key in saved_placements:
             raise DomainError("books.needs_line", key=key)
-    other_books = (
-        [other_book for other_book in queries.list_books(session) if other_book is not book] if everywhere else []
-    )
+    other_books = [other for other in queries.list_books(session) if other is not book] if everywhere else []
     _apply_placements(session, actor, book, changed)
     book.places_reviewed = True
     session.flush()
     _mark_placed_if_complete(session, actor, book)
-    return [
-        other_book
-        for other_book in other_books
-        if _apply_placements(
-            session,
-            actor,
-            other_book,
-            {
-                changed_key: new_placement
-                for changed_key, new_placement in changed.items()
-                if other_book.has_placed_same_account(book, changed_key)
-            },
-        )
-    ]
+    changed_books = []
+    for other in other_books:
+        shared = {key: placement for key, placement in changed.items() if other.has_placed_same_account(book, key)}
+        if _apply_placements(session, actor, other, shared):
+            changed_books.append(other)
+    return changed_books
 
 
 def _resolve_placement(

@@ -1,6 +1,5 @@
 """Content of the budget's Word documents: budget, follow-up, members' views, contribution request."""
 
-from datetime import date
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -58,10 +57,6 @@ def build_budget_document(session: Session, budget: Budget, plan: BudgetPlan | N
     )
 
 
-def describe_books(booked_to: date | None) -> str:
-    return f"Bokföring till och med den {format_day(booked_to)}" if booked_to else "Ingen bokföring är inläst"
-
-
 def build_follow_up_document(session: Session, year: int) -> WholeDocument:
     """Build what Ekonomi shows today as one chapter, with secret names masked (O3).
 
@@ -94,11 +89,11 @@ def build_follow_up_document(session: Session, year: int) -> WholeDocument:
         follow_up.history,
         *outlook.list_tables(only=_FOLLOW_UP_COLUMNS),
     ]
-    title = f"{FOLLOW_UP} {year}"
+    title, booked_to = f"{FOLLOW_UP} {year}", outlook.booked_to
     return WholeDocument(
         kind=FOLLOW_UP,
         title=title,
-        subtitle=describe_books(outlook.booked_to),
+        subtitle=f"Bokföring till och med den {format_day(booked_to)}" if booked_to else "Ingen bokföring är inläst",
         state=f"Uppgifter per den {format_day(clock.today())}",
         day=clock.today(),
         chapters=mask_chapters([Chapter(title, tuple(filter(None, parts)))], list_secret_names(session)),

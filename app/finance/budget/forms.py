@@ -97,17 +97,13 @@ class BudgetForm(EditForm):
         Unknown names become new rows, and so does each row with a name that several have.
         """
         merged, items_by_name = (MultiDict(formdata), pasting.map_items_by_name(self.items, self.lines))
-        merged["pasted"], year_offsets = (
-            "",
-            {year_offset for pasted_row in pasted.rows for year_offset in pasted_row.amounts},
-        )
+        merged["pasted"] = ""
+        year_offsets = {year_offset for pasted_row in pasted.rows for year_offset in pasted_row.amounts}
         merged["stated"] = str(pasted.result) if self.whole.data and pasted.result is not None else ""
         if self.whole.data:
             for name in (item.field(year_offset) for item in self.items for year_offset in year_offsets):
                 merged[name] = ""
-        next_row_number = max(
-            (year_offset + 1 for year_offset in self.extra if merged.get(f"new-{year_offset}-name")), default=0
-        )
+        next_row_number = max((number + 1 for number in self.extra if merged.get(f"new-{number}-name")), default=0)
         ore_by_field: dict[str, int] = {}
         new_row_prefixes: dict[object, str] = {}
         shared_names = pasting.find_shared_names(self.items, self.lines)

@@ -132,10 +132,9 @@ def load_plan(session: Session, budget: Budget) -> BudgetPlan:
         activity, resolved = (activities.get(line.activity_id), activities.resolve(line.activity_id, budget.year))
         item = BudgetItem(line.line, line.name, activity, None if resolved == activity else resolved)
         amounts[item] = (line.ore, line.next_ore, line.last_ore)
+    line_activities = books.find_line_activities(lines, activities, budget.year)
     version_fields = (budget.id, budget.year, budget.number, budget.state, budget.reference, budget.decided_on)
-    return BudgetPlan(
-        *version_fields, amounts, lines, budget.reserved, books.find_line_activities(lines, activities, budget.year)
-    )
+    return BudgetPlan(*version_fields, amounts, lines, budget.reserved, line_activities)
 
 
 @prepared
@@ -195,6 +194,10 @@ def list_open_board_meetings(session: Session) -> list[MeetingAhead]:
     board_id = organisation.get_board(session).id
     upcoming = agenda_queries.list_meetings_ahead(session, clock.today())
     return [meeting for meeting in upcoming if meeting.body_id == board_id]
+
+
+def find_open_board_meeting(session: Session, meeting_id: int) -> MeetingAhead | None:
+    return next((meeting for meeting in list_open_board_meetings(session) if meeting.meeting_id == meeting_id), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -284,9 +287,7 @@ def find_nearest_contribution_year(session: Session, year: int) -> ContributionY
 
 def get_contribution(contribution_year: ContributionYear, member_id: int) -> Contribution:
     """Return one member's contribution; raises NotFound."""
-    return db.or_404(
-        next((candidate for candidate in contribution_year.contributions if candidate.member_id == member_id), None)
-    )
+    return db.or_404(next((row for row in contribution_year.contributions if row.member_id == member_id), None))
 
 
 def build_member_share(contribution_year: ContributionYear, contribution: Contribution) -> MemberShare:
@@ -308,9 +309,7 @@ def list_member_shares(contribution_year: ContributionYear | None) -> list[Membe
     """Summarize the contribution of every member who pays."""
     if contribution_year is None:
         return []
-    paying = [
-        contribution for contribution in contribution_year.contributions if contribution.by_key_ore or contribution.ore
-    ]
+    paying = [row for row in contribution_year.contributions if row.by_key_ore or row.ore]
     return [build_member_share(contribution_year, contribution) for contribution in paying]
 
 
@@ -365,9 +364,7 @@ def load_consulted_plan(session: Session, consultation: Consultation) -> BudgetP
 
 def get_member_view(consultation: Consultation, member_id: int) -> models.MemberView:
     """Return a member's answer row in a samråd; raises NotFound."""
-    return db.or_404(
-        next((member_view for member_view in consultation.views if member_view.member_id == member_id), None)
-    )
+    return db.or_404(next((view for view in consultation.views if view.member_id == member_id), None))
 
 
 def get_member_view_by_token(session: Session, token: str) -> models.MemberView:

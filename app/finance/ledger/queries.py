@@ -65,9 +65,8 @@ def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
         href, text = f"/bidrag/{year}/medlemmar/{share.member_id}", f"Beslutat bidrag, {share.name}"
         decided = Entry(Stage.GRANTED, None, year, share.decided, text, href=href, line=share.line)
         yield decided
-        for receipt in budget.get_contribution(contribution_year, share.member_id).list_active_entries(
-            EntryKind.RECEIVED
-        ):
+        contribution = budget.get_contribution(contribution_year, share.member_id)
+        for receipt in contribution.list_active_entries(EntryKind.RECEIVED):
             text = f"Inbetalt av {share.name}"
             yield decided._replace(stage=Stage.PAID, ore=receipt.ore, text=text, day=receipt.dated)
 
@@ -84,9 +83,8 @@ def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan |
 
 def find_adopted_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
     """Return the adopted budget in force on a day, or else one adopted later."""
-    version = budget.find_adopted_version(session, year, by=as_of or date.max) or budget.find_adopted_version(
-        session, year
-    )
+    version = budget.find_adopted_version(session, year, by=as_of or date.max)
+    version = version or budget.find_adopted_version(session, year)
     return budget.load_plan(session, version) if version else None
 
 
@@ -119,13 +117,9 @@ class Sources:
 
     def outlook(self, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None) -> Outlook:
         """Build a year's outlook as of a day. ``plan`` overrides the budget in force."""
-        plan, book_outcome = (plan or find_budget(self.session, year, as_of), self.find_books(year, as_of))
-        entries = [
-            *(budget_entries(plan, year) if plan else ()),
-            *self.entries,
-            *(book_outcome.entries if book_outcome else ()),
-        ]
-        booked_to = book_outcome.ends_on if book_outcome else None
+        plan, booked = plan or find_budget(self.session, year, as_of), self.find_books(year, as_of)
+        entries = [*(budget_entries(plan, year) if plan else ()), *self.entries, *(booked.entries if booked else ())]
+        booked_to = booked.ends_on if booked else None
         return build_outlook(year, Ledger.on(entries, as_of), self.lines, booked_to, plan)
 
     def with_estimates_from(self, day: date) -> Self:
@@ -165,7 +159,7 @@ def map_project_ledgers(session: Session, project: Activity) -> dict[int, tuple[
     known_years = budget.list_years(session)
     years = range(min(known_years) - 1, max(known_years) + 1)  # the first books may have comparison figures
     plans = budget.map_plans_by_year(session)
-    latest_books = {outcome.year: outcome for outcome in books.map_outcomes_by_end_date(session, years).values()}
+    latest_books = books.map_outcomes_by_year(session, years)
     estimates = list(_read_estimates(session, list(years)))
     ledgers = {}
     for year in years:

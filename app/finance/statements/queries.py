@@ -78,12 +78,11 @@ def build_statements(
         *fields.build_participation_fields(participation),
         *directions.build_fields(money_statements.fields, cost),
     ]
+    annex = {"initiatives": annex_parts} if annex_parts else {}
     return replace(
         money_statements,
         as_of=as_of,
-        exhibits={**money_statements.exhibits, "initiatives": annex_parts}
-        if annex_parts
-        else money_statements.exhibits,
+        exhibits={**money_statements.exhibits, **annex},
         fields={**money_statements.fields, **_index_by_name(*prose_fields)},
         lacks=(
             *money_statements.lacks,
@@ -418,10 +417,8 @@ def _load_participation(
         _build_reported_initiative(initiative_year, schedule_by_id[initiative_year.initiative.id], as_of)
         for initiative_year in year_situation.initiative_years
     ]
-    names, previous_results = (
-        {initiative.id: initiative.name for initiative in active_initiatives},
-        year_situation.before,
-    )
+    names = {initiative.id: initiative.name for initiative in active_initiatives}
+    previous_results = year_situation.before
     previous = PreviousParticipation(names, previous_results) if previous_results and previous_results.lines else None
     summary = f"{year_situation.summary} {reports.describe_reach(schedules, year, as_of)}".strip()
     unaccepted = reports.describe_unaccepted(schedules, year)

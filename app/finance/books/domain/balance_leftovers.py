@@ -10,11 +10,12 @@ from dataclasses import dataclass, field
 from itertools import accumulate, combinations, product
 from operator import mul
 
-from app.finance.books.domain.balance_sheets import Columns, Entry, OtherRow, Sheet, get_cell, parse_amount
+from app.finance.books.domain.balance_sheets import Columns, Entry, OtherRow, Sheet, parse_amount
 from app.finance.books.domain.parsed import ParsedFile, is_balance_account
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import unread
 from app.kernel.text.parsing import ParseError
+from app.kernel.text.table_reader import get_cell
 
 _MAX_TERMS, _MAX_COLUMNS = 4, 8  # every choice of columns and signs is tried
 
@@ -92,10 +93,7 @@ def _build_sum_row_predicate(accounts: Sequence[Entry]) -> Callable[[OtherRow], 
 
     def is_sum(row: OtherRow) -> bool:
         signs = row.columns.closing if row.columns else {}
-        sides = [
-            (sign, _parse_amount_or_none(get_cell(row.cells, column_index)) or 0)
-            for column_index, sign in signs.items()
-        ]
+        sides = [(sign, _parse_amount_or_none(get_cell(row.cells, index)) or 0) for index, sign in signs.items()]
         ore = sum(side if sign > 0 else -abs(side) for sign, side in sides)
         running_total = running_totals[bisect_left(row_numbers, row.number)]
         return abs(ore) in totals or running_total - ore in reached_totals or running_total + ore in reached_totals

@@ -8,6 +8,7 @@ from decimal import Decimal
 from app.kernel.core.errors import DomainError
 from app.kernel.text import cleaning, parsing
 from app.kernel.text.swedish import join_words
+from app.kernel.text.table_reader import get_cell
 
 Rows = Sequence[Sequence[str]]
 
@@ -41,9 +42,8 @@ _ACCOUNT = re.compile(r"(\d[ .,]\d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\
 _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
 # As a spreadsheet writes what it has computed: -69312.10000000001, 2.28249E+05.
 _COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{4,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
-_THOUSANDS_GROUPS = re.compile(
-    r"(?<![\d.,])\d{1,3}(?:[ .,']\d{3})+(?=[.,]\d{4})"
-)  # Digits grouped by thousands, followed by four or more decimals.
+# Digits grouped by thousands, followed by four or more decimals.
+_THOUSANDS_GROUPS = re.compile(r"(?<![\d.,])\d{1,3}(?:[ .,']\d{3})+(?=[.,]\d{4})")
 
 
 def _normalize_heading(cell: str) -> str:
@@ -76,24 +76,15 @@ def _detect_columns(headings: Sequence[str]) -> Columns | None:
         return None
 
     def map_signs(column_indexes: list[int]) -> dict[int, int]:
-        return {
-            column_index: -1 if re.search("[kc]redit", normalized_headings[column_index]) else 1
-            for column_index in column_indexes
-        }
+        return {index: -1 if re.search("[kc]redit", normalized_headings[index]) else 1 for index in column_indexes}
 
     opening = map_signs(indexes_by_kind.get("opening") or indexes_by_kind.get("opening later", []))
     closing = next((indexes_by_kind[kind] for kind in _CLOSING_KINDS if kind in indexes_by_kind), [])
     previous_year_indexes = indexes_by_kind.get("last", [])[-1:]
-    years = {
-        int(match[0]): column_index
-        for column_index in closing
-        if (match := YEAR.search(normalized_headings[column_index]))
-    }
+    years = {int(match[0]): index for index in closing if (match := YEAR.search(normalized_headings[index]))}
     if len(years) == len(closing) > 1:
-        closing, previous_year_indexes = (
-            [years[max(years)]],
-            [years[year] for year in years if year == max(years) - 1],
-        )
+        closing = [years[max(years)]]
+        previous_year_indexes = [years[year] for year in years if year == max(years) - 1]
     if closing[1:] and sorted(map_signs(closing).values()) != [-1, 1]:
         raise DomainError("books.two_columns", columns=join_words(headings[column_index] for column_index in closing))
     change_indexes = indexes_by_kind.get("sides") or (indexes_by_kind.get("change", []) if opening else [])
@@ -120,10 +111,6 @@ def _merge_heading_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str]
         group_heading = upper_cell or (group_heading if _normalize_heading(lower_cell) == "kredit" else "")
         headings.append(f"{group_heading} {lower_cell}".strip())
     return headings
-
-
-def get_cell(row: Sequence[str], column_index: int | None) -> str:
-    return row[column_index] if column_index is not None and column_index < len(row) else ""
 
 
 def parse_amount(cell: str) -> int:

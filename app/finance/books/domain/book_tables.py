@@ -49,7 +49,10 @@ def build_statement_tables(
     years: Sequence[BookOutcome], lines: Mapping[str, BookLine], accounts_url: AccountsUrlBuilder
 ) -> list[Table]:
     """Build the income statement and balance sheet tables, with a column per outcome."""
-    amounts = [outcome.lines for outcome in years]
+
+    def build_line_cell(outcome: BookOutcome, key: str, sign: int) -> Cell:
+        ore = outcome.lines.get(key, 0)
+        return kronor_cell(sign * ore, accounts_url(outcome, line_url_slug(key)) if ore else "")
 
     def build_total_row(label: str, get_ore: Callable[[BookOutcome], int]) -> Row:
         return Row(label, label, tuple(kronor_cell(get_ore(outcome)) for outcome in years), RowWeight.SUM)
@@ -59,18 +62,9 @@ def build_statement_tables(
             # Use the income statement's signs, so that the column adds up to the result.
             sign = 1 if section.is_balance else -section.sign
             line_rows = [
-                Row(
-                    key,
-                    line.name,
-                    tuple(
-                        kronor_cell(
-                            sign * ore.get(key, 0), accounts_url(outcome, line_url_slug(key)) if ore.get(key) else ""
-                        )
-                        for outcome, ore in zip(years, amounts, strict=True)
-                    ),
-                )
+                Row(key, line.name, tuple(build_line_cell(outcome, key, sign) for outcome in years))
                 for key, line in lines.items()
-                if line.section is section and any(ore.get(key) for ore in amounts)
+                if line.section is section and any(outcome.lines.get(key) for outcome in years)
             ]
             if section is StatementSection.EQUITY:
                 line_rows.append(Row("result", _RESULT, tuple(kronor_cell(outcome.result) for outcome in years)))
@@ -122,19 +116,11 @@ def build_accounts_table(
 
 def build_posts_table(year: BookOutcome) -> Table:
     """Build a table of all posts and their placement, signed as booked, for Excel export."""
-    rows = (
-        Row(
-            post.account,
-            post.account_label,
-            (
-                Cell(post.object_name),
-                Cell(post.line.name),
-                Cell(post.activity.name if post.activity else ""),
-                exact_cell(post.ore * post.line.section.sign),
-            ),
-        )
-        for post in year.posts
-    )
+    rows = []
+    for post in year.posts:
+        texts = (post.object_name, post.line.name, post.activity.name if post.activity else "")
+        balance = exact_cell(post.ore * post.line.section.sign)
+        rows.append(Row(post.account, post.account_label, (*map(Cell, texts), balance)))
     return Table("posts", "Konton", ("Konto", "Objekt", "Rad", "Insats", "Saldo"), tuple(rows))
 
 

@@ -208,16 +208,12 @@ def guess_section(parsed: ParsedFile, chart: AccountChart, key: str) -> Statemen
 
 def _find_line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> BookLine | None:
     """Return the line of an account's group. A tax account with a debit balance is a receivable."""
-    line = _find_line_by_prefix(chart, account)
+    line_by_prefix = _LINE_BY_PREFIX[chart]
+    line_keys = (line_by_prefix[account[:size]] for size in (3, 2, 1) if account[:size] in line_by_prefix)
+    line = _STANDARD_LINES.get(next(line_keys, ""))
     if line and line.key == TAXES and _get_latest_balance(parsed, account) > 0:
         return _STANDARD_LINES[VAT if account.startswith(_VAT_GROUP) else "other_receivables"]
     return line
-
-
-def _find_line_by_prefix(chart: AccountChart, account: str) -> BookLine | None:
-    line_by_prefix = _LINE_BY_PREFIX[chart]
-    line_keys = (line_by_prefix[account[:size]] for size in (3, 2, 1) if account[:size] in line_by_prefix)
-    return _STANDARD_LINES.get(next(line_keys, ""))
 
 
 def list_allowed_lines(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
@@ -320,9 +316,8 @@ def _list_section_lines(section: StatementSection | None, lines: Mapping[str, Bo
 def _find_line_by_own_or_member_name(name: str, candidates: list[BookLine]) -> str | None:
     """Return the key of the only line that matches by its own name or its member's."""
     name = name.replace("strukturella", "strukturövergripande")  # bookkeepers write either
-    matching_keys = [line.key for line in candidates if line.name.lower() == name] or _match_member_lines(
-        name, candidates
-    )
+    same_name = [line.key for line in candidates if line.name.lower() == name]
+    matching_keys = same_name or _match_member_lines(name, candidates)
     return matching_keys[0] if len(matching_keys) == 1 else None
 
 
@@ -354,11 +349,8 @@ def suggest_initiative[K](name: str, initiatives: Mapping[K, str]) -> K | None:
     """Return the only initiative whose name matches the given name, wholly or in part."""
     name_stems = _word_stems(name)
     stems_by_key = {key: _word_stems(initiative_name) for key, initiative_name in initiatives.items()}
-    matching_keys = [key for key, initiative_stems in stems_by_key.items() if initiative_stems == name_stems]
-    matching_keys = matching_keys or [
-        key for key, initiative_stems in stems_by_key.items() if initiative_stems and initiative_stems < name_stems
-    ]
-    matching_keys = matching_keys or [
-        key for key, initiative_stems in stems_by_key.items() if name_stems and name_stems < initiative_stems
-    ]
+    same = [key for key, stems in stems_by_key.items() if stems == name_stems]
+    shorter = [key for key, stems in stems_by_key.items() if stems and stems < name_stems]
+    longer = [key for key, stems in stems_by_key.items() if name_stems and name_stems < stems]
+    matching_keys = same or shorter or longer
     return matching_keys[0] if len(matching_keys) == 1 else None

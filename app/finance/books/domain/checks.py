@@ -91,8 +91,7 @@ def _build_remarks(current_year: Balances, previous_year: Balances | None) -> It
         yield "Filen har varken intäkter eller kostnader. Kontrollera att den är fullständig."
     if classify_balance(current_year) is YearBalance.UNMOVED:
         yield (
-            f"Ett tidigare års resultat, {format_kronor(current_year.sums[0])}, "
-            "är inte fört till eget kapital i "
+            f"Ett tidigare års resultat, {format_kronor(current_year.sums[0])}, är inte fört till eget kapital i "
             "bokföringen. Klubba räknar in det i balanserat resultat."
         )
     if previous_year and previous_year.amounts and not is_comparable(previous_year):
@@ -203,11 +202,10 @@ def require_consistent_key_figures(figures: KeyFigures) -> None:
     if figures.income and figures.cost and figures.result:
         operating_result = figures.income - figures.cost
         if abs(figures.result - operating_result) > figures.income // _FINANCIAL_ITEMS_DIVISOR:
-            message_params = {
-                "left": format_kronor(operating_result),
-                "difference": format_kronor(abs(figures.result - operating_result)),
-            }
-            raise DomainError("books.result_apart", field="result", **message_params)
+            difference = format_kronor(abs(figures.result - operating_result))
+            raise DomainError(
+                "books.result_apart", field="result", left=format_kronor(operating_result), difference=difference
+            )
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,8 +221,7 @@ class OpeningGap:
     def words(self) -> str:
         """Both amounts and their difference, as a Swedish sentence."""
         return (
-            f"{f'{self.account} {self.name}'.strip()} slutade förra "
-            f"året på {format_kronor(self.closed)} "
+            f"{f'{self.account} {self.name}'.strip()} slutade förra året på {format_kronor(self.closed)} "
             f"men börjar året på {format_kronor(self.opened)}. Det skiljer "
             f"{format_kronor(abs(self.opened - self.closed))}."
         )

@@ -118,20 +118,13 @@ class ParsedFile:
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> Self:
         """Deserialize the output of ``to_json``."""
-        years = {
-            int(index): Balances(**_deserialize_dates(year_fields)) for index, year_fields in stored["years"].items()
-        }
+        years = {int(index): Balances(**_deserialize_dates(year)) for index, year in stored["years"].items()}
         return cls(**{**_deserialize_dates(stored), "years": years})
 
 
 def _serialize_dates(values: dict[str, Any]) -> dict[str, Any]:
-    return {
-        key: str(field_value) if isinstance(field_value, date) else field_value for key, field_value in values.items()
-    }
+    return {key: str(value) if isinstance(value, date) else value for key, value in values.items()}
 
 
 def _deserialize_dates(values: dict[str, Any]) -> dict[str, Any]:
-    return {
-        key: date.fromisoformat(field_value) if field_value and key.endswith("_on") else field_value
-        for key, field_value in values.items()
-    }
+    return {key: date.fromisoformat(value) if value and key.endswith("_on") else value for key, value in values.items()}

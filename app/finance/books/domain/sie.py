@@ -324,7 +324,6 @@ class _Reader:
             and (voucher_dimensions - dimensions_with_balances or (has_objects and not dimensions_with_balances))
         ):
             yield (
-                "Verifikationerna ger inte samma belopp som saldot på konto "
-                f"{mismatched_accounts[0]}. Saldona "
+                f"Verifikationerna ger inte samma belopp som saldot på konto {mismatched_accounts[0]}. Saldona "
                 "gäller, men beloppen per projekt kan vara ofullständiga."
             )

@@ -37,9 +37,7 @@ def _find_activity_by_name(name: str, activities: Sequence[Activity]) -> Activit
         activity: name if activity.former_names and activity.is_called(name) else activity.name
         for activity in activities
     }
-    projects = {
-        activity: project_name for activity, project_name in project_names.items() if project_name not in granted_names
-    }
+    projects = {activity: called for activity, called in project_names.items() if called not in granted_names}
     return charts.suggest_initiative(name, projects | granted)
 
 

@@ -19,9 +19,8 @@ from app.kernel.text.swedish import format_day, join_words
 def list_grant_warnings(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
     """Yield (year, warning) for each mismatch between a budget version and the grants."""
     for year_offset, year in enumerate(plan.years):
-        if (granted_total := sum(yearly_amounts[year_offset] for yearly_amounts in granted.values())) > plan.frame(
-            year
-        ):
+        granted_total = sum(yearly_amounts[year_offset] for yearly_amounts in granted.values())
+        if granted_total > plan.frame(year):
             frame_text = f"men budgetens ram är {format_kronor(plan.frame(year))}"
             yield (year, f"{format_kronor(granted_total)} är redan beviljat för {year}, {frame_text}.")
     if plan.adopted:

@@ -81,8 +81,7 @@ def describe_budget_changes(sent_plan: BudgetPlan, current_plan: BudgetPlan) -> 
     ]
     result_text = f"har ändrats: {join_words(results)}" if results else "är detsamma"
     return (
-        "Budgeten har ändrats sedan förslaget skickades ut, och svaren gäller förslaget som det "
-        "var då. "
+        "Budgeten har ändrats sedan förslaget skickades ut, och svaren gäller förslaget som det var då. "
         f"Resultatet {result_text}."
     )
 
@@ -91,20 +90,16 @@ def build_annex_chapters(
     year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]], change_notice: str = ""
 ) -> list[Chapter]:
     """Build the annex chapters: a table of the answers, then each member's own text."""
-    rows = tuple(
-        Row(
-            f"view-{index}",
-            member,
-            (Cell(STANCE_LABELS[answer.stance]), Cell(str(answer.answered_on)), Cell(answer.answered_by))
-            if answer
-            else (Cell("Har inte svarat"), Cell("–"), Cell("–")),
-        )
-        for index, (member, answer) in enumerate(views)
-    )
+    rows = []
+    for index, (member, answer) in enumerate(views):
+        texts = ("Har inte svarat", "–", "–")
+        if answer:
+            texts = (STANCE_LABELS[answer.stance], str(answer.answered_on), answer.answered_by)
+        rows.append(Row(f"view-{index}", member, tuple(map(Cell, texts))))
     lead = (
         f"Förslaget till budget för {year} gick ut till medlemmarna den {format_day(sent_on)}. "
         f"{summarize_answers([answer for _, answer in views])} {change_notice}"
     ).strip()
-    table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), rows)
+    table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), tuple(rows))
     member_chapters = [Chapter(member, (answer.text,), level=2) for member, answer in views if answer and answer.text]
     return [Chapter("Medlemssamråd", (lead, table)), *member_chapters]

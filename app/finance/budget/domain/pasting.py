@@ -15,6 +15,7 @@ from app.finance.budget.domain.plan import LUMP_SUM_LINE, MAX_ROWS, YEAR_OFFSETS
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.text import parsing, unread
+from app.kernel.text.table_reader import get_cell
 
 _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
 _NON_BUDGET_HEADING = re.compile("(?i)utfall|prognos|bokslut")  # a heading over columns that are not budget
@@ -136,7 +137,7 @@ class _Table:
     def read_row(self, row_number: int, cells: Sequence[str]) -> None:
         """Classify one pasted row as header, amounts, heading or unread, and store it."""
         label_column = next((column for column, cell in enumerate(cells) if _LETTER.search(cell)), len(cells))
-        label, years = fold_name(_get_cell(cells, label_column)), _find_year_columns(cells)
+        label, years = fold_name(get_cell(cells, label_column)), _find_year_columns(cells)
         repeats_header = years.keys() == _find_year_columns(self.header).keys()  # as above the costs
         if years and (repeats_header or not any(self.blocks)):
             self._read_header(cells, years)
@@ -158,11 +159,7 @@ class _Table:
         if self.year not in years:
             raise DomainError("budget.paste_years", field="pasted", year=self.year)
         self.header = cells
-        self.columns = {
-            year_offset: years[self.year + year_offset]
-            for year_offset in YEAR_OFFSETS
-            if self.year + year_offset in years
-        }
+        self.columns = {offset: years[self.year + offset] for offset in YEAR_OFFSETS if self.year + offset in years}
 
     def _is_heading(self, cells: Sequence[str]) -> bool:
         """Return whether a row is a heading.
@@ -193,7 +190,7 @@ class _Table:
             self.blocks[-1].append(row)
         for column, cell in enumerate(cells):
             if column not in used_columns and not _EMPTY_AMOUNT.fullmatch(cell):
-                self.spare.setdefault((column, _get_cell(self.header, column)), []).append(cell)
+                self.spare.setdefault((column, get_cell(self.header, column)), []).append(cell)
 
     def _read_unnamed(self, row_number: int, cells: Sequence[str]) -> None:
         """Skip a row without a label if it is a sum of the rows above; else report it unread."""
@@ -209,10 +206,6 @@ class _Table:
         self.blocks.append([])
         self.sums.append(total)
         self.under = "kostnader" if _INCOME.search(fold_name(total.label)) else self.under or "övrigt"
-
-
-def _get_cell(cells: Sequence[str], column: int) -> str:
-    return cells[column] if column < len(cells) else ""
 
 
 def _describe_row(cells: Sequence[str], label_column: int) -> str:
@@ -285,7 +278,7 @@ def _parse_row_amounts(
     if not columns and _has_amount(cells[label_column + 1 + len(YEAR_OFFSETS) :]):
         raise DomainError("budget.paste_columns", field="pasted", row=label)
     return {
-        year_offset: _parse_cell_ore(label, _get_cell(cells, column), unit)
+        year_offset: _parse_cell_ore(label, get_cell(cells, column), unit)
         for year_offset, column in (columns or dict(enumerate(amount_columns[: len(YEAR_OFFSETS)]))).items()
     }
 
@@ -313,10 +306,8 @@ def _validate_blocks(blocks: list[list[PastedRow]], stated_result: int | None, u
 def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
     """Remove group rows that sum the rows below them; yield a remark on each suspected sum."""
     for row in reversed([*block]):
-        position, name = (
-            next(index for index, other_row in enumerate(block) if other_row is row),
-            fold_name(row.label),
-        )
+        position = next(index for index, other in enumerate(block) if other is row)
+        name = fold_name(row.label)
         parts, is_group = _find_summed_rows(row, block[position + 1 :]), _GROUP.search(name)
         if (parts[1:] and is_group) or (parts and name in {"intäkter", "kostnader", "insatser"}):
             del block[position]
@@ -366,17 +357,16 @@ def guess_budget_item(row: PastedRow, items: Iterable[BudgetItem], lines: Mappin
     name = fold_name(row.label)
     if row.unsure:
         return None
+    interest = BudgetItem("fin_cost" if "kostnad" in name else "fin_income") if "ränt" in name else None
     if row.odd:
-        other_line = "other_cost" if _INCOME.search(row.under) else "other_income"
-        interest_line = "fin_cost" if "kostnad" in name else "fin_income"
-        return BudgetItem(interest_line if "ränt" in name else other_line)
+        return interest or BudgetItem("other_cost" if _INCOME.search(row.under) else "other_income")
     similar_items = [item for item in items if item.is_initiative and plan.are_alike(name, item.name)]
     if len(similar_items) == 1 and not _INCOME.search(row.under):
         return similar_items[0]
     if "insats" in row.under:
         return BudgetItem(STRUCTURAL if "struktur" in f"{row.under} {name}" else INDIVIDUAL)
-    if "ränt" in name:
-        return BudgetItem("fin_cost" if "kostnad" in name else "fin_income")
+    if interest:
+        return interest
     sides = {StatementSection.INCOME: _INCOME, StatementSection.COST: _COST}
     heading_sections = [section for section, pattern in sides.items() if pattern.search(row.under)]
     sections = heading_sections if len(heading_sections) == 1 else (StatementSection.COST, StatementSection.INCOME)
@@ -394,8 +384,7 @@ def describe_result_mismatch(stated_result: str, budget: BudgetPlan) -> str:
     if not re.fullmatch(r"-?\d{1,15}", stated_result) or abs(int(stated_result)) == abs(budget.result()):
         return ""
     return (
-        f"Tabellen från Excel hade resultatet {format_kronor(int(stated_result))} för "
-        f"{budget.year}, men "
+        f"Tabellen från Excel hade resultatet {format_kronor(int(stated_result))} för {budget.year}, men "
         f"budgeten ger {format_kronor(budget.result())}. Kontrollera att varje rad är rätt "
         "angiven som intäkt eller kostnad."
     )

@@ -319,11 +319,7 @@ class BudgetPlan:
         """
         own_cost_items = [item for item in self.amounts if group_of(self.lines[item.line]) is Group.OWN]
         rows = [self.amounts[item] for item in own_cost_items or self.amounts]
-        return [
-            self.year + year_offset
-            for year_offset in YEAR_OFFSETS
-            if not year_offset or any(yearly_amounts[year_offset] for yearly_amounts in rows)
-        ]
+        return [self.year + offset for offset in YEAR_OFFSETS if not offset or any(row[offset] for row in rows)]
 
     @property
     def clause(self) -> str:
@@ -337,8 +333,7 @@ class BudgetPlan:
         return (
             f"fastställa budgeten för {self.year}{version_suffix} med intäkter på "
             f"{format_kronor(self.total(StatementSection.INCOME))} och kostnader på "
-            f"{format_kronor(self.total(StatementSection.COST))}, "
-            f"varav {format_kronor(self.for_initiatives())} till "
+            f"{format_kronor(self.total(StatementSection.COST))}, varav {format_kronor(self.for_initiatives())} till "
             f"insatser, {frame}och planen för {self.year + 1}–{self.year + 2}"
         )
 
@@ -355,15 +350,11 @@ class BudgetPlan:
         rows: list[Row] = []
         for group, items in group_items(self.amounts, self.lines).items():
             heading = GROUP_LABELS[group]
-            amounts_by_item = {
-                item: [ore * display_sign(self.lines[item.line]) for ore in self.amounts[item]] for item in items
-            }
-            if amounts_by_item:
+            signed = {item: [ore * display_sign(self.lines[item.line]) for ore in self.amounts[item]] for item in items}
+            if items:
                 rows.append(Row(f"{group}-rubrik", heading, weight=RowWeight.HEADING))
-                rows += [
-                    _build_row(item.field(0), item.label(self.lines), amounts_by_item[item]) for item in amounts_by_item
-                ]
-                sums = [sum(years[year_offset] for years in amounts_by_item.values()) for year_offset in YEAR_OFFSETS]
+                rows += [_build_row(item.field(0), item.label(self.lines), signed[item]) for item in items]
+                sums = [sum(years[year_offset] for years in signed.values()) for year_offset in YEAR_OFFSETS]
                 rows.append(_build_row(group, f"Summa {heading.lower()}", sums, RowWeight.SUM))
             if group is Group.OWN:
                 costs = [self.total(StatementSection.COST, year) for year in self.years]
@@ -430,12 +421,8 @@ def apply_contributions(amounts: Amounts, ore_by_line: Mapping[str, int]) -> dic
     """Put the members' contributions on their lines; plan years follow unless they differ."""
     new_amounts = dict(amounts)
     contribution_items = [*(item for item in amounts if is_contribution(item.line)), *map(BudgetItem, ore_by_line)]
-    previous_by_year = [
-        [amounts.get(item, ZERO_AMOUNTS)[year_offset] for item in contribution_items] for year_offset in YEAR_OFFSETS
-    ]
-    follows_first_year = [
-        year_amounts == previous_by_year[0] or not any(year_amounts) for year_amounts in previous_by_year
-    ]
+    previous = [[amounts.get(item, ZERO_AMOUNTS)[offset] for item in contribution_items] for offset in YEAR_OFFSETS]
+    follows_first_year = [of_year == previous[0] or not any(of_year) for of_year in previous]
     for item in contribution_items if ore_by_line else ():
         ore = 0 if item.name else ore_by_line.get(item.line, 0)
         new_amounts[item] = tuple(

@@ -60,6 +60,7 @@ def year(year: int) -> ViewResponse:
     year_context = build_year_context("outlook.year", year)
     follow_up = read_follow_up(db.session(), year)
     outlook = follow_up.standing.outlook
+    open_plan = None if outlook.closed else outlook.plan
     row_url_prefix = url_for("outlook.row", year=year, key="-").removesuffix("-")
     return render_template(
         "finance/budget/outlook.html",
@@ -70,9 +71,7 @@ def year(year: int) -> ViewResponse:
         tables=outlook.list_tables(lambda row, column: f"{row_url_prefix}{row}#{column}"),
         hindsight=follow_up.sources.hindsight(year),
         unknown=outlook.paid_unknown,
-        ended_warnings=ended_projects.list_warnings(outlook.plan, [year])
-        if outlook.plan and not outlook.closed
-        else [],
+        ended_warnings=ended_projects.list_warnings(open_plan, [year]) if open_plan else [],
         **year_context,
     )
 
@@ -100,11 +99,9 @@ def tie(year: int, key: str) -> ViewResponse:
         other_activity=other_activity,
         is_standing=is_standing,
     ):
-        join_text = (
-            f"ihop med {row_page.whole.labels.get(other_activity, other_activity.name)}"
-            if other_activity
-            else "för sig"
-        )
+        join_text = "för sig"
+        if other_activity:
+            join_text = f"ihop med {row_page.whole.labels.get(other_activity, other_activity.name)}"
         message = f"Budgetens rad {item.name} räknas {join_text} från och med {year}."
         if is_standing:
             message += " Insatsen är stående, och budgeten är dess beslut."

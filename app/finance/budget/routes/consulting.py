@@ -62,7 +62,7 @@ def _build_send_form(year: int) -> forms.SendOutForm:
     members, emails = queries.list_members(session, year), map_member_addresses(session)
     draft = queries.find_open_version(session, year)
     budget_version = draft and (draft.id, db.or_404(queries.find_budget_year(session, year)).version_id)
-    version = editing.content_version((budget_version, consulting.find_full_plan_document(session, year)))
+    version = editing.content_version((budget_version, consulting.plan_papers(session, year)))
     return forms.build_send_out_form(members, emails, due_on=clock.today() + _DEFAULT_ANSWER_PERIOD, version=version)
 
 
@@ -70,7 +70,7 @@ def _render_send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
     return form.render(
         "finance/budget/send_out.html",
         year=year,
-        has_plan=consulting.find_full_plan_document(db.session(), year) is not None,
+        has_plan=consulting.plan_papers(db.session(), year) is not None,
         draft=queries.find_open_version(db.session(), year),
         members=form.members,
         may_manage=require_actor().may(HANDLE_BUDGET),

@@ -57,10 +57,8 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> ViewResponse:
     """Download a year's contributions as an Excel file."""
-    title, table = (
-        f"Medlemsbidrag {year}",
-        sharing.build_contributions_table(year, queries.list_member_shares(_get_contribution_year_or_404(year))),
-    )
+    shares = queries.list_member_shares(_get_contribution_year_or_404(year))
+    title, table = f"Medlemsbidrag {year}", sharing.build_contributions_table(year, shares)
     return download_xlsx(render_workbook(title, [table]), title)
 
 

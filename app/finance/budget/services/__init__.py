@@ -70,7 +70,7 @@ def get_or_open_case_id(session: Session, actor: Actor | None, budget_year: Budg
 
 def _set_amounts(session: Session, budget: Budget, amounts: Amounts) -> None:
     """Replace a version's rows, dropping all-zero ones and storing new activities."""
-    lines = [
+    budget.lines = [
         BudgetLine(
             line=item.line,
             name=item.name,
@@ -82,7 +82,6 @@ def _set_amounts(session: Session, budget: Budget, amounts: Amounts) -> None:
         for item, (ore, next_ore, last_ore) in amounts.items()
         if ore or next_ore or last_ore
     ]
-    budget.lines = lines
 
 
 def _attach_projects(session: Session, amounts: Amounts) -> Amounts:
@@ -141,9 +140,7 @@ def _build_first_amounts(session: Session, year: int) -> Amounts:
     frames = {frame.year: whole_kronor(frame.ore) * 100 for frame in frame_queries.list_frames(session)}
     if year in frames:
         amounts |= {BudgetItem(key): ZERO_AMOUNTS for key in FRAME_LINES}
-        amounts[BudgetItem(INDIVIDUAL)] = tuple(
-            frames.get(year + year_offset, frames[year]) for year_offset in YEAR_OFFSETS
-        )
+        amounts[BudgetItem(INDIVIDUAL)] = tuple(frames.get(year + offset, frames[year]) for offset in YEAR_OFFSETS)
     return amounts
 
 
@@ -221,18 +218,13 @@ def save_draft(
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
     amounts, reserved = rules.apply_new_names(_attach_projects(session, amounts), reserved)
-    changes = [
-        (
-            item.field(year_offset),
-            f"{item.label(saved_plan.lines)} {budget.year + year_offset}",
-            format_kronor(new),
-            format_kronor(old),
-        )
-        for item in rules.sort_items({*amounts, *saved_plan.amounts}, saved_plan.lines)
-        for year_offset in YEAR_OFFSETS
-        if (new := amounts.get(item, ZERO_AMOUNTS)[year_offset])
-        != (old := saved_plan.amounts.get(item, ZERO_AMOUNTS)[year_offset])
-    ]
+    changes = []
+    for item in rules.sort_items({*amounts, *saved_plan.amounts}, saved_plan.lines):
+        new, old = amounts.get(item, ZERO_AMOUNTS), saved_plan.amounts.get(item, ZERO_AMOUNTS)
+        for offset in YEAR_OFFSETS:
+            if new[offset] != old[offset]:
+                label = f"{item.label(saved_plan.lines)} {budget.year + offset}"
+                changes.append((item.field(offset), label, format_kronor(new[offset]), format_kronor(old[offset])))
     if comment != budget.comment:
         changes.append(("comment", "Kommentar", comment, budget.comment))
     reserved_names = sorted({item.name for item in amounts if item.is_planned and item.name in reserved})

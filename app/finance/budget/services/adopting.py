@@ -42,10 +42,7 @@ def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: i
     """
     budget_year = lock_budget_year(session, budget.year, version)
     plan = load_decidable_plan(session, budget)
-    meeting = next(
-        (candidate for candidate in queries.list_open_board_meetings(session) if candidate.meeting_id == meeting_id),
-        None,
-    )
+    meeting = queries.find_open_board_meeting(session, meeting_id)
     if meeting is None:
         raise DomainError("budget.no_meeting", field="meeting")
     case_id = get_or_open_case_id(session, actor, budget_year)
@@ -62,10 +59,8 @@ def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: i
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         views_document = documents.build_member_views_document(session, budget.year)
-        is_annex_current = consultation.closed_on and not queries.describe_changes_since_consultation(
-            session, consultation
-        )
-        annex = consultation.annex if is_annex_current else None
+        has_changed = queries.describe_changes_since_consultation(session, consultation)
+        annex = consultation.annex if consultation.closed_on and not has_changed else None
         annex = annex or store_as_word(session, views_document, actor=actor, filename=f"{views_document.title}.docx")
         papers.append(MatterPaper(views_document.title, annex.id))
         answers_summary = consulting.summarize_answers([view.answer for view in consultation.views])

@@ -24,13 +24,10 @@ def compare_with_annexes(session: Session, budget: Budget, annexes: Sequence[Map
     heading = f"Budget {budget.year} med plan för två år"
     tables = [table for annex in annexes for table in _find_tables(annex, heading)]
     lines = queries.load_plan(session, budget).lines
-    adopted = [
-        _Row(
-            _tidy(BudgetItem(row.line, row.name).label(lines)),
-            (row.ore // 100, row.next_ore // 100, row.last_ore // 100),
-        )
-        for row in budget.lines
-    ]
+    adopted = []
+    for row in budget.lines:
+        label = _tidy(BudgetItem(row.line, row.name).label(lines))
+        adopted.append(_Row(label, (row.ore // 100, row.next_ore // 100, row.last_ore // 100)))
     names = {_tidy(row.name) for row in budget.lines}
     differences = [_list_differing(adopted, _read_rows(table), names) for table in tables]
     if not differences or not all(differences):

@@ -36,11 +36,6 @@ _record_audit = audit_log.Recorder("consultation")
 _TOKEN_BYTES = 32  # the length by which the outbox recognizes a secret link
 
 
-def find_full_plan_document(session: Session, year: int) -> WholeDocument | None:
-    """Return the full verksamhetsplan that can be sent instead of the budget alone."""
-    return plan_papers(session, year)
-
-
 def send_proposal(
     session: Session,
     *,
@@ -67,9 +62,7 @@ def send_proposal(
         raise DomainError("consultation.day", field="due_on")
     check_typed_text(session, budget, message=message)
     members, case_id = (queries.list_members(session, year), get_or_open_case_id(session, actor, budget_year))
-    document = (find_full_plan_document(session, year) if whole else None) or documents.build_budget_document(
-        session, budget
-    )
+    document = (plan_papers(session, year) if whole else None) or documents.build_budget_document(session, budget)
     file = store_as_word(session, document, actor=actor, filename=f"{document.title}, för samråd.docx")
     register_records.register_record(
         session,
@@ -145,10 +138,8 @@ def save_answer(session: Session, *, actor: Actor | None, view: MemberView, vers
     Raises:
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.
     """
-    budget_year, consultation = (
-        _lock_open_consultation(session, view.consultation, by_link=actor is None),
-        view.consultation,
-    )
+    budget_year = _lock_open_consultation(session, view.consultation, by_link=actor is None)
+    consultation = view.consultation
     if actor is None and has_link_expired(consultation):
         raise DomainError("consultation.link_expired")
     if answer == view.answer:  # sent twice

@@ -63,20 +63,15 @@ def split_contributions(
     shares = sharing.split_contributions(ore, queries.list_members(session, year), basis, keys)
     covered = {share.member_id: share.covered for share in queries.list_member_shares(contribution_year)}
     nearest_year = queries.find_nearest_contribution_year(session, year)
-    contribution_year.ore, contribution_year.basis, contribution_year.giro = (
-        ore,
-        basis,
-        nearest_year.giro if nearest_year else "",
-    )
+    contribution_year.ore, contribution_year.basis = ore, basis
+    contribution_year.giro = nearest_year.giro if nearest_year else ""
     existing_member_ids = {contribution.member_id for contribution in contribution_year.contributions}
     contribution_year.contributions += [
         Contribution(member_id=member_id) for member_id in shares if member_id not in existing_member_ids
     ]
     for contribution in contribution_year.contributions:
-        contribution.key, contribution.by_key_ore = (
-            keys.get(contribution.member_id, 0),
-            shares.get(contribution.member_id, 0),
-        )
+        contribution.key = keys.get(contribution.member_id, 0)
+        contribution.by_key_ore = shares.get(contribution.member_id, 0)
     session.add(contribution_year)
     session.flush()
     for contribution in contribution_year.contributions:
@@ -204,11 +199,8 @@ def send_reminder(
     ore = queries.build_member_share(contribution_year, contribution).overdue(today)
     if not ore:
         raise DomainError("budget.changed")
-    *_, entry = (
-        request_entry
-        for request_entry in contribution.list_active_entries(EntryKind.REQUESTED)
-        if request_entry.due_on and request_entry.due_on < today
-    )
+    requests = contribution.list_active_entries(EntryKind.REQUESTED)
+    *_, entry = (request for request in requests if request.due_on and request.due_on < today)
     _remember_address(session, contribution, email)
     _record_change(
         session, actor, contribution_year, "reminded", f"påminde {contribution.member.name} om {format_kronor(ore)}"
@@ -242,12 +234,7 @@ def void_entry(
     """Void a request or payment, keeping it visible; notify the member if it was e-mailed."""
     contribution_year = db.or_404(_lock_contribution_year(session, year, version))
     contribution = queries.get_contribution(contribution_year, member_id)
-    entry = db.or_404(
-        next(
-            (candidate for candidate in contribution.entries if candidate.id == entry_id and not candidate.struck_on),
-            None,
-        )
-    )
+    entry = db.or_404(next((row for row in contribution.entries if row.id == entry_id and not row.struck_on), None))
     entry.struck_on = clock.today()
     description = f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, {contribution.member.name}"
     _record_change(session, actor, contribution_year, "struck", f"makulerade {description}")

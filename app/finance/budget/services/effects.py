@@ -1,7 +1,6 @@
 """What a ruling does to a budget, the grant frames and the calendar duty."""
 
 from collections.abc import Mapping
-from datetime import date
 
 from sqlalchemy.orm import Session
 
@@ -41,20 +40,28 @@ def adopt_by_paragraph(
 ) -> None:
     """Adopt a budget version by a §, with the amounts that it changes (rule DEC). Idempotent.
 
-    A § from outside Klubba has no record.
+    It updates the frames, closes the samråd and marks the duty done. A § from outside Klubba has no record.
     """
     budget_year = lock_budget_year(session, budget.year)
-    if budget.state is not BudgetState.ADOPTED:
-        changes = amending.find_changes(queries.load_plan(session, budget), terms or {})
-        budget.amended_from = _write_cells(session, budget, changes) or None
-        _mark_adopted(
-            session,
-            actor,
-            budget_year,
-            budget,
-            decision.paragraph_label,
-            decision.meeting_on,
-            decision.record_id or None,
+    if budget.state is BudgetState.ADOPTED:
+        return
+    changes = amending.find_changes(queries.load_plan(session, budget), terms or {})
+    budget.amended_from = _write_cells(session, budget, changes) or None
+    reference, day = decision.paragraph_label, decision.meeting_on
+    budget.state, budget.reference, budget.decided_on = BudgetState.ADOPTED, reference, day
+    budget.adopted_by_id, budget.heard, budget.held = decision.record_id or None, {}, False
+    message = f"registrerade att version {budget.number} fastställdes {day}, {reference}"
+    record_change(session, actor, budget_year, "adopted", message)
+    for plan_year in queries.load_plan(session, budget).years:
+        _update_frame(session, actor, plan_year, budget.year)
+    follow_budget(session, actor, budget.year, day)
+    consultation = queries.find_consultation(session, budget.year)
+    if consultation and not consultation.closed_on:
+        close_consultation(session, actor=actor, consultation=consultation)
+    if budget.number == 1:  # rule F18
+        done_on = min(day, clock.today())
+        calendar.mark_duty(
+            session, actor=actor, year=budget.year - 1, kind=DutyKind.BUDGET, done_on=done_on, reference=reference
         )
 
 
@@ -70,37 +77,6 @@ def revoke_adoption(session: Session, actor: Actor | None, budget: Budget, audit
     for year in queries.load_plan(session, budget).years:
         _update_frame(session, actor, year, budget.year)
     follow_budget(session, actor, budget.year, decided_on)
-
-
-def _mark_adopted(
-    session: Session,
-    actor: Actor | None,
-    budget_year: BudgetYear,
-    budget: Budget,
-    reference: str,
-    day: date,
-    record_id: int | None = None,
-) -> None:
-    """Mark a version adopted, update the frames, close the samråd and mark the duty done."""
-    budget.state, budget.reference, budget.decided_on = BudgetState.ADOPTED, reference, day
-    budget.adopted_by_id, budget.heard, budget.held = record_id, {}, False
-    message = f"registrerade att version {budget.number} fastställdes {day}, {reference}"
-    record_change(session, actor, budget_year, "adopted", message)
-    for plan_year in queries.load_plan(session, budget).years:
-        _update_frame(session, actor, plan_year, budget.year)
-    follow_budget(session, actor, budget.year, day)
-    consultation = queries.find_consultation(session, budget.year)
-    if consultation and not consultation.closed_on:
-        close_consultation(session, actor=actor, consultation=consultation)
-    if budget.number == 1:  # rule F18
-        calendar.mark_duty(
-            session,
-            actor=actor,
-            year=budget.year - 1,
-            kind=DutyKind.BUDGET,
-            done_on=min(day, clock.today()),
-            reference=reference,
-        )
 
 
 def _update_frame(session: Session, actor: Actor | None, year: int, changed_year: int) -> None:

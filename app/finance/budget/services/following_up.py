@@ -51,12 +51,10 @@ def set_own_forecast(
     latest = previous_forecasts[-1] if previous_forecasts else None
     # Saving it again on a later day renews a forecast that a decision has outdated.
     if latest is None or (latest.ore, latest.why, latest.made_on) != (ore, why, clock.today()):
-        forecast_fields = {
-            "year": year,
-            "line": row.line.key,
-            "activity_id": activities.store_activity(session, activity),
-        }
-        session.add(OwnForecast(**forecast_fields, ore=ore, why=why, made_on=clock.today()))
+        activity_id = activities.store_activity(session, activity)
+        session.add(
+            OwnForecast(year=year, line=row.line.key, activity_id=activity_id, ore=ore, why=why, made_on=clock.today())
+        )
         message = f"bedömde att {row.label} blir {format_kronor(ore)} under {year}: {why}"
         record_change(session, actor, budget_year, "expected", message)
 

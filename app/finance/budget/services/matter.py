@@ -172,8 +172,7 @@ class BudgetMatter(Matter):
         return title, file.id
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
-        is_adopted = self.row.state is BudgetState.ADOPTED and self.row.adopted_by_id == record_id
-        return replace(self._read_adoption(self.row), version=self.version) if is_adopted else None
+        return self.find_latest_ruling() if self.row.adopted_by_id == record_id else None
 
     def find_latest_ruling(self) -> MatterRuling | None:
         is_adopted = self.row.state is BudgetState.ADOPTED

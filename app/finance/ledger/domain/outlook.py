@@ -349,6 +349,5 @@ def describe_forecast_accuracy(final: Outlook, earlier: Outlook) -> str:
     verdict = f"Prognosen var {format_whole_kronor(error)} eller {deviation}." if error else "Prognosen stämde."
     return (
         f"Räknat på det som var känt den {format_day(earlier.ledger.as_of)} blir prognosen för "
-        f"kostnaderna det året {format_whole_kronor(expected)}. Bokfört blev "
-        f"{format_whole_kronor(outcome)}. {verdict}"
+        f"kostnaderna det året {format_whole_kronor(expected)}. Bokfört blev {format_whole_kronor(outcome)}. {verdict}"
     )

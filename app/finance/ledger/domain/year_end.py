@@ -98,20 +98,13 @@ class Reconciliation:
         """Build the comparison table, with unallocated and admin objects; None if empty."""
         year, query_string = (self.books.year, "" if self.books.whole_year else f"?till={self.books.ends_on}")
         labels = self.labels
-        rows = [
-            Row(
-                str(row.activity.initiative_id or row.activity.key),
-                labels[row.activity],
-                (
-                    kronor_cell(row.booked, path + query_string if path and row.booked else ""),
-                    kronor_cell(row.used),
-                    _UNKNOWN if row.activity.payments_missing else kronor_cell(row.paid),
-                    row.verdict,
-                ),
-            )
-            for row in self.comparisons
-            for path in [accounts_path(year, row.activity)]
-        ]
+        rows = []
+        for row in self.comparisons:
+            path = accounts_path(year, row.activity)
+            booked = kronor_cell(row.booked, path + query_string if path and row.booked else "")
+            paid = _UNKNOWN if row.activity.payments_missing else kronor_cell(row.paid)
+            key = str(row.activity.initiative_id or row.activity.key)
+            rows.append(Row(key, labels[row.activity], (booked, kronor_cell(row.used), paid, row.verdict)))
         blank_cells = (kronor_cell(None), kronor_cell(None))
         if rows and self.unallocated:
             cells = (kronor_cell(self.unallocated), *blank_cells, Cell(""))

@@ -78,10 +78,8 @@ class Books:
         if on_day:
             headings = [day.isoformat() for day in self.balance_days]
         else:
-            headings = [
-                format_period_heading(self.now),
-                str(last_year) if self.now.whole_year else f"Helår {last_year}",
-            ]
+            previous = str(last_year) if self.now.whole_year else f"Helår {last_year}"
+            headings = [format_period_heading(self.now), previous]
         headed_outcomes = [*zip(headings, (self.now, self.before), strict=True)]
         if periods and self.same_period:
             headed_outcomes.insert(1, (format_period_heading(self.same_period), self.same_period))
@@ -144,24 +142,23 @@ def _compute_cash_flow_rows(booked: BookOutcome, opening: BookOutcome | None) ->
     ore = {"result": booked.result, "closing": booked.total(StatementSection.CASH)}
     if opening is None:
         return ore
-    growth = {
-        section: booked.total(section) - opening.total(section) for section in StatementSection if section.is_balance
-    }
     movements = Movements(booked, opening)
     non_cash = sum(movements.non_cash.values())
-    working_capital_change = growth[StatementSection.LIABILITIES] - growth[StatementSection.RECEIVABLES]
+    working_capital_change = movements.growth(StatementSection.LIABILITIES) - movements.growth(
+        StatementSection.RECEIVABLES
+    )
     return ore | {
         "non_cash": non_cash,
         "before_working_capital": booked.result + non_cash,
-        "receivables_change": -growth[StatementSection.RECEIVABLES],
-        "liabilities_change": growth[StatementSection.LIABILITIES],
+        "receivables_change": -movements.growth(StatementSection.RECEIVABLES),
+        "liabilities_change": movements.growth(StatementSection.LIABILITIES),
         "operating": booked.result + non_cash + working_capital_change,
         "investing": movements.equipment_flow + movements.securities_flow,
         "equipment": movements.equipment_flow,
         "securities": movements.securities_flow,
-        "financing": growth[StatementSection.LONG_DEBT],
-        "direct": growth[StatementSection.EQUITY] - booked.result,
-        "change": growth[StatementSection.CASH],
+        "financing": movements.growth(StatementSection.LONG_DEBT),
+        "direct": movements.growth(StatementSection.EQUITY) - booked.result,
+        "change": movements.growth(StatementSection.CASH),
         "opening": opening.total(StatementSection.CASH),
     }
 

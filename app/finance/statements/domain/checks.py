@@ -333,8 +333,7 @@ def _check_solidity(cells: Cells) -> Iterator[FailedCheck]:
         computed = compute_percent(equity, assets.value)
         if (difference := abs(stated.value - computed)) > 1:
             text = (
-                f"”{stated.label}” ({stated.where}) är {format_count(stated.value)}{NBSP}%, "
-                "men eget "
+                f"”{stated.label}” ({stated.where}) är {format_count(stated.value)}{NBSP}%, men eget "
                 f"kapital är {format_count(computed)}{NBSP}% av ”{assets.label}” ({assets.where}). "
                 f"Skillnaden är {difference} procentenheter."
             )
@@ -390,14 +389,10 @@ def check_against_signed(tables: Iterable[Table], signed_tables: Iterable[Table]
         current_cell, signed_cell = current_cells.at(name, LAST_YEAR), signed_cells.at(name)
         ore, signed_ore = current_cells.value(name, LAST_YEAR) or 0, signed_cells.value(name) or 0
         cell = current_cell or signed_cell
-        if (
-            cell
-            and (current_cell is None or current_cell.value is not None)
-            and abs(ore - signed_ore) > 2 * _HALF_A_KRONA
-        ):
+        is_known = current_cell is None or current_cell.value is not None
+        if cell and is_known and abs(ore - signed_ore) > 2 * _HALF_A_KRONA:
             text = (
-                f"”{cell.label}” ({cell.where}) är nu {format_whole_kronor(ore)}, men i den "
-                "undertecknade "
+                f"”{cell.label}” ({cell.where}) är nu {format_whole_kronor(ore)}, men i den undertecknade "
                 f"årsredovisningen för {year - 1} står {format_whole_kronor(signed_ore)}. "
                 f"Skillnaden är {format_whole_kronor(abs(ore - signed_ore))}."
             )
@@ -409,16 +404,10 @@ def describe_changed_key_amounts(frozen: Iterable[Table], today: Iterable[Table]
     frozen_cells, current_cells = Cells(frozen), Cells(today)
     for name in _KEY_CELLS:
         frozen_cell, ore = frozen_cells.at(name), current_cells.value(name)
-        if (
-            frozen_cell
-            and frozen_cell.value is not None
-            and ore is not None
-            and format_whole_kronor(ore) != format_whole_kronor(frozen_cell.value)
-        ):
-            yield (
-                f"{frozen_cell.label}: {format_whole_kronor(frozen_cell.value)} i dokumentet, "
-                f"{format_whole_kronor(ore)} i dag."
-            )
+        if frozen_cell and frozen_cell.value is not None and ore is not None:
+            then, now = format_whole_kronor(frozen_cell.value), format_whole_kronor(ore)
+            if then != now:
+                yield f"{frozen_cell.label}: {then} i dokumentet, {now} i dag."
 
 
 def check_frozen_is_current(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
@@ -430,8 +419,7 @@ def check_frozen_is_current(frozen: Frozen, tables: Sequence[Table]) -> Iterator
     )
     if captions := snapshots.list_changed_tables(frozen_tables, current_tables):
         text = (
-            f"Dagens siffror är inte desamma som i {frozen.title.lower()}. Det gäller "
-            f"{'; '.join(captions)}. "
+            f"Dagens siffror är inte desamma som i {frozen.title.lower()}. Det gäller {'; '.join(captions)}. "
             f"{' '.join(describe_changed_key_amounts(frozen_tables, current_tables))}"
         )
         yield FailedCheck(OUTDATED_CHECK_KEY, "LAST", text.strip(), frozen.path)
@@ -449,8 +437,7 @@ def check_initiatives_booked(reconciliation: Reconciliation) -> Iterator[FailedC
     expected = sum(row.expected or 0 for row in rows)
     if expected and not any(row.booked for row in rows if row.activity.is_funded):
         text = (
-            f"Insatserna har förbrukat eller fått {format_whole_kronor(expected)} för {year}, "
-            "men inget är "
+            f"Insatserna har förbrukat eller fått {format_whole_kronor(expected)} för {year}, men inget är "
             "bokfört på någon av dem. Det kan därför inte stämmas av."
         )
         yield FailedCheck(f"PAID:all:{expected}", "PAID", text, f"/bokforing/{year}")
@@ -459,10 +446,8 @@ def check_initiatives_booked(reconciliation: Reconciliation) -> Iterator[FailedC
         if row.difference:
             initiative_id = row.activity.initiative_id
             text = (
-                f"{reconciliation.labels[row.activity]}: "
-                f"{format_whole_kronor(row.booked or 0)} är bokfört, men "
-                f"{format_whole_kronor(row.expected or 0)} är {row.basis} för {year}. "
-                "Skillnaden är "
+                f"{reconciliation.labels[row.activity]}: {format_whole_kronor(row.booked or 0)} är bokfört, men "
+                f"{format_whole_kronor(row.expected or 0)} är {row.basis} för {year}. Skillnaden är "
                 f"{format_whole_kronor(abs(row.difference))}."
             )
             href = f"/insatser/{initiative_id}/pengar" if row.cost is None else f"/aret/{year}/upplupet"
@@ -480,8 +465,7 @@ def check_contributions_booked(booked: BookOutcome, shares: Iterable[MemberShare
         if decided_ore and abs(booked_ore - decided_ore) > 2 * _HALF_A_KRONA:
             text = (
                 f"Bidrag från {name}: {format_whole_kronor(booked_ore)} är bokfört, men "
-                f"{format_whole_kronor(decided_ore)} är "
-                f"beslutat för {booked.year}. Skillnaden är "
+                f"{format_whole_kronor(decided_ore)} är beslutat för {booked.year}. Skillnaden är "
                 f"{format_whole_kronor(abs(booked_ore - decided_ore))}."
             )
             yield FailedCheck(f"PAID:{line}:{booked_ore - decided_ore}", "PAID", text, href)
@@ -498,8 +482,7 @@ def check_unallocated_costs(tables: Iterable[Table], year: int) -> Iterator[Fail
         text = (
             f"{format_whole_kronor(unallocated_ore)} av kostnaderna för insatser är inte "
             "bokfört på någon insats, och på "
-            f"{join_words(unbooked_labels)} är ingenting bokfört. Kostnad per insats kan "
-            "därför ge fel bild."
+            f"{join_words(unbooked_labels)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
         )
         yield FailedCheck(f"PAID:unnamed:{unallocated_ore}", "PAID", text, f"/bokforing/{year}")
 
@@ -584,8 +567,7 @@ def check_equity_limit(tables: Iterable[Table], limit: int) -> Iterator[FailedCh
         text = (
             f"”{equity.label}” ({equity.where}) är {format_whole_kronor(equity.value)}, eller "
             f"{compute_percent(equity.value, fees.value)}{NBSP}% av ”{fees.label}” ({fees.where}), "
-            f"{format_whole_kronor(fees.value)}. Det är {format_whole_kronor(excess)} över "
-            "förbundets gräns på "
+            f"{format_whole_kronor(fees.value)}. Det är {format_whole_kronor(excess)} över förbundets gräns på "
             f"{limit}{NBSP}%."
         )
         yield FailedCheck(f"EQ:{excess}", "EQ", text, equity.href)

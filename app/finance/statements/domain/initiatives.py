@@ -90,17 +90,12 @@ def _build_participants_table(participation: Participation) -> Table:
 
     def build_cells(line: Counted | None, previous_line: Counted | None) -> tuple[Cell, ...]:
         count_cells = [build_count_cell(line[key]) if line else UNKNOWN for key in column_keys]
-        return (
-            (*count_cells, build_count_cell(previous_line["participants"]) if previous_line else UNKNOWN)
-            if previous_results
-            else (*count_cells,)
-        )
+        if previous_results:
+            count_cells.append(build_count_cell(previous_line["participants"]) if previous_line else UNKNOWN)
+        return tuple(count_cells)
 
-    names = (
-        participation.before.names
-        if participation.before
-        else {initiative.id: initiative.name for initiative in participation.initiatives}
-    )
+    before = participation.before
+    names = before.names if before else {initiative.id: initiative.name for initiative in participation.initiatives}
     previous_lines = previous_results.lines if previous_results else {}
     rows = [
         Row(f"initiative-{key}", name, build_cells(results.lines.get(key), previous_lines.get(key)))
@@ -110,14 +105,8 @@ def _build_participants_table(participation: Participation) -> Table:
     has_hidden = any(line["participants"] is None for line in previous_lines.values())
     hidden_note = results.hidden_note or (previous_results.hidden_note if previous_results and has_hidden else "")
     remark = f"{NOT_PERSONS if rows[1:] else ''} {hidden_note}".strip()
-    rows.append(
-        Row(
-            "total",
-            "Summa",
-            build_cells(results.whole, previous_results.whole if previous_results else None),
-            RowWeight.SUM,
-        )
-    )
+    totals = build_cells(results.whole, previous_results.whole if previous_results else None)
+    rows.append(Row("total", "Summa", totals, RowWeight.SUM))
     columns = ["Insats", *(COLUMNS[key] for key in column_keys)]
     columns += [f"Deltagare {participation.year - 1}"] if previous_results else []
     return Table("participants", f"Deltagare {participation.year}", tuple(columns), tuple(rows), remark)
@@ -180,23 +169,19 @@ def _build_awaited_goals_table(initiative: ReportedInitiative) -> Table:
 
 
 def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResults) -> Table:
-    rows = tuple(
-        Row(
-            f"goal-{position}",
-            goal.text,
-            (
-                _build_target_cell(goal.indicator, goal.target),
-                Cell(_format_goal_result(goal, initiative.id, results)),
-                Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]) if goal.verdict else Cell(""),
-            ),
+    rows = []
+    for position, goal in enumerate(initiative.goals, 1):
+        target, result = (
+            _build_target_cell(goal.indicator, goal.target),
+            _format_goal_result(goal, initiative.id, results),
         )
-        for position, goal in enumerate(initiative.goals, 1)
-    )
+        verdict = Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]) if goal.verdict else Cell("")
+        rows.append(Row(f"goal-{position}", goal.text, (target, Cell(result), verdict)))
     columns = ("Mål", "Målvärde", "Resultat", "Bedömning")
     remark = f"{describe_goals_reached(initiative.goals)}. {initiative.goal_notes}"
     if any(row.cells[1].text == HIDDEN for row in rows):
         remark += " Ett dolt resultat skulle röja en liten grupp."
-    return Table(f"goals-{initiative.id}", f"Mål för {initiative.name}", columns, rows, remark)
+    return Table(f"goals-{initiative.id}", f"Mål för {initiative.name}", columns, tuple(rows), remark)
 
 
 def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exhibit, ...]:
@@ -214,16 +199,9 @@ def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exh
         describe_attendance(participation.attended_total),
         *(f"{reason}: {', '.join(names)}." for reason, names in missing_by_reason.items() if names),
     ]
-    participant_exhibits: tuple[Exhibit, ...] = (
-        (_build_participants_table(participation), *_build_charts(participation.results))
-        if participation.results.lines
-        else ()
-    )
-    goals = (
-        _build_goals_table(initiative, participation.results)
-        for initiative in participation.initiatives
-        if initiative.goals
-    )
+    results = participation.results
+    participant_exhibits = (_build_participants_table(participation), *_build_charts(results)) if results.lines else ()
+    goals = (_build_goals_table(initiative, results) for initiative in participation.initiatives if initiative.goals)
     awaited_goals = (_build_awaited_goals_table(initiative) for initiative in unreported if initiative.agreed_goals)
     text = " ".join(filter(None, sentences))
     return (*filter(None, [text]), *participant_exhibits, *goals, *awaited_goals)
@@ -243,8 +221,7 @@ def list_incomplete_reports(participation: Participation, until: date) -> Iterat
         if initiative.settled_to < due_to:
             period_text = f"hela {participation.year}" if is_annual else f"hela tiden till den {format_day(due_to)}"
             text = (
-                f"{initiative.name} saknar godkänd rapport för {period_text}, så deltagare "
-                "och mål är "
+                f"{initiative.name} saknar godkänd rapport för {period_text}, så deltagare och mål är "
                 f"ofullständiga. {initiative.reporting}"
             )
             yield MissingInput(text, f"/insatser/{initiative.id}", stops=False)

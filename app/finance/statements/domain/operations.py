@@ -22,11 +22,11 @@ from app.finance.ledger.domain import LedgerRow
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
 from app.funding.figures.domain.display import format_count
-from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
+from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, build_per_cent_cell
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.funding.ledger.domain.balance import Balance
-from app.kernel.core.money import NBSP, sum_by_key
+from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 
 DEVIATION = "Avvikelse"
@@ -101,19 +101,12 @@ def build_overview_table(years: Sequence[KeyFigures]) -> Table:
     money_table = build_amounts_table(
         "overview", HEADINGS["overview"], items, [*map(_build_key_figures_column, shown_years)], remark
     )
-    staff = (
-        UNKNOWN if figures.staff is None else Cell(format_count(figures.staff), figures.staff)
-        for figures in shown_years
-    )
+    staff = (UNKNOWN if year.staff is None else Cell(format_count(year.staff), year.staff) for year in shown_years)
     extra_rows = (
-        Row("solidity", "Soliditet", tuple(per_cent_cell(figures.solidity) for figures in shown_years)),
+        Row("solidity", "Soliditet", tuple(build_per_cent_cell(figures.solidity) for figures in shown_years)),
         Row("staff", "Antal anställda", tuple(staff)),
     )
     return replace(money_table, rows=money_table.rows + extra_rows)
-
-
-def per_cent_cell(percentage: int | None) -> Cell:
-    return UNKNOWN if percentage is None else Cell(f"{format_count(percentage)}{NBSP}%", percentage, Unit.PER_CENT)
 
 
 def _sum_by_initiative(entries: Iterable[Entry]) -> Counter[Activity]:
@@ -356,10 +349,6 @@ def _is_initiative_cost(post: AccountPost) -> bool:
     return post.purpose is not None and post.purpose.is_initiative
 
 
-def _is_administration_cost(post: AccountPost) -> bool:
-    return post.purpose == ADMINISTRATION
-
-
 def _is_contribution_post(post: AccountPost) -> bool:
     return plan.is_contribution(post.line.key)
 
@@ -384,7 +373,9 @@ AMOUNTS = {
     "inventarier": AmountDefinition("Maskiner och inventarier", 1, lambda post: post.line.key in EQUIPMENT_LINES),
     "andra-avsattningar": AmountDefinition("Andra avsättningar", 1, _is_other_provision),
     "insatser": AmountDefinition("Insatser", -1, _is_initiative_cost),
-    "ovriga-kostnader": AmountDefinition("Administration och övriga kostnader", -1, _is_administration_cost),
+    "ovriga-kostnader": AmountDefinition(
+        "Administration och övriga kostnader", -1, lambda post: post.purpose == ADMINISTRATION
+    ),
     "andra-intakter": AmountDefinition("Andra intäkter än medlemmarnas bidrag", 1, _is_other_income),
     "bidrag": AmountDefinition("Medlemmarnas bidrag", 1, _is_contribution_post),
     "fordringar": AmountDefinition(
