@@ -2,16 +2,20 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import date
+
+from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import describe_assurance
 from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.swedish import capfirst
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import KIND_LABELS, PaperKind, Signatory, SignatureAnswer
 from app.reporting.annual_report.domain.outline import Draft
 from app.reporting.annual_report.models import YearDocument, YearSignature
+from app.reporting.annual_report.queries.contents import list_member_names
+from app.reporting.annual_report.queries.signers import list_board_regulars
 
 DRAFT_LABEL = "Utkast"
 ATTESTATION = (
@@ -25,20 +29,13 @@ EDITION = 4
 _SPARE_LINES = 1  # for a seat that is filled after the lock
 
 
-def build_paper(
-    document: YearDocument,
-    draft: Draft,
-    board: Sequence[Signatory],
-    day: date,
-    state: str = "",
-    *,
-    members: tuple[str, ...],
-) -> WholeDocument:
-    """Build the printable document with blank signature lines; a frozen one has no state.
+def build_paper(session: Session, document: YearDocument, draft: Draft, state: str = "") -> WholeDocument:
+    """Build the printable document, dated today, with blank signature lines; a frozen one has no state.
 
     The lines have no names, since the board may change and substitutes may serve after the document is locked.
     """
-    line_count = len(board) + _SPARE_LINES if document.kind is PaperKind.ANNUAL else 0
+    day = clock.today()
+    line_count = len(list_board_regulars(session, day)) + _SPARE_LINES if document.kind is PaperKind.ANNUAL else 0
     return WholeDocument(
         KIND_LABELS[document.kind],
         document.title,
@@ -51,7 +48,7 @@ def build_paper(
         signers=(DocumentSigner("", ""),) * line_count,
         attestation=ATTESTATION if line_count else "",
         cover=draft.cover,
-        members=members,
+        members=list_member_names(session, document.year),
         edition=EDITION,
     )
 
@@ -87,8 +84,9 @@ def build_final_paper(document: YearDocument, frozen: WholeDocument, regulars: S
             signer_order.get(signature.person_id, len(signer_order)),
         ),
     )
+    # Only the board role is printed: a ledamot does not sign for her member (rule F22).
     signers = tuple(
-        DocumentSigner(signature.name, _format_function(signature), describe_signature(signature))
+        DocumentSigner(signature.name, capfirst(signature.function), describe_signature(signature))
         for signature in signatures
     )
     return replace(frozen, state=state, signers=signers, signing=_format_signing_note(sha256) if signers else "")
@@ -107,11 +105,6 @@ def _format_signing_note(sha256: str) -> str:
         "Styrelsens ledamöter har undertecknat årsredovisningen så som den fastställdes.\n"
         f"Den undertecknade filen har kontrollsumman (SHA-256) {sha256}."
     )
-
-
-def _format_function(signer: YearSignature) -> str:
-    """Return the signer's board role; a ledamot does not sign for her member (rule F22)."""
-    return capfirst(signer.function)
 
 
 def describe_signature(signature: YearSignature) -> str:

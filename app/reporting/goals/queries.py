@@ -81,15 +81,13 @@ def list_saved_files(session: Session) -> list[EquivalentsFile]:
 def map_survey_yardsticks(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
     """Map measure keys to the national questions and the association's recent ones."""
     recent_surveys = [survey for survey in reversed(surveys.list_surveys(session)) if year - 2 <= survey.year <= year]
-    offered = [({group.key: group for group in catalogue.GROUPS}, catalogue.QUESTIONS)]
+    offered = [({group.key: group for group in catalogue.GROUPS}, list(catalogue.QUESTIONS))]
+    offered += [(survey.groups, survey.questions) for survey in recent_surveys]
     names = {
-        SURVEY_PREFIX + survey.key: f"{groups[survey.group].name}: {survey.text}"
-        for groups, survey_questions in [
-            *offered,
-            *((question.groups, question.questions) for question in recent_surveys),
-        ]
-        for survey in survey_questions
-        if survey.positive and (groups[survey.group].asks_gender or not by_gender)
+        SURVEY_PREFIX + question.key: f"{groups[question.group].name}: {question.text}"
+        for groups, questions in offered
+        for question in questions
+        if question.positive and (groups[question.group].asks_gender or not by_gender)
     }
     return {key: Yardstick(key, name, goals.SURVEYS) for key, name in names.items()}
 
@@ -153,10 +151,8 @@ class Sources:
         """Return the surveys' results by the key of the measure."""
         if self.as_of and not indicators.is_answered_by(self.session, self.as_of):
             return {}
-        year_figures = indicators.list_key_figures(self.session, self.year)
-        return {
-            SURVEY_PREFIX + figure.ask.key: figure for figure in year_figures if figure.genders
-        }  # not riket's alone
+        results = indicators.compute_results(self.session, self.year)  # as they may be shown (rule SMALL)
+        return {SURVEY_PREFIX + figure.ask.key: figure for figure in results.answered if figure.ask.positive}
 
     @cached_property
     def equivalents(self) -> tuple[equivalents.Figures, str]:
@@ -166,8 +162,7 @@ class Sources:
     @cached_property
     def examples(self) -> list[GoodExample]:
         """Return the examples that a second person has passed (rule ANON)."""
-        statement = select(GoodExample).filter_by(year=self.year, state=ExampleState.PASSED)
-        return list(self.session.scalars(statement.order_by(GoodExample.id)))
+        return [row for row in list_examples(self.session, self.year) if row.state is ExampleState.PASSED]
 
     @cached_property
     def measures(self) -> list[gender.GenderComparison]:
@@ -370,16 +365,12 @@ def build_goals_table(session: Session, year: int, *, results: bool, as_of: date
 
 
 def _build_participant_parts(sources: Sources) -> list[str | Table]:
-    year_participants = sources.participants
-    if year_participants is None:
+    participants = sources.participants
+    if participants is None:
         return []
     names = {schedule.initiative.id: schedule.initiative.name for schedule in sources.schedules}
-    sentences = [
-        year_participants.results.summary(),
-        "Den som deltar i två insatser räknas i båda.",
-        sources.awaited_note,
-    ]
-    return [" ".join(sentences).strip(), *year_participants.tables(names)]
+    text = f"{participants.results.summary()} Den som deltar i två insatser räknas i båda. {sources.awaited_note}"
+    return [text.strip(), *participants.tables(names)]
 
 
 def build_prose_fields(sources: Sources, goal_areas: Sequence[Area]) -> dict[str, prose.ProseField]:

@@ -129,9 +129,7 @@ def _build_initiative_chapters(
     ledger = read_initiative(session, initiative)
     year_ore = ledger.total(Measure.GRANTED, year)
     summary = f"Insatsägare är {initiative.owner}."
-    if open_data_queries.get_masked_application_ids(session).isdisjoint(
-        candidate.application_id for candidate in grants
-    ):
+    if open_data_queries.get_masked_application_ids(session).isdisjoint(grant.application_id for grant in grants):
         total_text = format_kronor(ledger.total(Measure.GRANTED))
         summary += f" Förbundet har beviljat {format_kronor(year_ore)} för {year} och {total_text} sammanlagt."
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
@@ -162,17 +160,11 @@ def _build_reported_parts(initiative_id: int, reported: reports.InitiativeResult
         columns, hidden = ("Vilka", "Antal"), reported.results.hidden_note
         yield Table(f"deltagare-{initiative_id}", "Deltagare", columns, count_rows, hidden)
     # An owner's text about a result may identify people, so only the verdict is shown.
-    goals = tuple(
-        Row(
-            str(index),
-            sensitive.mask_personal_numbers(goal.text),
-            (
-                Cell(sensitive.mask_personal_numbers(goal.target)),
-                Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]),
-            ),
-        )
-        for index, goal in enumerate(reported.goals)
-        if goal.verdict
-    )
+    goals = []
+    for index, goal in enumerate(reported.goals):
+        if goal.verdict:
+            text, target = map(sensitive.mask_personal_numbers, (goal.text, goal.target))
+            verdict = Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
+            goals.append(Row(str(index), text, (Cell(target), verdict)))
     if goals:
-        yield Table(f"mal-{initiative_id}", "Mål", ("Mål", "Målvärde", "Bedömning"), goals)
+        yield Table(f"mal-{initiative_id}", "Mål", ("Mål", "Målvärde", "Bedömning"), tuple(goals))

@@ -75,9 +75,7 @@ def build_typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, F
             NATIONAL_QUESTIONS[key].group if key in NATIONAL_QUESTIONS else key.removeprefix(entries.RESPONSES_PREFIX)
         )
         by_gender = group in entries.GROUPS_WITH_GENDER and (key in NATIONAL_QUESTIONS or source is Source.OWN)
-        cells[key] = {
-            column_gender: f"{column_gender}-{index}" for column_gender in (COLUMNS if by_gender else [Gender.ALL])
-        }
+        cells[key] = {gender: f"{gender}-{index}" for gender in (COLUMNS if by_gender else [Gender.ALL])}
         for gender, name in cells[key].items():
             current = stored[key].words(source, gender) if key in stored else ""
             fields[name] = TextField(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=current)

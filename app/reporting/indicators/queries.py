@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import settings as settings_queries
 from app.funding.initiatives.queries import names as name_queries
 from app.kernel.database import db, memo
-from app.reporting.indicators.domain import MIN_ANSWERS, KeyFigure
+from app.reporting.indicators.domain import MIN_ANSWERS
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import Results, aggregate_results
@@ -83,11 +83,6 @@ def build_report(session: Session, year: int, *, exact: bool = False, public: bo
     return Report(current, compute_results(session, year - 1, exact=exact, public=public), comments)
 
 
-def list_key_figures(session: Session, year: int) -> list[KeyFigure]:
-    """Return the year's key figures as they may be shown outside the office (rule SMALL)."""
-    return [figure for figure in compute_results(session, year).figures.values() if figure.ask.positive]
-
-
 def is_answered_by(session: Session, day: date) -> bool:
     """Return whether all of a year's results are known to be from before a day. Entered figures have no date."""
     counted = (survey for survey in surveys.list_surveys(session) if survey.state in COUNTED_STATES)
@@ -101,12 +96,6 @@ def list_surveyed_keys(session: Session, year: int) -> set[str]:
         year, surveys=surveys.load_counted_surveys(session, year), min_group_size=MIN_ANSWERS
     )
     return {figure.ask.key for figure in survey_results.answered}
-
-
-def count_publication_changes(session: Session, year: int) -> int:
-    """Return how many times the choice of what is public has been changed for a year."""
-    row = find_indicator_year(session, year)
-    return row.times_chosen if row else 0
 
 
 def map_public_keys_by_year(session: Session) -> Mapping[int, list[str]]:

@@ -22,8 +22,6 @@ from app.reporting.surveys import queries as survey_queries
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.domain import SurveyEvent, SurveyState
 
-__all__ = ["choose_public", "map_offers", "public_offers", "save_comment", "save_figures"]
-
 _record_audit = audit_log.Recorder("indicators")
 
 public_offers: Hook[[Session, int], Sequence[Offer]] = Hook()
@@ -127,7 +125,8 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
         raise DomainError("indicators.not_offered")
     if {OVERVIEW, DETAILS} & {*keys, *row.public}:
         shows_results = bool({OVERVIEW, DETAILS} & set(keys))
-        state, event = _SURVEY_TRANSITIONS[shows_results]
+        state = SurveyState.CLOSED if shows_results else SurveyState.PUBLISHED
+        event = SurveyEvent.PUBLISH if shows_results else SurveyEvent.WITHDRAW
         for survey in survey_queries.list_surveys(session):
             # Last year's surveys are shown beside this year's, so they are locked too.
             if survey.state is state and survey.year in {year, year - shows_results}:
@@ -137,9 +136,3 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
         row.times_chosen += 1
         titles = join_words(offered[key].title for key in row.public) if keys else "ingenting"
         _record_audit(session, actor, row, "published", f"valde vad som publiceras om {year}: {titles}")
-
-
-_SURVEY_TRANSITIONS = {
-    True: (SurveyState.CLOSED, SurveyEvent.PUBLISH),
-    False: (SurveyState.PUBLISHED, SurveyEvent.WITHDRAW),
-}

@@ -138,8 +138,7 @@ class QuestionForm(KeyFigureForm):
         needs_order_check = self.positive.data != 0 and not self.in_order.data
         if needs_order_check and seems_best_first(custom_answers := self._parse_custom_answers()):
             raise ValidationError(
-                f"Nyckeltalet skulle räkna ”{custom_answers[-1]}” som det bästa svaret. Vänd "
-                "på ordningen, "
+                f"Nyckeltalet skulle räkna ”{custom_answers[-1]}” som det bästa svaret. Vänd på ordningen, "
                 "så att det bästa står sist, eller kryssa i att den är rätt."
             )
 

@@ -78,21 +78,15 @@ def find_link_by_code(session: Session, code: str) -> Link | None:
 
 @prepared
 def _select_link(*, code: str) -> Statement:
-    invitation = SurveyInvitation
-    link_columns = (
-        invitation.id,
-        invitation.code,
-        invitation.name,
-        invitation.group.label("group"),
-        invitation.survey_id,
-    )
+    link = SurveyInvitation
+    link_columns = (link.id, link.code, link.name, link.group.label("group"), link.survey_id)
     survey_columns = (Survey.state, Survey.last_day, Survey.intro, Survey.translations)
     return (
         select(*link_columns, *survey_columns, Initiative.name.label("initiative_name"))
-        .select_from(invitation)
+        .select_from(link)
         .join(Survey)
-        .outerjoin(Initiative, Initiative.id == invitation.initiative_id)
-        .where(invitation.code == code)
+        .outerjoin(Initiative, Initiative.id == link.initiative_id)
+        .where(link.code == code)
     )
 
 

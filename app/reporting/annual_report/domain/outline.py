@@ -307,15 +307,11 @@ class Draft:
         return [disclosure for disclosure in self.disclosures if disclosure.section_key == section.key]
 
     def _print_disclosures(self, section: DraftSection) -> tuple[Part, ...]:
-        answered = (
-            disclosure for disclosure in self.list_disclosures_in(section) if disclosure.key in self.explanations
-        )
         parts: list[Part] = []
-        for disclosure in answered:
-            parts += [
-                Caption(disclosure.heading),
-                prose.fill_fields(self.explanations[disclosure.key], self.computed.fields),
-            ]
+        for disclosure in self.list_disclosures_in(section):
+            if disclosure.key in self.explanations:
+                answer = prose.fill_fields(self.explanations[disclosure.key], self.computed.fields)
+                parts += [Caption(disclosure.heading), answer]
         return self._filter_publishable(parts)
 
     @property
@@ -524,8 +520,12 @@ class Draft:
         )
         names = join_words(self.get_annex_name(key) for key, chapters in self.chosen_annexes.items() if not chapters)
         empty_annex_flaws = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
-        flaws = [*self._iter_figure_flaws(), *self._iter_disclosure_flaws(), *in_sections, *self._iter_carried_over()]
-        flaws += [*self._iter_outdated(), *self._list_unreviewed(), *empty_annex_flaws]
+        flaws = [*self._iter_figure_flaws()]
+        for asked in self.disclosures:
+            question = f"{asked.heading}: {asked.question}"
+            flaws += self._iter_answer_flaws(asked.key, asked.heading, question, stops=asked.stops)
+        flaws += [*in_sections, *self._iter_carried_over(), *self._iter_outdated()]
+        flaws += [*self._list_unreviewed(), *empty_annex_flaws]
         return sorted(flaws, key=lambda flaw: not flaw.stops)
 
     @property
@@ -545,14 +545,6 @@ class Draft:
             text = f"{outdated.heading}: Texten skrevs för andra siffror. {' '.join(outdated.changes)}"
             is_answer = outdated.section_id is None
             yield Flaw(text, stops=True, section_id=outdated.section_id, check=is_answer, is_confirmable=True)
-
-    def _iter_disclosure_flaws(self) -> Iterator[Flaw]:
-        for disclosure in self.disclosures:
-            if disclosure.key not in self.explanations:
-                yield Flaw(f"{disclosure.heading}: {disclosure.question}", disclosure.stops, check=True)
-            for remark in prose.check_prose(self.explanations.get(disclosure.key, ""), self.computed.fields):
-                if remark.stops:
-                    yield Flaw(f"{disclosure.heading}: {remark.text}", stops=True, check=True)
 
     def _list_unreviewed(self) -> list[Flaw]:
         """Return one warning that names the initiatives whose texts are not reviewed."""
@@ -577,11 +569,15 @@ class Draft:
             yield from lacks or [Flaw(f"{self.missing_essential_headings[0]} går inte att räkna fram.", stops=True)]
             return
         for check in self.checks:
-            if check.key not in self.explanations:
-                yield Flaw(check.text, check.stops, check=True)
-            for remark in prose.check_prose(self.explanations.get(check.key, ""), self.computed.fields):
-                if remark.stops:
-                    yield Flaw(f"{EXPLANATIONS_HEADING}: {remark.text}", stops=True, check=True)
+            yield from self._iter_answer_flaws(check.key, EXPLANATIONS_HEADING, check.text, stops=check.stops)
+
+    def _iter_answer_flaws(self, key: str, heading: str, question: str, *, stops: bool) -> Iterator[Flaw]:
+        """Yield the question of an unanswered check or disclosure, or what is wrong with its answer."""
+        if key not in self.explanations:
+            yield Flaw(question, stops, check=True)
+        for remark in prose.check_prose(self.explanations.get(key, ""), self.computed.fields):
+            if remark.stops:
+                yield Flaw(f"{heading}: {remark.text}", stops=True, check=True)
 
     def scan_for_personal_numbers(self, place: str) -> list[sensitive.SensitiveFinding]:
         """Return the personnummer in what would be printed (rule GDPR)."""

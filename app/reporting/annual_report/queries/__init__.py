@@ -67,10 +67,10 @@ def get_document(session: Session, document_id: int, *, locked: bool = False) ->
     """
     if locked:
         session.flush()
-    year_document = session.get(YearDocument, document_id, with_for_update=locked, populate_existing=locked)
-    if db.or_404(year_document).replaced_on:
+    document = db.or_404(session.get(YearDocument, document_id, with_for_update=locked, populate_existing=locked))
+    if document.replaced_on:
         raise DomainError("year_document.replaced")
-    return db.or_404(year_document)
+    return document
 
 
 def map_documents_by_kind(session: Session, year: int) -> dict[PaperKind, YearDocument]:

@@ -93,6 +93,11 @@ def redirect_with_message(
     return flash_and_redirect(message, f"annual_report.{page}", **_url_args(year_document), **url_args)
 
 
+def render_confirmation(document: YearDocument, question: str, consequence: str, label: str) -> ViewResponse:
+    texts = {"question": question, "consequence": consequence, "label": label}
+    return render_template("reporting/annual_report/confirm.html", document=document, **texts)
+
+
 def state_tag(year_document: YearDocument) -> dict[str, str]:
     """Return the label and style of a document's state tag."""
     return {"state": domain.STATE_LABELS[year_document.state], "kind": domain.STATE_MARKS[year_document.state]}
@@ -103,10 +108,7 @@ def state_tag(year_document: YearDocument) -> dict[str, str]:
 def index() -> ViewResponse:
     """List the documents by year, including those that are due to be started."""
     session, this_year = db.session(), clock.today().year
-    rows = {
-        (year_document.year, year_document.kind): state_tag(year_document)
-        for year_document in queries.list_documents(session)
-    }
+    rows = {(row.year, row.kind): state_tag(row) for row in queries.list_documents(session)}
     if require_actor().may(domain.WRITE_DOCUMENT):
         due_keys = [
             (this_year - 1, PaperKind.ANNUAL),
@@ -146,15 +148,14 @@ def document(year: int, name: str) -> ViewResponse:
         )
     step = progress.next_step(queries.load_progress(session, year_document))
     is_draft = year_document.state is DocumentState.DRAFTING
+    is_proposed = year_document.state is DocumentState.PROPOSED
     return render_template(
         "reporting/annual_report/draft.html" if is_draft else "reporting/annual_report/frozen.html",
         document=year_document,
         tag=state_tag(year_document),
         step=step,
         step_url=_build_step_url(session, year_document, step),
-        between=list_between_notes(session, year_document.case_id)
-        if year_document.state is DocumentState.PROPOSED
-        else (),
+        between=list_between_notes(session, year_document.case_id) if is_proposed else (),
         compared=[] if is_draft else _describe_papers(session, year_document),
         withdrawn=queries.describe_correction(session, year_document),
         publication_version=queries.publication_version(year_document),
@@ -353,11 +354,8 @@ def list_document_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
     """List the user's tasks for the documents that have been frozen."""
     if not actor.may(READ_DOCUMENT):
         return []
-    return [
-        task
-        for year_document in queries.list_documents_in_progress(session)
-        if (task := _find_task(session, actor, year_document))
-    ]
+    tasks = (_find_task(session, actor, row) for row in queries.list_documents_in_progress(session))
+    return [task for task in tasks if task]
 
 
 def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> Task | None:

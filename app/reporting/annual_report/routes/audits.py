@@ -1,6 +1,6 @@
 """Handing in, replacing and publishing revisionsberättelser."""
 
-from flask import render_template, request
+from flask import request
 
 from app.kernel.core.actor import is_auditor
 from app.kernel.core.errors import NotFound
@@ -55,13 +55,9 @@ def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
     document = get_document_or_404(year, name, WRITE_DOCUMENT)
     report = db.or_404(queries.find_audit_report(document, file_id))
     if request.method != "POST":
-        return render_template(
-            "reporting/annual_report/confirm.html",
-            document=document,
-            question=f"Ta bort revisionsberättelsen från {report.auditor}?",
-            consequence="Den skickas och publiceras inte längre. Filen finns kvar i diariet.",
-            label="Ta bort revisionsberättelsen",
-        )
+        question = f"Ta bort revisionsberättelsen från {report.auditor}?"
+        consequence = "Den skickas och publiceras inte längre. Filen finns kvar i diariet."
+        return routes.render_confirmation(document, question, consequence, "Ta bort revisionsberättelsen")
     routes.run_document_service(audits.remove_audit, document, file_id=file_id)
     return redirect_with_message("Revisionsberättelsen är borttagen.", document)
 

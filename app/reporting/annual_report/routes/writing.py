@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from flask import jsonify, render_template, request
+from flask import jsonify, request
 
 from app.kernel.database import audit_log, db
 from app.kernel.http import web
@@ -117,7 +117,7 @@ def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
     heading = queries.get_section(document, section_id).heading
     if request.method != "POST":
         consequence = "Texten går att läsa under Händelser efteråt."
-        return _render_confirmation(document, f"Ta bort avsnittet ”{heading}”?", consequence, "Ta bort avsnittet")
+        return routes.render_confirmation(document, f"Ta bort avsnittet ”{heading}”?", consequence, "Ta bort avsnittet")
     routes.run_document_service(writing.remove_section, document, section_id=section_id)
     return redirect_with_message(f"Avsnittet ”{heading}” är borttaget.", document)
 
@@ -129,14 +129,9 @@ def discard(year: int, name: str) -> ViewResponse:
     document = get_draft_for_editing(year, name)
     if request.method != "POST":
         consequence = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
-        return _render_confirmation(document, "Ta bort utkastet?", consequence, "Ta bort utkastet")
+        return routes.render_confirmation(document, "Ta bort utkastet?", consequence, "Ta bort utkastet")
     routes.run_document_service(writing.discard_draft, document)
     return web.flash_and_redirect("Utkastet är borttaget.", "annual_report.index")
-
-
-def _render_confirmation(document: YearDocument, question: str, consequence: str, label: str) -> ViewResponse:
-    texts = {"question": question, "consequence": consequence, "label": label}
-    return render_template("reporting/annual_report/confirm.html", document=document, **texts)
 
 
 @pages.post(f"{DOCUMENT_PATH}/ordning")

@@ -27,7 +27,6 @@ from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, 
 from app.reporting.annual_report.domain.outline import ANNEXES, AnnexKind, Draft, DraftSection
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
-from app.reporting.annual_report.queries.signers import list_board_regulars
 from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
 from app.reporting.goals import queries as goal_queries
 
@@ -112,18 +111,16 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
         session, document.year, results=document.kind is not PaperKind.PLAN, as_of=computed.as_of
     )
     last_day = computed.as_of or date(document.year, 12, 31)
-    if goals is None and document.kind is PaperKind.ANNUAL:
+    is_annual, lacks = document.kind is PaperKind.ANNUAL, list(computed.lacks)
+    if goals is None and is_annual:
         text = f"Inga mål är registrerade för {document.year}, så dokumentet får ingen tabell över förbundets mål."
-        no_goals = MissingInput(text, f"/mal/{document.year}", stops=False)
-        computed = replace(computed, lacks=(*computed.lacks, no_goals))
-    has_annual_goals = goals and document.kind is PaperKind.ANNUAL
-    if has_annual_goals and (text := _describe_goals_problem(session, document, check_outdated=annexes)):
-        open_goals = MissingInput(text, f"/mal/{document.year}", stops=False)
-        computed = replace(computed, lacks=(*computed.lacks, open_goals))
+        lacks.append(MissingInput(text, f"/mal/{document.year}", stops=False))
+    elif is_annual and (text := _describe_goals_problem(session, document, check_outdated=annexes)):
+        lacks.append(MissingInput(text, f"/mal/{document.year}", stops=False))
     has_period = document.kind is PaperKind.INTERIM and "income_statement" in computed.exhibits
     if has_period and (text := domain.check_interim_period(last_day)):
-        period = MissingInput(text, "/bokforing", stops=False)
-        computed = replace(computed, lacks=(*computed.lacks, period))
+        lacks.append(MissingInput(text, "/bokforing", stops=False))
+    computed = replace(computed, lacks=tuple(lacks))
     chosen_annexes = [annex_kind for annex_kind in ANNEXES[document.kind] if annexes and annex_kind in document.annexes]
     pages = []
     if AnnexKind.INITIATIVES in chosen_annexes:
@@ -131,7 +128,6 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
     pictures = defaultdict(list)
     for picture in document.pictures:
         pictures[picture.section_id].append(content_queries.to_exhibit(document, picture))
-    is_annual = document.kind is PaperKind.ANNUAL
     return Draft(
         [db.from_row(DraftSection, section) for section in document.sections],
         computed,
@@ -165,26 +161,17 @@ def _describe_goals_problem(session: Session, document: YearDocument, *, check_o
         return f"Resultaten av förbundets mål för {document.year} är inte fastställda."
     if check_outdated and document.state is DocumentState.DRAFTING and goal_queries.is_outdated(session, final_year):
         return (
-            f"Underlaget för målen {document.year} har ändrats sedan de fastställdes, och "
-            "dokumentet "
+            f"Underlaget för målen {document.year} har ändrats sedan de fastställdes, och dokumentet "
             "har de gamla siffrorna. Lås upp uppföljningen under Mål om de nya ska komma med."
         )
     return ""
-
-
-def build_paper(session: Session, document: YearDocument, draft: Draft, state: str = "") -> WholeDocument:
-    """Build the printable form of a draft, dated today."""
-    today = clock.today()
-    members = content_queries.list_member_names(session, document.year)
-    board = list_board_regulars(session, today)
-    return documents.build_paper(document, draft, board, today, state, members=members)
 
 
 def load_paper(session: Session, document: YearDocument) -> WholeDocument:
     """Return the printable document: built now for a draft, otherwise as it was frozen."""
     if document.state is not DocumentState.DRAFTING:
         return queries.load_frozen_paper(document)
-    return build_paper(session, document, build_draft(session, document), documents.DRAFT_LABEL)
+    return documents.build_paper(session, document, build_draft(session, document), documents.DRAFT_LABEL)
 
 
 def find_plan_for_consultation(session: Session, year: int) -> WholeDocument | None:
@@ -224,8 +211,6 @@ def find_changes_since_freeze(session: Session, document: YearDocument) -> Figur
         frozen_tables = [table for table in frozen_tables if table.key in shared_keys]
         current_tables = tuple(table for table in current_tables if table.key in shared_keys)
     captions = snapshots.list_changed_tables(frozen_tables, earlier_form.restate(current_tables, frozen_tables))
-    return (
-        FigureChanges(captions, [*checks.describe_changed_key_amounts(frozen_tables, current_tables)])
-        if captions
-        else None
-    )
+    if not captions:
+        return None
+    return FigureChanges(captions, [*checks.describe_changed_key_amounts(frozen_tables, current_tables)])

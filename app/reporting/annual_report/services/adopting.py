@@ -12,7 +12,7 @@ from app.association.reminders.services import queue_reminder_email
 from app.decisions.matters import services as matters
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.finance.budget.queries import list_open_board_meetings
+from app.finance.budget.queries import find_open_board_meeting, list_open_board_meetings
 from app.finance.budget.services import adopting as budget
 from app.funding.figures.domain import snapshots
 from app.funding.figures.services import store_as_word
@@ -27,13 +27,7 @@ from app.meetings.agenda.services.annexes import attach_stored_files, edit_annex
 from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import (
-    build_draft,
-    build_paper,
-    lock_document_in_state,
-    record_audit,
-    transition,
-)
+from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit, transition
 from app.reporting.annual_report.services.writing import confirm_texts
 
 if TYPE_CHECKING:
@@ -67,7 +61,7 @@ def freeze_document(
         document.budget_id = budget.hold_open_version(session, actor=actor, year=document.year)
         draft = build_draft(session, document)  # the budget is no longer called a draft
     document.case = document.case or register_cases.open_case(session, actor=actor, heading=document.title)
-    paper = build_paper(session, document, draft)
+    paper = documents.build_paper(session, document, draft)
     document.frozen = store_as_word(
         session,
         paper,
@@ -76,10 +70,8 @@ def freeze_document(
         after=document.frozen,
         when_final=documents.build_final_stand_in(document, paper),
     )
-    document.chapters, document.figures_sha256 = (
-        snapshots.serialize_document(paper),
-        snapshots.hash_figures(draft.tables),
-    )
+    document.chapters = snapshots.serialize_document(paper)
+    document.figures_sha256 = snapshots.hash_figures(draft.tables)
     message = f"låste dokumentet som version {document.frozen.number}"
     transition(session, actor, document, DocumentEvent.FREEZE, message)
     _update_agenda_items(session, actor, document)
@@ -138,9 +130,7 @@ def place_on_agenda(session: Session, *, actor: Actor, document_id: int, meeting
         DomainError: ``year_document.not_proposed``; ``.no_meeting`` on ``meeting_id``.
     """
     document = lock_document_in_state(session, document_id, DocumentState.PROPOSED)
-    meeting = next(
-        (candidate for candidate in list_open_board_meetings(session) if candidate.meeting_id == meeting_id), None
-    )
+    meeting = find_open_board_meeting(session, meeting_id)
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
     matter = _build_agenda_matter(session, document)
@@ -185,11 +175,8 @@ def _build_agenda_matter(session: Session, document: YearDocument) -> AgendaMatt
     )
 
 
-def _is_awaiting_agenda(document: YearDocument) -> bool:
-    return document.state is DocumentState.PROPOSED and not (document.meeting_on or document.record_id)
-
-
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List the proposed documents that are on no agenda."""
     proposed = queries.list_documents_in_state(session, DocumentState.PROPOSED)
-    return tuple(_build_agenda_matter(session, document) for document in proposed if _is_awaiting_agenda(document))
+    waiting = (document for document in proposed if not (document.meeting_on or document.record_id))
+    return tuple(_build_agenda_matter(session, document) for document in waiting)

@@ -30,9 +30,7 @@ def build_initiative_pages(
     accruals = list_accruals(session, document.year) if document.kind is PaperKind.ANNUAL else []
     balances = {accrual.activity: accrual.balance for accrual in accruals}
     amounts = {}
-    own_projects = {
-        facts.id: facts.activity for facts in initiative_facts if facts.activity and not facts.activity.is_funded
-    }
+    own_projects = {own.id: own.activity for own in initiative_facts if own.activity and not own.activity.is_funded}
     if own_projects:  # their amounts are in the budget and the books
         ledger = read_ledger(session, document.year, last_day)
     for facts in initiative_facts:
@@ -42,13 +40,8 @@ def build_initiative_pages(
             amounts[facts.id] = (
                 thousands.convert_table(table) if document.in_thousands else checks.add_rounding_note(table)
             )
-    return initiatives.build_pages(
-        initiative_facts,
-        computed.exhibits.get("initiatives", ()),
-        document.initiative_reviews,
-        amounts,
-        computed.attended,
-    )
+    exhibits = computed.exhibits.get("initiatives", ())
+    return initiatives.build_pages(initiative_facts, exhibits, document.initiative_reviews, amounts, computed.attended)
 
 
 def build_annex(

@@ -84,18 +84,14 @@ def _goal_identity(goal: JudgedGoal) -> tuple[str, str]:
 
 
 def _build_area_table(area: Area, previous_goals: Sequence[JudgedGoal], year: int) -> Table:
-    previous_results = {
-        _goal_identity(previous_goal): previous_goal.result
-        for previous_goal in previous_goals
-        if previous_goal.result != NO_READING.words
-    }
+    previous_results = {_goal_identity(goal): goal.result for goal in previous_goals if goal.result != NO_READING.words}
     columns = ["Mål", "Målvärde", "Resultat", "Status"]
     rows = [_build_result_row(str(index), goal) for index, goal in enumerate(area.goals)]
-    if any(_goal_identity(area_goal) in previous_results for area_goal in area.goals):
+    if any(_goal_identity(goal) in previous_results for goal in area.goals):
         columns.append(f"Resultat {year - 1}")
-        previous_cells = (Cell(previous_results.get(_goal_identity(area_goal), "–")) for area_goal in area.goals)
+        previous_cells = (Cell(previous_results.get(_goal_identity(goal), "–")) for goal in area.goals)
         rows = [replace(row, cells=(*row.cells, cell)) for row, cell in zip(rows, previous_cells, strict=True)]
-    questions = [area_goal.indicator for area_goal in area.goals if area_goal.measure.startswith(SURVEY_PREFIX)]
+    questions = [goal.indicator for goal in area.goals if goal.measure.startswith(SURVEY_PREFIX)]
     remark = f"Andel höga svar i enkät. {' '.join(questions)}" if questions else ""
     return Table(area.name, area.name, tuple(columns), tuple(rows), remark)
 
@@ -185,17 +181,14 @@ def build_prose_fields(
     measures: Sequence[gender.GenderComparison],
 ) -> dict[str, ProseField]:
     """Build the prose fields by name; hidden figures have no value (rule SMALL)."""
-
-    def iter_fields() -> Iterator[ProseField]:
-        yield ProseField("ar", "Året", str(year))
-        for name, (cell, explanation) in _COUNT_FIELDS.items():
-            count = participants.published[cell] if participants else None
-            yield ProseField(name, explanation, None if count is None else display.format_count(count))
-        index = gender.compute_index(measures)
-        yield ProseField("index", "Jämställdhetsindex", None if index is NO_READING else index.words)
-        yield ProseField("mal", "Hur många mål som är uppnådda", summarize_goals([*goals.values()]))
-        for goal_id, goal in goals.items():
-            result = None if goal.result == NO_READING.words else goal.result
-            yield ProseField(f"mal.{goal_id}", f"Resultatet för ”{goal.text}”", result)
-
-    return {prose_field.name: prose_field for prose_field in iter_fields()}
+    fields = [ProseField("ar", "Året", str(year))]
+    for name, (cell, explanation) in _COUNT_FIELDS.items():
+        count = participants.published[cell] if participants else None
+        fields.append(ProseField(name, explanation, None if count is None else display.format_count(count)))
+    index = gender.compute_index(measures)
+    fields.append(ProseField("index", "Jämställdhetsindex", None if index is NO_READING else index.words))
+    fields.append(ProseField("mal", "Hur många mål som är uppnådda", summarize_goals([*goals.values()])))
+    for goal_id, goal in goals.items():
+        result = None if goal.result == NO_READING.words else goal.result
+        fields.append(ProseField(f"mal.{goal_id}", f"Resultatet för ”{goal.text}”", result))
+    return {field.name: field for field in fields}

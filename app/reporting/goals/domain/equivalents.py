@@ -100,10 +100,8 @@ def _list_complete_months(figures: Figures, places: Collection[str], year: int) 
 
 def _list_comparable_months(figures: Figures, places: Collection[str], year: int) -> list[int]:
     """Return the complete months that last year has too, or else all complete months."""
-    months, previous_months = (
-        _list_complete_months(figures, places, year),
-        _list_complete_months(figures, places, year - 1),
-    )
+    months = _list_complete_months(figures, places, year)
+    previous_months = _list_complete_months(figures, places, year - 1)
     return [month for month in months if month in previous_months] or months
 
 
@@ -221,10 +219,8 @@ def build_contents_table(figures: Figures) -> Table:
 
 def compute_trend_reading(figures: Figures, places: Collection[str], year: int) -> Reading:
     """Return a goal result on whether the members' share is lower than a year before."""
-    months, member_regions = (
-        _list_comparable_months(figures, places, year),
-        filter_member_regions(list_regions(figures), places),
-    )
+    months = _list_comparable_months(figures, places, year)
+    member_regions = filter_member_regions(list_regions(figures), places)
     current, previous = (compute_mean(figures, member_regions, each_year, months) for each_year in (year, year - 1))
     if not (current and previous):
         return NO_READING

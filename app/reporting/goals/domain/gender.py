@@ -115,19 +115,10 @@ _VERDICT_CELLS = {
 
 def build_gender_table(measures: Sequence[GenderComparison]) -> Table:
     """Build the table of gender measures, one row each."""
-    rows = (
-        Row(
-            str(row_number),
-            measure.name,
-            (Cell(measure.women), Cell(measure.men), Cell(measure.rule), _VERDICT_CELLS[measure.even]),
-        )
-        for row_number, measure in enumerate(measures)
-    )
+    rows = []
+    for number, measure in enumerate(measures):
+        cells = (Cell(measure.women), Cell(measure.men), Cell(measure.rule), _VERDICT_CELLS[measure.even])
+        rows.append(Row(str(number), measure.name, cells))
     has_unjudged = any(measure.even is None for measure in measures)
-    return Table(
-        "gender",
-        "Kvinnor och män",
-        ("Mått", "Kvinnor", "Män", "Gräns", "Status"),
-        tuple(rows),
-        "Mått som saknar uppgifter eller gäller för få räknas inte i indexet." if has_unjudged else "",
-    )
+    remark = "Mått som saknar uppgifter eller gäller för få räknas inte i indexet." if has_unjudged else ""
+    return Table("gender", "Kvinnor och män", ("Mått", "Kvinnor", "Män", "Gräns", "Status"), tuple(rows), remark)

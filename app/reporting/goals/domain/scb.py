@@ -186,9 +186,8 @@ def _read_body(rows: _Rows, places: Collection[str]) -> tuple[list[_Cell], list[
     unread_rows: list[str] = []
     unused_cells: dict[int, list[str]] = {}
     label_columns = {*layout.names, layout.region}
-    code_columns = {
-        column - 1 for column in label_columns if column
-    }  # SCB puts the code of a region or gender in the column before it.
+    # SCB puts the code of a region or gender in the column before it.
+    code_columns = {column - 1 for column in label_columns if column}
     used_columns = {*label_columns, *code_columns, *layout.heads}
     for row_number, row in enumerate(rows[start:], start + 1):
         row_labels = [_parse_labels(row[column]) for column in layout.names]
@@ -328,11 +327,9 @@ def parse_scb_table(rows: _Rows, places: Collection[str], preferred_ages: str = 
         months = {key: counts for key, counts in months.items() if key[0] in {*member_regions, NATION}}
         remarks.append(f"Av filens {len(regions)} regioner tas bara era kommuner och riket med.")
     pairs = {key: (_total_equivalents(counts), counts.get(_INHABITANTS)) for key, counts in months.items()}
-    figures = {
-        key: (equivalent_count, whole) for key, (equivalent_count, whole) in pairs.items() if equivalent_count and whole
-    }
+    figures = {key: (count, whole) for key, (count, whole) in pairs.items() if count and whole}
     if not figures:
-        has_counts = any(equivalent_count for equivalent_count, _ in pairs.values())
+        has_counts = any(count for count, _ in pairs.values())
         raise _missing_data_error("”Folkmängd”" if has_counts else "”Summa helårsekvivalenter”")
     for key, (count, whole) in figures.items():
         if count > whole:

@@ -102,8 +102,8 @@ def _list_finalize_warnings(sources: queries.Sources) -> Iterator[str]:
     """Yield warnings: unfinished year, missing reports, unjudged measures, examples."""
     if sources.runs:
         yield f"År {sources.year} är inte slut."
-    if sources.awaited:
-        yield f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
+    if sources.awaited_note:
+        yield sources.awaited_note
     if unjudged := sum(measure.even is None for measure in sources.measures):
         yield f"{pluralize(unjudged, 'Ett mått', 'mått')} räknas inte i jämställdhetsindexet."
     if unapproved := len(queries.list_examples(sources.session, sources.year)) - len(sources.examples):

@@ -25,15 +25,11 @@ _EXAMPLE_PATH = f"{_LIST_PATH}/<int:example_id>"
 @requires(SEE_GOALS)
 def index(year: int) -> ViewResponse:
     """List the good examples that the user may open, and show the approved ones."""
-    year_examples = queries.list_examples(db.session(), year)
+    rows = queries.list_examples(db.session(), year)
     return render_template(
         "reporting/goals/examples.html",
-        rows=[good_example for good_example in year_examples if require_actor().may(READ_EXAMPLE, good_example.access)],
-        passed=[
-            chapters.build_example_chapter(good_example.texts)
-            for good_example in year_examples
-            if good_example.state is ExampleState.PASSED
-        ],
+        rows=[row for row in rows if require_actor().may(READ_EXAMPLE, row.access)],
+        passed=[chapters.build_example_chapter(row.texts) for row in rows if row.state is ExampleState.PASSED],
         words=examples.STATE_TAGS,
         **routes.build_year_context(year, queries.find_goal_year(db.session(), year)),
     )

@@ -25,18 +25,16 @@ def index(year: int) -> ViewResponse:
     if form.validate_on_submit():
         with db.reading_ahead():
             clean_picture(form.file.data.filename, peek(form.file.data), field="file")
-        with form.catch_domain_errors(), db.transaction() as session:
-            pictures.add_picture(
-                session,
-                actor=require_actor(),
-                plan=plan,
-                area=areas.get(form.place.data),
-                filename=form.file.data.filename,
-                content=form.file.data.read(),
-                alt_text=form.alt_text.data or "",
-                caption=form.caption.data or "",
-            )
-        if not form.summary_errors:
+        if form.run_service(
+            pictures.add_picture,
+            actor=require_actor(),
+            plan=plan,
+            area=areas.get(form.place.data),
+            filename=form.file.data.filename,
+            content=form.file.data.read(),
+            alt_text=form.alt_text.data or "",
+            caption=form.caption.data or "",
+        ):
             return flash_and_redirect("Bilden är tillagd.", ".index", year=year)
     rows = [(picture, queries.to_exhibit(year, picture)) for picture in plan.pictures]
     return form.render("reporting/goals/pictures.html", year=year, rows=rows, is_final=bool(plan.final_at))

@@ -144,8 +144,7 @@ def describe_total_outside_genders(everybody: int, women: int | None, men: int |
     if women is None or men is None or min(women, men) <= everybody <= max(women, men):
         return ""
     return (
-        f"Alla ({format_per_cent(everybody)}) ligger utanför både kvinnor "
-        f"({format_per_cent(women)}) och män "
+        f"Alla ({format_per_cent(everybody)}) ligger utanför både kvinnor ({format_per_cent(women)}) och män "
         f"({format_per_cent(men)}). Det går bara om de som inte anger kön svarar mycket annorlunda."
     )
 

@@ -27,11 +27,9 @@ def find_hidden_margins(grid: Grid, min_group_size: int, already_hidden: Collect
     """Return the margins to hide, including those already hidden or hidden from the office."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
     hidden_from_office = _hide_small_margins(grid, MIN_ANSWERS, already_hidden)
-    return (
-        hidden_from_office
-        if min_group_size == MIN_ANSWERS
-        else _hide_small_margins(grid, min_group_size, hidden_from_office)
-    )
+    if min_group_size == MIN_ANSWERS:
+        return hidden_from_office
+    return _hide_small_margins(grid, min_group_size, hidden_from_office)
 
 
 def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Share]:

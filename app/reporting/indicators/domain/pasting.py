@@ -70,8 +70,7 @@ def parse_pasted_results(text: str, source: Source, year: int) -> ParsedPaste:
         example_headings = "Riket" if source is Source.NATIONAL else "Positiva svar, Antal svar"
         problem = f"Inga tal för {year} hittades." if reader.columns else _NO_HEADINGS
         raise ParseError(
-            f"{problem} Kopiera tabellen med sin rubrikrad, till exempel Grupp, Fråga, "
-            f"{example_headings}. "
+            f"{problem} Kopiera tabellen med sin rubrikrad, till exempel Grupp, Fråga, {example_headings}. "
             f"{' '.join(parsed.remarks)}".strip()
         )
     return parsed
@@ -180,11 +179,9 @@ class _About:
             return [key for key, similarity in similarities.items() if similarity == best]
         same_indicator_keys = [ask.key for ask in candidates if ask.indicator == self.indicator]
         # Another wording under the same indicator is the one that is most like it.
-        return (
-            [max(same_indicator_keys, key=similarities.__getitem__)]
-            if same_indicator_keys and best and self.group
-            else same_indicator_keys
-        )
+        if same_indicator_keys and best and self.group:
+            return [max(same_indicator_keys, key=similarities.__getitem__)]
+        return same_indicator_keys
 
 
 @dataclass
@@ -217,11 +214,8 @@ class _Reader:
             return
         above, self.above = self.above, ()
         if not has_figures and (heading_columns := columns.parse_heading_row(row)):
-            self.above, heading_columns = (
-                row,
-                columns.parse_heading_row(columns.merge_heading_rows(above, row)) or heading_columns,
-            )
-            self.headings = columns.merge_heading_rows(above, row)
+            self.above, self.headings = row, columns.merge_heading_rows(above, row)
+            heading_columns = columns.parse_heading_row(self.headings) or heading_columns
             self._begin_table(row[0], heading_columns)
             others = [f"”{column.heading}”" for column in heading_columns if column not in self.columns]
             if others:
@@ -295,11 +289,8 @@ class _Reader:
         row_subject = _About()
         for role, name in labels:
             label_subject = _About.from_label(name, numbered=role == "indicator")
-            question = (
-                row_subject.question
-                if row_subject.question in LABELS
-                else label_subject.question or row_subject.question
-            )
+            is_key = row_subject.question in LABELS
+            question = row_subject.question if is_key else label_subject.question or row_subject.question
             row_subject = replace(row_subject.updated_with(label_subject), question=question)
         self.about = self.about.updated_with(row_subject)
         if row_subject.indicator:
@@ -352,10 +343,8 @@ class _Reader:
         first_location, existing = self.written.setdefault(row_figures.key, (location, row_figures))
         if existing is not row_figures and existing.parts.keys() & row_figures.parts.keys():
             raise ParseError(f"Samma fråga står redan på {first_location.partition(' (')[0].lower()}.")
-        existing.parts, existing.wholes = (
-            {**existing.parts, **row_figures.parts},
-            {**existing.wholes, **row_figures.wholes},
-        )
+        existing.parts = {**existing.parts, **row_figures.parts}
+        existing.wholes = {**existing.wholes, **row_figures.wholes}
 
     def _check_name(self, role: str, name: str) -> None:
         """Reject a row about something else, so that it is not taken for the one above."""

@@ -8,7 +8,7 @@ from functools import cached_property
 
 from app.funding.figures.domain import GENDERS, Gender, exhibits
 from app.funding.figures.domain.display import HIDDEN, compute_percent, format_count
-from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit, build_per_cent_cell
 from app.kernel.core.money import NBSP
 from app.kernel.text.notation import Block, shift_formats
 from app.kernel.text.rich_text import RichText, has_own_blocks
@@ -27,8 +27,7 @@ _LEFT_OUT = "Några få svar som kom in för sig räknas inte in, eftersom de sk
 _METHOD_TEXT = (
     "Andelen är de som har valt något av frågans högsta svar, av alla som har besvarat frågan. En "
     "pil visas när skillnaden är större än två procentenheter och större än ett enda svar väger: "
-    "med 11 svar väger en person 9 procentenheter. En fråga jämförs bara med samma fråga, ställd "
-    "på samma sätt."
+    "med 11 svar väger en person 9 procentenheter. En fråga jämförs bara med samma fråga, ställd på samma sätt."
 )
 _SOURCE_TEXT = (
     f"De nationella indikatorerna är {len(INDICATORS)}. Den elfte är en registerstudie, de övriga "
@@ -46,17 +45,13 @@ def chapter_heading(key: str) -> str:
     return {SUMMARY: "Sammanfattning", OWN: "Förbundets egna frågor"}.get(key, f"Indikator {key}")
 
 
-def _per_cent_cell(percentage: int | None) -> Cell:
-    return _NONE if percentage is None else Cell(entries.format_per_cent(percentage), percentage, Unit.PER_CENT)
-
-
 def _build_result_cells(shares: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
     """Return the cells for a percentage and the counts that it rests on (rule SHARE)."""
     share = shares.get(margin)
     if share is None:
         return (Cell(HIDDEN), Cell(HIDDEN)) if margin in shares else (_NONE, _NONE)
     counts_text = f"{format_count(share.part)} av {format_count(share.whole)}".replace(" ", NBSP)
-    return _per_cent_cell(share.percent), Cell(counts_text)
+    return build_per_cent_cell(share.percent), Cell(counts_text)
 
 
 def _build_combined_cell(shares: Mapping[Margin, Share | None], margin: Margin) -> Cell:
@@ -95,10 +90,7 @@ class Report:
     @cached_property
     def titles(self) -> dict[str, str]:
         """The title of each chapter after the summary, by key."""
-        return {
-            chapter_key(ask): INDICATORS.get(ask.indicator or 0, "")
-            for ask in (figure.ask for figure in self.now.answered)
-        }
+        return {chapter_key(figure.ask): INDICATORS.get(figure.ask.indicator or 0, "") for figure in self.now.answered}
 
     @property
     def is_empty(self) -> bool:
@@ -133,32 +125,29 @@ class Report:
             chapters.append(Chapter("Indikatorerna", ("\n".join(lines),)))
         return chapters
 
+    def _iter_groups(self) -> Iterator[tuple[str, str, list[KeyFigure]]]:
+        """Yield each group's key and label, and its questions that have a key figure."""
+        figures = [figure for figure in self.now.answered if figure.ask.positive]
+        for group, label in {figure.ask.group: figure.ask.group_word for figure in figures}.items():
+            yield group, label, [figure for figure in figures if figure.ask.group == group]
+
     def _build_breakdowns(self) -> Iterator[Table]:
         """Yield a table for each group, with the genders and initiatives that can be shown."""
-        figures = [figure for figure in self.now.answered if figure.ask.positive]
-        for group, group_label in {figure.ask.group: figure.ask.group_word for figure in figures}.items():
-            shares = {
-                group_figure.ask: _map_shares_by_margin(group_figure)
-                for group_figure in figures
-                if group_figure.ask.group == group
-            }
+        for group, group_label, figures in self._iter_groups():
+            shares = {figure.ask: _map_shares_by_margin(figure) for figure in figures}
             margins = dict.fromkeys(
                 margin
                 for by_margin in shares.values()
                 for margin, share in by_margin.items()
                 if share and margin is not Gender.ALL
             )
-            rows = tuple(
-                Row(
-                    str(index),
-                    _format_numbered_question(ask),
-                    tuple(_build_combined_cell(by_margin, column_margin) for column_margin in margins),
-                )
-                for index, (ask, by_margin) in enumerate(shares.items())
-                if any(map(by_margin.get, margins))
-            )
+            rows = []
+            for index, (ask, by_margin) in enumerate(shares.items()):
+                if any(map(by_margin.get, margins)):
+                    cells = tuple(_build_combined_cell(by_margin, margin) for margin in margins)
+                    rows.append(Row(str(index), _format_numbered_question(ask), cells))
             if rows:
-                yield Table(f"delar-{group}", group_label, ("Fråga", *map(_margin_label, margins)), rows)
+                yield Table(f"delar-{group}", group_label, ("Fråga", *map(_margin_label, margins)), tuple(rows))
 
     def overview(self) -> list[Chapter]:
         """Return the summary, the responses, and a chart for each group."""
@@ -175,11 +164,8 @@ class Report:
         figures = [candidate for candidate in self.now.answered if chapter_key(candidate.ask) == key]
         parts: list[str | Table | Chart] = []
         for position, figure in enumerate(figures, start=1):
-            parts += (
-                [self._build_question_table(f"{_QUESTION_KEY_PREFIX}{key}-{position}", figure)]
-                if figure.ask.positive
-                else []
-            )
+            if figure.ask.positive:
+                parts.append(self._build_question_table(f"{_QUESTION_KEY_PREFIX}{key}-{position}", figure))
             if key == OWN:
                 parts.append(self._build_distribution_chart(f"svar-{position}", figure))
         if key == OWN:
@@ -215,9 +201,7 @@ class Report:
 
     def _iter_summary_sentences(self) -> Iterator[str]:
         now, before = self.now, self.before
-        answers, earlier = (
-            sum(turnout.answers for turnout in year_results.turnouts.values()) for year_results in (now, before)
-        )
+        answers, earlier = now.answers, before.answers
         if answers:
             compared = f", mot {format_count(earlier)} år {before.year}" if earlier else ""
             yield f"År {now.year} kom det in {format_count(answers)} svar{compared}."
@@ -250,28 +234,20 @@ class Report:
                 Row(f"{group}.{origin.name}", f"varav {origin.name}", _build_turnout_cells(turnout, earlier, origin))
                 for origin in origins
             ]
-        current_total, previous_total = (
-            sum(group_turnout.answers for group_turnout in year_results.turnouts.values())
-            for year_results in (self.now, self.before)
-        )
-        total_cells = (
-            exhibits.build_count_cell(current_total),
-            exhibits.build_count_cell(previous_total) if previous_total else _NONE,
-        )
+        earlier_total = exhibits.build_count_cell(self.before.answers) if self.before.answers else _NONE
+        total_cells = (exhibits.build_count_cell(self.now.answers), earlier_total)
         rows.append(Row("all", "Alla", total_cells, RowWeight.SUM))
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
         return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)
 
     def _build_charts(self) -> Iterator[Chart | str]:
-        figures = [candidate for candidate in self.now.answered if candidate.ask.positive]
-        for group, group_label in {candidate.ask.group: candidate.ask.group_word for candidate in figures}.items():
-            group_figures = [candidate for candidate in figures if candidate.ask.group == group]
-            if not any(candidate.share for candidate in group_figures):
+        for group, group_label, figures in self._iter_groups():
+            if not any(figure.share for figure in figures):
                 yield f"{group_label}: för få svar för att visas, eller svar som röjer var och en."
                 continue
             rows = []
-            for index, figure in enumerate(group_figures):
+            for index, figure in enumerate(figures):
                 share, counts, previous, _, change, riket, _ = self._build_row_cells(figure, Gender.ALL)
                 label = _format_numbered_question(figure.ask)
                 rows.append(Row(str(index), label, (share, counts, previous, change, riket)))
@@ -288,7 +264,7 @@ class Report:
             *_build_result_cells(current, margin),
             *_build_result_cells(previous, margin),
             _trend_cell(current.get(margin), previous.get(margin), "Oförändrat"),
-            _per_cent_cell(riket),
+            build_per_cent_cell(riket),
             _trend_cell(current.get(margin), riket, "I nivå"),
         )
 
@@ -305,9 +281,7 @@ class Report:
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in entries.NATIONAL_QUESTIONS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
-        previous_asks = [
-            previous_figure.ask for previous_figure in self.before.answered if previous_figure.ask.key == ask.key
-        ]
+        previous_asks = [earlier.ask for earlier in self.before.answered if earlier.ask.key == ask.key]
         if previous_asks and ask not in previous_asks:
             remark += f" Frågan ställdes eller räknades på ett annat sätt {last_year} och jämförs inte."
         if figure.some_left_out:
@@ -321,17 +295,10 @@ class Report:
         ask, whole = figure.ask, sum(figure.spread)
         if not whole:
             return f"{_format_caption(ask)} För få svar, eller svar som röjer var och en."
-        rows = [
-            Row(
-                str(index),
-                answer,
-                (
-                    _per_cent_cell(compute_percent(count, whole)),
-                    Cell(f"{format_count(count)} av {format_count(whole)}"),
-                ),
-            )
-            for index, (answer, count) in enumerate(zip(ask.answers, figure.spread, strict=True))
-        ]
+        rows = []
+        for index, (answer, count) in enumerate(zip(ask.answers, figure.spread, strict=True)):
+            share, counts = compute_percent(count, whole), f"{format_count(count)} av {format_count(whole)}"
+            rows.append(Row(str(index), answer, (build_per_cent_cell(share), Cell(counts))))
         table = Table(key, f"{_format_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows))
         return Chart(table, (0,), "Hur svaren fördelar sig.")
 
@@ -370,30 +337,21 @@ def _build_turnout_cells(turnout: Turnout, earlier: Turnout | None, margin: Marg
     def count_answers(year_turnout: Turnout | None, of_margin: Margin) -> Cell:
         if year_turnout and of_margin is Gender.ALL:
             return exhibits.build_count_cell(year_turnout.answers)
-        return (
-            exhibits.build_count_cell(year_turnout.parts[of_margin])
-            if year_turnout and of_margin in year_turnout.parts
-            else _NONE
-        )
+        if year_turnout and of_margin in year_turnout.parts:
+            return exhibits.build_count_cell(year_turnout.parts[of_margin])
+        return _NONE
 
-    answers_cell, asked_count, is_total = (
-        count_answers(turnout, margin),
-        turnout.invited.get(margin),
-        margin is Gender.ALL,
-    )
+    answers_cell, is_total = count_answers(turnout, margin), margin is Gender.ALL
+    answers, asked_count = answers_cell.value or 0, turnout.invited.get(margin)
     # With more answers than people asked, a link was passed on: there is no rate.
-    rate = (
-        compute_percent(answers_cell.value or 0, asked_count)
-        if asked_count and (answers_cell.value or 0) <= asked_count
-        else None
-    )
+    rate = compute_percent(answers, asked_count) if asked_count and answers <= asked_count else None
     return (
         answers_cell,
         count_answers(earlier, margin),
         *(count_answers(turnout, gender) if is_total else Cell("") for gender in (Gender.WOMEN, Gender.MEN)),
         _NONE if asked_count is None else exhibits.build_count_cell(asked_count),
-        _per_cent_cell(rate),
-        _per_cent_cell(turnout.national) if is_total else Cell(""),
+        build_per_cent_cell(rate),
+        build_per_cent_cell(turnout.national) if is_total else Cell(""),
     )
 
 

@@ -1,7 +1,7 @@
 """Aggregate a year's survey answers into results, and compute trends. Pure."""
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from fractions import Fraction
@@ -9,6 +9,7 @@ from functools import cached_property
 
 from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import is_small, is_unanimous, reveals_persons
+from app.kernel.core.lazy import LazyMapping
 from app.reporting.indicators.domain import KeyFigure, Question, Share, entries
 from app.reporting.indicators.domain.entries import (
     GROUP_LABELS,
@@ -76,29 +77,13 @@ class Results:
         return [figure for figure in self.figures.values() if figure.genders]
 
     @property
+    def answers(self) -> int:
+        return sum(turnout.answers for turnout in self.turnouts.values())
+
+    @property
     def is_empty(self) -> bool:
         """Say whether the association has no answers of the year."""
         return not (self.turnouts or self.answered)
-
-
-class _Figures(Mapping[Question, KeyFigure]):
-    """Key figures that are worked out when they are first read; many pages read few or none."""
-
-    def __init__(self, asks: Iterable[Question], compute: Callable[[Question], KeyFigure]) -> None:
-        self._asks = {ask: ask for ask in asks}  # another year's equal one may have another key
-        self._figures: dict[Question, KeyFigure] = {}
-        self._compute = compute
-
-    def __getitem__(self, ask: Question) -> KeyFigure:
-        if ask not in self._figures:
-            self._figures[ask] = self._compute(self._asks[ask])
-        return self._figures[ask]
-
-    def __iter__(self) -> Iterator[Question]:
-        return iter(self._asks)
-
-    def __len__(self) -> int:
-        return len(self._asks)
 
 
 _Cell = tuple[Origin, Gender]
@@ -213,10 +198,7 @@ def aggregate_results(
         counts.add_entry(entry)
     for survey in surveys:
         counts.add_survey(survey, secret)
-    riket = {
-        national_entry.key: {key: part for key, (part, _) in national_entry.pairs.items()}
-        for national_entry in national
-    }
+    riket = {entry.key: {gender: part for gender, (part, _) in entry.pairs.items()} for entry in national}
 
     def compute_figure(ask: Question) -> KeyFigure:
         in_riket = riket.get(ask.key, {}) if ask in NATIONAL_QUESTIONS.values() else {}
@@ -236,7 +218,8 @@ def aggregate_results(
         for group in counts.words
         if counts.invited[group]
     }
-    return Results(year, min_group_size, _Figures(asks, compute_figure), turnouts)
+    # Many pages read few figures or none. Another year's equal question may have another key.
+    return Results(year, min_group_size, LazyMapping({ask: ask for ask in asks}, compute_figure), turnouts)
 
 
 def _sort_questions(asks: Sequence[Question], counts: _AllCounts) -> list[Question]:
@@ -338,9 +321,7 @@ def list_implausible_figures(year_results: Results) -> Iterator[tuple[Question, 
         share, turnout = figure.share, year_results.turnouts.get(ask.group)
         if share and turnout and share.whole > turnout.answers:
             yield ask, f"Frågan har {share.whole} svar, men gruppen har bara {turnout.answers}."
-        own_percentages = {
-            gender: gender_share.percent for gender, gender_share in figure.genders.items() if gender_share
-        }
+        own_percentages = {gender: result.percent for gender, result in figure.genders.items() if result}
         for prefix, percentages in (("", own_percentages), ("Riket: ", figure.national)):
             warning = percentages and entries.describe_total_outside_genders(
                 percentages[Gender.ALL], percentages.get(Gender.WOMEN), percentages.get(Gender.MEN)

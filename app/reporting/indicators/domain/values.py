@@ -114,10 +114,8 @@ class RowFigures:
 
     def _count_from_percentage(self, share: int, whole: int) -> int:
         """Return the only count that gives a percentage, which is never stored (rule SHARE)."""
-        parts, description = (
-            entries.list_counts_for_percentage(share, whole),
-            f"{format_per_cent(share)} av {whole} svar",
-        )
+        parts = entries.list_counts_for_percentage(share, whole)
+        description = f"{format_per_cent(share)} av {whole} svar"
         if len(parts) > 1:
             raise ParseError(f"{description} kan vara flera antal. Skriv antalet i stället.")
         if not parts:
@@ -155,12 +153,9 @@ class RowFigures:
 def _suggest_nearest_counts(share: int, whole: int) -> str:
     """Suggest nearby counts that give the share: a report's n is often the whole group's."""
     for other_whole in (whole + step for step in _NEAR if whole + step > 0):
-        if parts := [
-            part
-            for part in entries.list_counts_for_percentage(share, other_whole)
-            if compute_percent(part, other_whole) == share
-        ]:
-            return f"Frågan kan ha ett annat antal svar. Skriv i så fall {parts[0]} av {other_whole}."
+        for part in entries.list_counts_for_percentage(share, other_whole):
+            if compute_percent(part, other_whole) == share:
+                return f"Frågan kan ha ett annat antal svar. Skriv i så fall {part} av {other_whole}."
     return ""
 
 

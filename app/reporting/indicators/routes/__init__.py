@@ -41,22 +41,18 @@ def _build_warning_rows(report: Report, chapter_filter: str = "") -> list[dict[s
         (chapter_key(ask), f"{chapter_heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
         for ask, text in results.list_implausible_figures(exact_results)
     ]
+    keys = [key for key in (SUMMARY, *report.titles) if chapter_filter in {"", key}]
     chapter_warnings += [
-        (key, (f"{chapter_heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna."))
+        (key, f"{chapter_heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna.")
         for key in report.comments
-        if chapter_filter in {"", key}
-        and key in {SUMMARY, *report.titles}
-        and (shares := report.list_unmatched_percentages(key))
+        if key in keys and (shares := report.list_unmatched_percentages(key))
     ]
-    warnings = (
-        []
-        if chapter_filter
-        else [(warning, url_for("surveys.index")) for warning in results.describe_excess_answers(exact_results)]
-    )
+    excess = () if chapter_filter else results.describe_excess_answers(exact_results)
+    warnings = [(text, url_for("surveys.index")) for text in excess]
     warnings += [
         (text, url_for("indicators.chapter", year=report.now.year, key=key))
         for key, text in chapter_warnings
-        if chapter_filter in {"", key} and key in {SUMMARY, *report.titles}
+        if key in keys
     ]
     return [{"text": text, "kind": "warning", "href": href} for text, href in warnings]
 

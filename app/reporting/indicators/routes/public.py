@@ -84,7 +84,8 @@ def excel(year: int, key: str) -> ViewResponse:
 def publish(year: int) -> ViewResponse:
     """Let the office preview each publishable part and choose which are public."""
     session = db.session()
-    offers, chosen = (services.map_offers(session, year), queries.map_public_keys_by_year(session).get(year, []))
+    offers, row = services.map_offers(session, year), queries.find_indicator_year(session, year)
+    chosen = row.public if row else []
     closed_surveys = [
         survey
         for survey in surveys.list_surveys(session)
@@ -93,7 +94,7 @@ def publish(year: int) -> ViewResponse:
     form = PublicForm(data={"keys": chosen})
     form.keys.choices = {key: offer.title for key, offer in offers.items()}
     has_seen_surveys = form.confirm_surveys_seen({survey.id: survey.title for survey in closed_surveys})
-    may_publish = form.may_publish(chosen, queries.count_publication_changes(session, year))
+    may_publish = form.may_publish(chosen, row.times_chosen if row else 0)
     if (
         form.validate_on_submit()
         and has_seen_surveys

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing, table_reader, unread
+from app.kernel.text.table_reader import get_cell
 from app.reporting.surveys.domain import AskedQuestion, counting
 
 SHEETS_WORD = "Antal blanketter"
@@ -63,21 +64,13 @@ def parse_pasted_counts(text: str, questions: Sequence[AskedQuestion]) -> Pasted
     by_key = {question.key: question for question in questions}
     columns_by_key = {key: _find_count_columns(line, by_key.get(key)) for key, line in lines.items()}
     counts = {
-        key: [_parse_count(_get_cell(line.cells, column)) for column in columns_by_key[key]]
+        key: [_parse_count(get_cell(line.cells, column)) for column in columns_by_key[key]]
         for key, line in lines.items()
     }
     question_lines = [line for key, line in lines.items() if key in by_key]
-    return PastedCounts(
-        counts,
-        [
-            *(
-                unread.describe_row(line.number, line.cells)
-                for line in other_lines
-                if not (_is_title(line) or _is_sum(line, question_lines))
-            ),
-            *_describe_spare_cells(lines, columns_by_key, counts),
-        ],
-    )
+    unread_lines = (line for line in other_lines if not (_is_title(line) or _is_sum(line, question_lines)))
+    unread_rows = [unread.describe_row(line.number, line.cells) for line in unread_lines]
+    return PastedCounts(counts, [*unread_rows, *_describe_spare_cells(lines, columns_by_key, counts)])
 
 
 def _iter_lines(text: str, questions: Sequence[AskedQuestion]) -> Iterator[_Line]:
@@ -93,10 +86,6 @@ def _iter_lines(text: str, questions: Sequence[AskedQuestion]) -> Iterator[_Line
             yield _Line(row_number, cells, heading)
 
 
-def _get_cell(cells: Cells, column: int) -> str:
-    return cells[column] if column < len(cells) else ""
-
-
 def _is_title(line: _Line) -> bool:
     """Return whether a labelled row has nothing after its label."""
     return set(line.cells[line.first :]) <= _EMPTY_CELLS
@@ -107,7 +96,7 @@ def _is_sum(line: _Line, question_lines: Sequence[_Line]) -> bool:
     filled = {column: cell for column, cell in enumerate(line.cells) if column >= line.first and cell}
     with suppress(DomainError):
         numbers = [_parse_count(cell) for cell in filled.values()]
-        sums = [sum(_parse_count(_get_cell(row.cells, column)) for row in question_lines) for column in filled]
+        sums = [sum(_parse_count(get_cell(row.cells, column)) for row in question_lines) for column in filled]
         return numbers in (sums, list(range(1, len(numbers) + 1)))
     return False
 
@@ -120,7 +109,7 @@ def _describe_spare_cells(
     for key, line in lines.items():
         harmless = {*_EMPTY_CELLS, "0", str(sum(counts[key]))}
         for column, cell in enumerate(line.cells):
-            heading = _get_cell(line.heading, column)
+            heading = get_cell(line.heading, column)
             is_answer = bool(heading) and _normalize(heading) not in _NON_ANSWER_LABELS
             is_unread = cell not in ({*_EMPTY_CELLS, "0"} if is_answer else harmless)
             if column >= line.first and column not in columns_by_key[key] and is_unread:

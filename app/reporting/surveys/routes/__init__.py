@@ -53,11 +53,8 @@ def redirect_with_message(message: str, survey: Survey, page: str = "survey", **
 def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List tasks: overdue surveys for the office, or links to hand out for an owner."""
     if actor.may(HANDLE_SURVEYS):
-        overdue_surveys = queries.list_overdue_surveys(session)
-        return [
-            Task(f"Stäng eller förläng enkäten {overdue_survey.title}", address(overdue_survey))
-            for overdue_survey in overdue_surveys
-        ]
+        overdue = queries.list_overdue_surveys(session)
+        return [Task(f"Stäng eller förläng enkäten {survey.title}", address(survey)) for survey in overdue]
     own_links = queries.list_links_to_hand_out(session, actor.person_id) if actor.may(domain.HAND_OUT) else ()
     return [
         Task(
@@ -84,14 +81,12 @@ def index() -> ViewResponse:
 @requires(HANDLE_SURVEYS)
 def new() -> ViewResponse:
     """Create a survey from an earlier one, from the national questions, or empty."""
-    surveys_by_id = {str(earlier_survey.id): earlier_survey for earlier_survey in queries.list_surveys(db.session())}
+    surveys_by_id = {str(earlier.id): earlier for earlier in queries.list_surveys(db.session())}
     year = clock.today().year
-    default_start = next(
-        (key for key, earlier_survey in surveys_by_id.items() if earlier_survey.year < year), "national"
-    )
+    default_start = next((key for key, earlier in surveys_by_id.items() if earlier.year < year), "national")
     form = forms.NewForm(year=year, title=f"Indikatorenkät {year}", start=default_start)
     form.start.choices = {"national": "De nationella indikatorerna", "empty": "Inga frågor, jag skriver egna"} | {
-        key: f"En kopia av {earlier_survey.title}" for key, earlier_survey in surveys_by_id.items()
+        key: f"En kopia av {earlier.title}" for key, earlier in surveys_by_id.items()
     }
     created = None
     if form.validate_on_submit():
@@ -112,30 +107,26 @@ def new() -> ViewResponse:
 @requires(SEE_SURVEYS)
 def survey(year: int, survey_id: int) -> ViewResponse:
     """Show a survey: its groups, links and languages, and nothing of its answers (rule ANON)."""
-    current_survey, session = get_survey_or_404(year, survey_id), db.session()
-    facts, blocking_codes = services.compute_readiness(current_survey), []
-    if current_survey.state is SurveyState.DRAFT:
-        blocking_codes = domain.SURVEY_MACHINE.blocking_reasons(current_survey.state, SurveyEvent.OPEN, facts)
-    linked_ids = {link.initiative_id for link in current_survey.invitations} - {None}
+    survey, session = get_survey_or_404(year, survey_id), db.session()
+    facts, blocking_codes = services.compute_readiness(survey), []
+    if survey.state is SurveyState.DRAFT:
+        blocking_codes = domain.SURVEY_MACHINE.blocking_reasons(survey.state, SurveyEvent.OPEN, facts)
+    linked_ids = {link.initiative_id for link in survey.invitations} - {None}
     running = queries.list_initiatives_with_participants(session, year) if linked_ids else []
     return render_template(
         "reporting/surveys/survey.html",
-        survey=current_survey,
+        survey=survey,
         tags=domain.STATE_TAGS,
-        steps=domain.list_steps(current_survey.state),
+        steps=domain.list_steps(survey.state),
         stops=[domain.SENTENCES[code] for code in blocking_codes],
         overdue=facts.overdue,
-        unreached=[
-            group for key, group in current_survey.groups.items() if key in facts.with_questions - facts.with_links
-        ],
+        unreached=[group for key, group in survey.groups.items() if key in facts.with_questions - facts.with_links],
         unlinked=[initiative for initiative in running if initiative.id not in linked_ids],
-        overused=queries.list_overused_links(session, current_survey)
-        if current_survey.state is not SurveyState.DRAFT
-        else [],
+        overused=queries.list_overused_links(session, survey) if survey.state is not SurveyState.DRAFT else [],
         languages=LANGUAGES,
-        texts={*list_page_texts(current_survey.intro), *list_question_texts(current_survey.questions)},
-        links=sorted(current_survey.invitations, key=lambda link: list(current_survey.groups).index(link.group)),
-        events=audit_log.list_entries(session, current_survey),
+        texts={*list_page_texts(survey.intro), *list_question_texts(survey.questions)},
+        links=sorted(survey.invitations, key=lambda link: list(survey.groups).index(link.group)),
+        events=audit_log.list_entries(session, survey),
     )
 
 
@@ -143,56 +134,52 @@ def survey(year: int, survey_id: int) -> ViewResponse:
 @requires(HANDLE_SURVEYS)
 def details(year: int, survey_id: int) -> ViewResponse:
     """Change the name, the year, the introduction and the last day."""
-    current_survey = get_survey_or_404(year, survey_id)
-    form = forms.DetailsForm(obj=current_survey)
-    if form.run_on_submit(services.update_details, survey=current_survey):
-        return redirect_with_message("Uppgifterna är sparade.", current_survey)
-    return form.render("reporting/surveys/details.html", survey=current_survey)
+    survey = get_survey_or_404(year, survey_id)
+    form = forms.DetailsForm(obj=survey)
+    if form.run_on_submit(services.update_details, survey=survey):
+        return redirect_with_message("Uppgifterna är sparade.", survey)
+    return form.render("reporting/surveys/details.html", survey=survey)
 
 
 @pages.route(f"{SURVEY_PATH}/steg/<name>", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def step(year: int, survey_id: int, name: str) -> ViewResponse:
     """Ask for confirmation, then open, close, publish or unpublish a survey."""
-    current_survey, (event, message) = (get_survey_or_404(year, survey_id), db.or_404(_STEPS.get(name)))
-    if event not in domain.SURVEY_MACHINE.allowed_events(current_survey.state):
+    survey, (event, message) = (get_survey_or_404(year, survey_id), db.or_404(_STEPS.get(name)))
+    if event not in domain.SURVEY_MACHINE.allowed_events(survey.state):
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
-    form = VersionForm(version=current_survey.version_id)
+    form = VersionForm(version=survey.version_id)
     if form.is_stale():
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     if request.method != "POST":
-        asked_groups = (
-            services.compute_readiness(current_survey).with_questions
-            if event is SurveyEvent.OPEN
-            else current_survey.groups
-        )
-        unasked = [group.name for key, group in current_survey.groups.items() if key not in asked_groups]
+        asked_groups = services.compute_readiness(survey).with_questions
+        unasked = [group.name for key, group in survey.groups.items() if key not in asked_groups]
         return render_template(
             "reporting/surveys/step.html",
-            survey=current_survey,
+            survey=survey,
             form=form,
             event=event,
-            unasked=unasked and join_words(unasked),
+            unasked=join_words(unasked) if event is SurveyEvent.OPEN else "",
         )
     with db.transaction() as session:
-        services.transition_survey(session, actor=require_actor(), survey=current_survey, event=event)
+        services.transition_survey(session, actor=require_actor(), survey=survey, event=event)
     if event is SurveyEvent.CLOSE:
         db.truncate_wal()  # two versions of a link's counts differ by one answer
-    return redirect_with_message(message, current_survey)
+    return redirect_with_message(message, survey)
 
 
 @pages.route(f"{SURVEY_PATH}/ta-bort", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def remove(year: int, survey_id: int) -> ViewResponse:
     """Remove a survey that is not published."""
-    current_survey = get_survey_or_404(year, survey_id)
+    survey = get_survey_or_404(year, survey_id)
     if request.method != "POST":
         return render_template(
             "reporting/surveys/step.html",
-            survey=current_survey,
-            event="remove" if current_survey.state is SurveyState.DRAFT else "discard",
+            survey=survey,
+            event="remove" if survey.state is SurveyState.DRAFT else "discard",
         )
     with db.transaction() as session:
-        services.remove_survey(session, actor=require_actor(), survey=current_survey)
+        services.remove_survey(session, actor=require_actor(), survey=survey)
     db.truncate_wal()
     return flash_and_redirect("Enkäten är borttagen.", "surveys.index")

@@ -65,14 +65,8 @@ def new_link(year: int, survey_id: int) -> ViewResponse:
     asked_groups = {question.group for question in survey.questions}
     form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
     form.group.choices = {key: group.name for key, group in survey.groups.items() if key in asked_groups}
-    recent = (
-        initiative
-        for initiative in initiatives.list_all_initiatives(db.session())
-        if initiative.ends_on.year >= year - 1
-    )
-    form.initiative_id.choices = {"0": "Ingen särskild"} | {
-        str(initiative.id): initiative.name for initiative in recent
-    }
+    recent = (row for row in initiatives.list_all_initiatives(db.session()) if row.ends_on.year >= year - 1)
+    form.initiative_id.choices = {"0": "Ingen särskild"} | {str(row.id): row.name for row in recent}
     if form.run_on_submit(services.create_invitation, survey=survey, initiative_id=form.initiative_id.data or None):
         return routes.redirect_with_message("Länken är skapad.", survey)
     return form.render("reporting/surveys/new_link.html", survey=survey)

@@ -22,16 +22,13 @@ def group(year: int, survey_id: int, key: str) -> ViewResponse:
     survey = routes.get_survey_or_404(year, survey_id)
     questions = domain.filter_group_questions(key, survey.questions)
     national = domain.filter_group_questions(key, catalogue.QUESTIONS)
+    asked_keys = {question.key for question in questions}
     return render_template(
         "reporting/surveys/group.html",
         survey=survey,
         group=db.or_404(survey.groups.get(key)),
         questions=questions,
-        left_out=[
-            national_question
-            for national_question in national
-            if national_question.key not in {group_question.key for group_question in questions}
-        ],
+        left_out=[question for question in national if question.key not in asked_keys],
         catalogue=catalogue,
     )
 
@@ -86,10 +83,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
     """Add, edit or remove a question, or restore the national wording."""
     survey = routes.get_survey_or_404(year, survey_id)
     survey_group = db.or_404(survey.groups.get(key))
-    national = {
-        national_question.key: national_question
-        for national_question in domain.filter_group_questions(key, catalogue.QUESTIONS)
-    }
+    national = {quoted.key: quoted for quoted in domain.filter_group_questions(key, catalogue.QUESTIONS)}
     existing = {own_question.key: own_question for own_question in domain.filter_group_questions(key, survey.questions)}
     blank = AskedQuestion("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     current = db.or_404((national | existing | {_NEW: blank}).get(name))
@@ -111,10 +105,8 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
             question=updated,
             version=survey.version_id if restores else form.expected_version,
         ):
-            positive_answers = join_words(f"”{answer}”" for answer in updated.highest) if updated.positive else ""
-            key_figure_note = (
-                f"Nyckeltalet räknar {positive_answers}." if positive_answers else "Den har inget nyckeltal."
-            )
+            highest = join_words(f"”{answer}”" for answer in updated.highest)
+            key_figure_note = f"Nyckeltalet räknar {highest}." if highest else "Den har inget nyckeltal."
             return routes.redirect_with_message(f"Frågan är sparad. {key_figure_note}", survey, "group", key=key)
     return form.render(
         "reporting/surveys/question.html",

@@ -47,9 +47,7 @@ def save_group(session: Session, *, actor: Actor, survey: Survey, group: Group) 
     if any(other.name.casefold() == name and other.key != group.key for other in groups.values()):
         raise DomainError("survey.group_twice", field="name")
     if not group.key:
-        standard_keys = (
-            standard_group.key for standard_group in catalogue.GROUPS if standard_group.name.casefold() == name
-        )
+        standard_keys = (standard.key for standard in catalogue.GROUPS if standard.name.casefold() == name)
         group = replace(group, key=next((key for key in standard_keys if key not in groups), _generate_custom_key()))
     verb = "ändrade" if group.key in groups else "lade till"
     survey.group_list = [asdict(saved_group) for saved_group in (groups | {group.key: group}).values()]
@@ -123,13 +121,8 @@ def order_questions(session: Session, *, actor: Actor, survey: Survey, keys: Seq
     """Put some questions in this order; raises ``survey.not_draft``."""
     lock_editable_survey(session, survey, draft=True)
     rows = survey.question_rows
-    reordered = iter(
-        sorted(
-            (question_row for question_row in rows if question_row.key in keys),
-            key=lambda question_row: keys.index(question_row.key),
-        )
-    )
-    _set_questions(survey, [next(reordered) if question_row.key in keys else question_row for question_row in rows])
+    reordered = iter(sorted((row for row in rows if row.key in keys), key=lambda row: keys.index(row.key)))
+    _set_questions(survey, [next(reordered) if row.key in keys else row for row in rows])
     record_audit(session, actor, survey, "ordered", "ändrade frågornas ordning")
 
 

@@ -430,20 +430,12 @@ def list_sibling_keys(tool: Tool, layout: Layout, key: str) -> list[str]:
 
 def build_export_table(title: str, export_parts: Iterable[ExportPart], *, thousands: bool) -> Table:
     """Return the page for a workbook, a row for each value."""
-    rows = [
-        Row(
-            export_value.key,
-            part.heading,
-            (
-                Cell(export_value.field.label),
-                Cell(export_value.text, export_value.figure if isinstance(export_value.figure, int) else None),
-                Cell(("tkr" if thousands else "kr") * (export_value.field.kind is Kind.MONEY)),
-                Cell("Ja" if export_value.ticked else "Ändrat sedan dess" if export_value.fallen else "Nej"),
-                Cell(export_value.note),
-            ),
-        )
-        for part in export_parts
-        for export_value in part.values
-    ]
+    rows = []
+    for part in export_parts:
+        for value in part.values:
+            amount = Cell(value.text, value.figure if isinstance(value.figure, int) else None)
+            unit = Cell(("tkr" if thousands else "kr") * (value.field.kind is Kind.MONEY))
+            tick = Cell("Ja" if value.ticked else "Ändrat sedan dess" if value.fallen else "Nej")
+            rows.append(Row(value.key, part.heading, (Cell(value.field.label), amount, unit, tick, Cell(value.note))))
     columns = ("Del", "Uppgift", "Värde", "Enhet", "Överfört", "Varifrån")
     return Table("export", title, columns, tuple(rows))

@@ -51,10 +51,8 @@ def _is_discharge_denied(document: YearDocument) -> bool:
 
 def load_year(session: Session, year: int) -> Year:
     """Load the facts on how far a year has come, without computing its tables."""
-    documents, budgets = (
-        annual_report_queries.map_documents_by_kind(session, year),
-        budget.list_versions(session, year),
-    )
+    documents = annual_report_queries.map_documents_by_kind(session, year)
+    budgets = budget.list_versions(session, year)
     consultation = budget.find_consultation(session, year)
     facts = Facts(
         year,
@@ -66,13 +64,7 @@ def load_year(session: Session, year: int) -> Year:
             if duty_year(year, duty.kind) == calendar_year
         },
         documents={
-            kind: DocumentStatus(
-                document.state,
-                document.adopted_on,
-                document.signed_on,
-                document.audited_on,
-                _is_discharge_denied(document),
-            )
+            kind: db.from_row(DocumentStatus, document, denied=_is_discharge_denied(document))
             for kind, document in documents.items()
         },
         wants_interim=settings_queries.get_charter(session).interim_report,
@@ -113,10 +105,7 @@ def _select_audit_entries(*, year: int, before: int, after: int, first: date, la
     subject_filters: list[tuple[Any, ColumnElement[bool]]] = [
         (Book, Book.ends_on.between(first, last)),
         (DutyDone, or_(*duties)),
-        *(
-            (year_model, year_model.year == year)
-            for year_model in (YearDocument, BudgetYear, ContributionYear, Consultation)
-        ),
+        *((model, model.year == year) for model in (YearDocument, BudgetYear, ContributionYear, Consultation)),
     ]
     conditions = (
         (AuditEntry.subject_type == model.__tablename__) & AuditEntry.subject_id.in_(select(model.id).where(condition))

@@ -146,14 +146,14 @@ def _build_initiative_values(
     answers = map_first_answers(session, exported)
     is_esf = Application.kind == ApplicationKind.ESF
     esf_ids = set(session.scalars(select(Application.id).where(Application.id.in_(ids), is_esf)))
-    for exported_initiative in exported:
-        activity = build_initiative_activity(exported_initiative)
+    for initiative in exported:
+        activity = build_initiative_activity(initiative)
         amounts = _build_amount_facts(outlook, outcome, activity)
-        has_esf = exported_initiative.application_id in esf_ids or OwnAnswers(**exported_initiative.own_answers).is_esf
-        facts = _build_description_facts(exported_initiative, answers[exported_initiative.id], is_esf=has_esf)
-        facts = facts | _build_participant_facts(reported, exported_initiative) | amounts
-        without = frozenset() if exported_initiative.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
-        yield activity, exports.InitiativeValues(_get_value_key(activity), exported_initiative.name, facts, without)
+        has_esf = initiative.application_id in esf_ids or OwnAnswers(**initiative.own_answers).is_esf
+        facts = _build_description_facts(initiative, answers[initiative.id], is_esf=has_esf)
+        facts = facts | _build_participant_facts(reported, initiative) | amounts
+        without = frozenset() if initiative.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
+        yield activity, exports.InitiativeValues(_get_value_key(activity), initiative.name, facts, without)
 
 
 def _get_value_key(activity: Activity) -> str:
@@ -197,9 +197,7 @@ def _build_description_facts(initiative: Initiative, answers: Mapping[str, Any],
 
 def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:
     """Return an initiative's reported counts, volume included; empty without a report."""
-    initiative_year = next(
-        (candidate for candidate in reported.initiative_years if candidate.initiative is initiative), None
-    )
+    initiative_year = next((row for row in reported.initiative_years if row.initiative is initiative), None)
     if initiative_year is None or initiative_year.latest is None:
         return {}
     source = f"Rapporterna. {initiative_year.reporting}"

@@ -38,12 +38,8 @@ def _list_minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, st
     for meeting in queries.list_held_meetings(db.session(), year, also=adopted_on):
         href = url_if_allowed("minutes.read", meeting, day=meeting.day) if meeting.state in ATTESTED else ""
         yield meeting.held_on, meeting.body.name, href
-    for earlier_minutes in queries.list_earlier_minutes(db.session(), year):
-        yield (
-            earlier_minutes.held_on,
-            earlier_minutes.body.name,
-            url_if_allowed("earlier.read", earlier_minutes, minutes_id=earlier_minutes.id),
-        )
+    for earlier in queries.list_earlier_minutes(db.session(), year):
+        yield earlier.held_on, earlier.body.name, url_if_allowed("earlier.read", earlier, minutes_id=earlier.id)
 
 
 @pages.get("")

@@ -63,10 +63,8 @@ def build_own_value_form(value: Value) -> OwnForm:
 def page(year: int, name: str) -> ViewResponse:
     """Show a year's values in the tool's order, each to be copied and ticked."""
     session = db.session()
-    export, row = (
-        queries.build_export(session, name, require_budget_year(year)),
-        queries.find_export_tool(session, name),
-    )
+    export = queries.build_export(session, name, require_budget_year(year))
+    row = queries.find_export_tool(session, name)
     current_year = clock.today().year
     years = sorted({year, *range(current_year - 3, current_year + 1)}, reverse=True)
     return render_template(
