@@ -214,6 +214,7 @@ def offer_checked_draft(
     session: Session, actor: Actor, application: Application, terms: Terms, context: Context
 ) -> Agreement:
     """Offer a draft, saved or not, whose terms and document the transaction has built and found no fault in."""
+    require_no_doubt(session, application.id)
     agreement = queries.find_agreement(session, application.id) or _add_draft(session, actor, application, terms)
     stored = drafts.read_terms(agreement)
     if terms.payments != stored.payments or terms.reports != stored.reports:  # the plans have followed the settings
