@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
 from app.association.accounts.services import factors
+from app.association.accounts.services.matching import list_address_holders
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 
@@ -42,10 +43,8 @@ def reset_second_factor(email: str) -> None:
 @contextmanager
 def _transaction_for_person(email: str) -> Iterator[tuple[Session, queries.PersonRow]]:
     """Yield a transaction and the person with this e-mail; a DomainError ends the command."""
-    addresses = {email.strip().lower()} - {""}
     with db.transaction() as session:
-        people = queries.list_people(session)
-        person = next((row for row in people if addresses & {row.email.lower(), row.login_email}), None)
+        person = next(iter(list_address_holders(queries.list_people(session), email)), None)
         if person is None:
             raise click.ClickException(f"Ingen i personregistret har adressen {email}.")
         try:

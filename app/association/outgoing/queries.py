@@ -148,7 +148,7 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
     messages = [
         message
         for message in _list_candidates(session, rows)
-        if checksums.intersection(_list_checksums(message)) or _has_text_of(message, rows)
+        if checksums.intersection(list_checksums(message.attachments)) or _has_text_of(message, rows)
     ]
     names = _map_names_by_address(session) if messages else {}
     receipts = [
@@ -160,7 +160,7 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
             sent_at=message.sent_at or message.failed_at,
             clearance=message.clearance,
             subject=(message.subject_type, message.subject_id),
-            checksums=_list_checksums(message),
+            checksums=frozenset(list_checksums(message.attachments)),
         )
         for message in messages
     ]
@@ -207,10 +207,6 @@ def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[*tuple[Any, .
         ),
     )
     return session.execute(statement).all()
-
-
-def _list_checksums(message: Row[*tuple[Any, ...]]) -> frozenset[str]:
-    return frozenset(list_checksums(message.attachments))
 
 
 def _has_text_of(message: Row[*tuple[Any, ...]], rows: Rows) -> bool:

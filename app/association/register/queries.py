@@ -21,7 +21,6 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db, secrecy, text_search
 from app.kernel.database.db import Base
-from app.kernel.database.prepared import Statement
 from app.kernel.text import emails, search_terms
 
 PAGE = 50
@@ -215,24 +214,17 @@ def resolve_search_text(session: Session, text: str) -> str:
 
 def _count_late_records(session: Session, case_ids: Sequence[int] | None = None) -> dict[int, int]:
     """Return {case id: number of records registered too late}, in all cases or in these."""
-    return Counter(
-        row.case_id
-        for row in db.fetch_rows(session, _select_possibly_late(case_ids))
-        if _count_days_late(row.direction, row.dated, row.registered_at)
-    )
-
-
-def _select_possibly_late(case_ids: Sequence[int] | None) -> Statement:
-    """Select the unimported in- and outgoing records registered after their date."""
-    statement = select(
-        Record.case_id, Record.direction, Record.dated, Record.registered_at
-    ).where(  # the database sorts out what cannot be late; working days are counted here
+    statement = select(Record.case_id, Record.direction, Record.dated, Record.registered_at).where(
+        # The database sorts out what cannot be late; working days are counted here.
         Record.direction != RecordDirection.INTERNAL,
         ~Record.moved_in,
         _RECORD_NOT_VOIDED,
         func.date(Record.registered_at, type_=Date) > Record.dated,
     )
-    return statement if case_ids is None else statement.where(Record.case_id.in_(case_ids))
+    if case_ids is not None:
+        statement = statement.where(Record.case_id.in_(case_ids))
+    rows = db.fetch_rows(session, statement)
+    return Counter(row.case_id for row in rows if _count_days_late(row.direction, row.dated, row.registered_at))
 
 
 def list_records(session: Session, case_id: int, *, with_bonds: bool = False) -> list[RecordRow]:

@@ -317,11 +317,7 @@ def logout() -> ViewResponse:
 @requires(PUBLIC)
 def login_again() -> ViewResponse:
     """Log in again after a session expired mid-edit, and offer to resend the form."""
-    kept_fields = [
-        (name.removeprefix(KEPT_PREFIX), value)
-        for name, value in request.form.items(multi=True)
-        if name.startswith(KEPT_PREFIX)
-    ]
+    kept_fields = read_kept_fields()
     target = sanitize_redirect_url(request.form.get("again-target"), "")
     author_id = queries.find_user_id_by_token(db.session(), flask.session.get("_user_id", ""))
     if page := _try_login_again(kept_fields, target):
@@ -329,6 +325,11 @@ def login_again() -> ViewResponse:
     if not target:
         return redirect_within_site(HOME)
     return render_resend(kept_fields, target, author_id)
+
+
+def read_kept_fields() -> list[tuple[str, str]]:
+    posted = request.form.items(multi=True)
+    return [(name.removeprefix(KEPT_PREFIX), value) for name, value in posted if name.startswith(KEPT_PREFIX)]
 
 
 def render_resend(kept_fields: list[tuple[str, str]], target: str, author_id: int | None) -> ViewResponse:

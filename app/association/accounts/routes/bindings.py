@@ -9,7 +9,7 @@ from app.association.accounts import domain, queries
 from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.forms import BindForm, InvitationForm, SecondStepForm
 from app.association.accounts.routes import build_json_response, pages, visits
-from app.association.accounts.services import identities, link_binding, passkeys, providers
+from app.association.accounts.services import identities, link_binding, passkeys, providers, strong
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
@@ -30,10 +30,11 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
     provider, purpose = providers.get_client(provider_id).provider, AttemptPurpose(kind)
     if user := link_binding.find_login_with_second_factor(db.session(), purpose, token):
         form, user_id = SecondStepForm(), user.id
+        answer = form.service_kwargs_except("step")
         if not (
             "step" in request.form
             and form.validate_on_submit()
-            and form.run_service(link_binding.confirm_factor, user, **form.service_kwargs_except("step"))
+            and form.run_service(strong.verify_second_factor, user, purpose=domain.Purpose.LOGIN, **answer)
         ):
             return form.render(
                 "association/accounts/bind_by_link.html",

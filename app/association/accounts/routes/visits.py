@@ -7,7 +7,7 @@ from flask import jsonify, make_response, render_template, request, url_for
 
 from app.association.accounts import domain, queries
 from app.association.accounts.domain.outside import AttemptPurpose, ConfirmationNeeded, compute_nonce
-from app.association.accounts.routes import BROWSER_SECRET, KEPT_PREFIX, pages
+from app.association.accounts.routes import BROWSER_SECRET, pages, read_kept_fields
 from app.association.accounts.services import attempts, providers
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.errors import DomainError, LimitReached, format_error
@@ -121,11 +121,7 @@ def begin_outside_login(provider_id: str) -> ViewResponse:
     writer_id = queries.find_user_id_by_token(db.session(), flask.session.get("_user_id", ""))
     fields = None
     if writer_id and target and "again-target" in request.form:
-        fields = [
-            (name.removeprefix(KEPT_PREFIX), value)
-            for name, value in request.form.items(multi=True)
-            if name.startswith(KEPT_PREFIX) and not _is_credential(name)
-        ]
+        fields = [(name, value) for name, value in read_kept_fields() if not _is_credential(name)]
     continuation = Continuation(target, fields)
     return redirect_to_provider(provider_id, AttemptPurpose.LOGIN, continuation)
 

@@ -3,11 +3,10 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.domain import Purpose
 from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider
 from app.association.accounts.models import OutsideIdentity, User
-from app.association.accounts.services import entry_links, identities, sessions, strong
+from app.association.accounts.services import entry_links, identities, sessions
 from app.kernel.core import clock
 
 
@@ -19,10 +18,6 @@ def find_login_with_second_factor(session: Session, kind: AttemptPurpose, token:
     else:
         user = entry_links.get_usable_link(session, token).person.user
     return user if user and queries.has_second_factor(session, user.id) else None
-
-
-def confirm_factor(session: Session, user: User, *, code: str, assertion: str) -> None:
-    strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.LOGIN)
 
 
 def bind_with_link(

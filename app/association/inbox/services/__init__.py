@@ -45,26 +45,21 @@ def register_message(
     row = _lock_message(session, message_id)
     if row.is_whole and row.size:
         original = saved_mail.store_original(session, actor=actor, content=get_storage().get(row.sha256))
-        record = saved_mail.register_message(
-            session,
-            actor=actor,
-            file_version_id=original.id,
-            case_id=case_id,
-            facts=facts,
-            without_mark=without_mark,
-            provision=provision,
-        )
+        attachments, kinship = saved_mail.unpack(session, actor, original)
+        file_ids = [file.id for file in (original, *attachments)]
     else:
         kinship = find_kinship(session, row.sha256, read_message(row))
-        record = saved_mail.register_facts(
-            session,
-            actor=actor,
-            case_id=case_id,
-            facts=facts,
-            kinship=kinship,
-            without_mark=without_mark,
-            provision=provision,
-        )
+        file_ids = []
+    record = saved_mail.register_facts(
+        session,
+        actor=actor,
+        case_id=case_id,
+        facts=facts,
+        kinship=kinship,
+        without_mark=without_mark,
+        provision=provision,
+        file_version_ids=file_ids,
+    )
     _record_audit(session, actor, row.taken, "registered", f"diarieförde meddelande {row.id} som {record.number}")
     _remove(session, row, Outcome.REGISTERED)
     return record

@@ -252,14 +252,6 @@ def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list
     return ending
 
 
-def find_next_vacancy(members: Sequence[int], seats: Collection[SeatFacts]) -> tuple[Role, int | None]:
-    """Return role and member of the first seat in the board that nobody has (rule F9)."""
-    filled = {(seat.role in domain.REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
-    required = ((role, member) for member in members for role in (Role.REGULAR, Role.SUBSTITUTE))
-    free = (place for place in required if (place[0] is Role.REGULAR, place[1]) not in filled)
-    return next(free, (Role.REGULAR, None))
-
-
 def _is_successor(candidate: SeatFacts, seat: SeatFacts, last_day: date) -> bool:
     """Whether it has the same role and member, or is the same ledamot's, and starts by the day after ``last_day``."""
     is_same_place = (candidate.role, candidate.member_organisation_id) == (seat.role, seat.member_organisation_id)

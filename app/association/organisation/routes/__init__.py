@@ -66,6 +66,8 @@ def index() -> ViewResponse:
     boards = queries.list_notice_boards(session, day)
     member_boards = queries.list_member_boards(session, day)
     board_seats = seat_queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    register = settings_queries.get_board_register(session)
+    confirmation = register.find_confirmation(day)
     return render_template(
         "association/organisation/index.html",
         facts=association,
@@ -79,19 +81,11 @@ def index() -> ViewResponse:
         unfilled=_list_unfilled_links(session, member_boards, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
         may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
-        **_describe_board_size(session, board_seats, day),
+        size=register.count_seats(day) if board_seats else None,
+        confirmed_seats=confirmation.seats if confirmation else None,
+        size_since=register.suggest_first_day(day),
+        offers=list_offers(session, board_seats, day),
     )
-
-
-def _describe_board_size(session: Session, seats: list[seat_queries.SeatRow], day: date) -> dict[str, Any]:
-    register = settings_queries.get_board_register(session)
-    confirmation = register.find_confirmation(day)
-    return {
-        "size": register.count_seats(day) if seats else None,
-        "confirmed_seats": confirmation.seats if confirmation else None,
-        "size_since": register.suggest_first_day(day),
-        "offers": list_offers(session, seats, day),
-    }
 
 
 def _list_missing_links(

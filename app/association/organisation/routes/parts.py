@@ -14,7 +14,7 @@ from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation import domain, forms, queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.offices import covers
-from app.association.organisation.domain.seats import find_next_vacancy
+from app.association.organisation.domain.terms import list_vacancies
 from app.association.organisation.forms.addresses import (
     AddressesForm,
     AddressRow,
@@ -304,9 +304,8 @@ def newcomer(body_id: int) -> ViewResponse:
         "role": previous_seat and previous_seat.role,
     }
     if place.of_board:
-        defaults["role"], defaults["member_organisation_id"] = find_next_vacancy(
-            [candidate.id for candidate in members], current_seats
-        )
+        vacancies = list_vacancies([candidate.id for candidate in members], current_seats)
+        defaults["member_organisation_id"], defaults["role"] = vacancies[0] if vacancies else (None, Role.REGULAR)
     defaults["order_of_call"] = max((other.order_of_call for other in current_seats), default=0) + 1
     form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**defaults)
     form.set_choices((), members, place.roles)

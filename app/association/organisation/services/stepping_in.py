@@ -13,7 +13,8 @@ from app.association.organisation.domain.stepping_in import list_entitled_substi
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.queries.seats import SeatRow
-from app.association.organisation.services.seats import SeatValues, add_seat, edit_seat
+from app.association.organisation.services.seats import SeatValues, add_seat
+from app.association.organisation.services.terms import end_seat
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -79,10 +80,5 @@ def step_in(session: Session, *, actor: Actor, seat_id: int, substitute_seat_id:
     substitute_seat = queries.get_row(session, models.Seat, substitute_seat_id)
     # Copy the substitute's seat before it is ended, so that the new seat gets its original last day.
     regular_seat = db.from_row(SeatValues, substitute_seat, role=Role.REGULAR, valid_from=last_day + ONE_DAY)
-    edit_seat(
-        session,
-        actor=actor,
-        seat_id=substitute_seat.id,
-        values=db.from_row(SeatValues, substitute_seat, valid_to=last_day),
-    )
+    end_seat(session, actor, substitute_seat.id, last_day)
     return add_seat(session, actor=actor, values=regular_seat)

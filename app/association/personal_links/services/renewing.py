@@ -7,10 +7,12 @@ import re
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services import quotas
-from app.association.personal_links import domain, notifications, queries
+from app.association.personal_links import domain, queries
 from app.association.personal_links.services.kinds import Holder, LinkKind, list_kinds
 from app.kernel.core.errors import DomainError
+from app.kernel.mail.templating import queue_rendered, render_email
 
 
 def find_holder(session: Session, kind: LinkKind, token: str) -> Holder | None:
@@ -31,13 +33,14 @@ def send_new_link(session: Session, *, kind: LinkKind, token: str) -> None:
     if holder is None:
         raise DomainError("personal_link.lapsed")
     quotas.spend(session, domain.NEW_LINKS, key)
-    notifications.queue_new_link(
+    queue_rendered(
         session,
-        name=holder.name,
+        render_email("association/personal_links/email/new_link.txt", purpose=kind.purpose, link=holder.renew()),
+        sender=get_sender_name(session),
         address=holder.address,
-        purpose=kind.purpose,
-        link=holder.renew(),
-        filed_under=holder.filed_under,
+        name=holder.name,
+        subject_type=holder.filed_under.__tablename__,
+        subject_id=holder.filed_under.id,
     )
 
 

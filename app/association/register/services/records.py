@@ -24,7 +24,7 @@ from app.kernel.database import audit_log, counters, db
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
     from app.documents.kinds import DocumentKind
-    from app.documents.word import Properties, Value
+    from app.documents.word import Value
 
 
 _record_audit = audit_log.Recorder("registry")
@@ -71,7 +71,6 @@ def register_document(
     session: Session,
     kind: DocumentKind,
     context: Mapping[str, Value],
-    properties: Properties | None = None,
     *,
     actor: Actor | None,
     filename: str,
@@ -80,21 +79,17 @@ def register_document(
     after: FileVersion | None = None,
     mark: Mark | None = None,
     direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
-    dated: date | None = None,
     counterpart: str = "",
     is_public: bool = False,
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
-    version = files.render_and_store(
-        session, kind, context, properties, actor=actor, filename=filename, after=after, mark=mark
-    )
+    version = files.render_and_store(session, kind, context, actor=actor, filename=filename, after=after, mark=mark)
     register_record(
         session,
         actor=actor,
         case_id=case_id,
         content=content,
         direction=direction,
-        dated=dated,
         counterpart=counterpart,
         file_version_ids=[version.id],
         is_public=is_public,
@@ -122,16 +117,24 @@ def add_record(
         moved_in=moved_in,
         is_public=is_public,
         files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(file_ids)],
-        direction=facts.direction,
-        dated=facts.dated,
-        counterpart=facts.counterpart,
-        content=facts.content,
+        **asdict(facts),
     )
     session.add(record)
     sentence = f"registrerade handlingen {case.number}-{record.serial}"
     details = {"serial": record.serial, "direction": record.direction, "dated": record.dated.isoformat()}
     _record_audit(session, actor, case, "register_record", sentence, **details)
     return record
+
+
+def store_uploads(
+    session: Session, actor: Actor | None, uploads: Sequence[tuple[str, bytes]], *, title: str, kind: str = "handling"
+) -> list[FileVersion]:
+    """Store files of any type, given by name and content, for a record to hold. All are checked first."""
+    typed = [(name, content, files.detect_incoming_type(name, content)) for name, content in uploads]
+    return [
+        files.store(session, actor=actor, kind=kind, title=title, filename=name, media_type=media_type, content=content)
+        for name, content, media_type in typed
+    ]
 
 
 def add_file(record: Record, file: FileVersion) -> None:

@@ -2,6 +2,7 @@
 
 import hashlib
 from collections.abc import Sequence
+from dataclasses import asdict
 from datetime import datetime
 from typing import TYPE_CHECKING
 
@@ -128,14 +129,7 @@ def register_facts(
         session.flush()
         case_id = case.id
     record = register_records.register_record(
-        session,
-        actor=actor,
-        case_id=case_id,
-        direction=facts.direction,
-        dated=facts.dated,
-        counterpart=facts.counterpart,
-        content=facts.content,
-        file_version_ids=file_version_ids,
+        session, actor=actor, case_id=case_id, file_version_ids=file_version_ids, **asdict(facts)
     )
     if provision:
         mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
@@ -176,15 +170,11 @@ def unpack(session: Session, actor: Actor | None, original: FileVersion) -> tupl
 
 
 def _store_attachment(session: Session, actor: Actor | None, attachment: emails.Attachment) -> FileVersion:
-    return files.store(
-        session,
-        actor=actor,
-        kind=EMAIL_ATTACHMENT_KIND,
-        title="Bilaga till e-post",
-        filename=attachment.filename,
-        media_type=files.detect_incoming_type(attachment.filename, attachment.content),
-        content=attachment.content,
+    uploads = [(attachment.filename, attachment.content)]
+    (file,) = register_records.store_uploads(
+        session, actor, uploads, title="Bilaga till e-post", kind=EMAIL_ATTACHMENT_KIND
     )
+    return file
 
 
 def unpack_letter(
