@@ -81,15 +81,16 @@ def index() -> ViewResponse:
     task_rows = _build_task_rows(session, [*featured_tasks, *visible_tasks])
     for task, row in zip(visible_tasks, task_rows[len(featured_tasks) :], strict=True):
         groups[domain.classify_task(task, day, next_meeting_on)].append(row)
+    can_check = actor.may(domain.CHECK_INSTALLATION)
     follows = actor.may(domain.FOLLOW_OTHERS)
     since, activities = _load_recent_activities(limit=_MAX_RECENT_ACTIVITIES) if follows else (None, [])
     return render_template(
         "site/dashboard/index.html",
-        stopped=heartbeat.current_failures(session) if _can_check_installation() else [],
-        faults=startup.find_problems(settings()) if _can_check_installation() else [],
-        mail_fault=_find_mail_fault() if _can_check_installation() else None,
+        stopped=heartbeat.current_failures(session) if can_check else [],
+        faults=startup.find_problems(settings()) if can_check else [],
+        mail_fault=_find_mail_fault() if can_check else None,
         describe_effect=effects.describe_effect,
-        can_check_installation=_can_check_installation(),
+        can_check_installation=can_check,
         steps=_list_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
             (_format_group_heading(group, next_meeting_on), domain.format_thousands(counts_by_group[group]), rows)
@@ -343,10 +344,6 @@ def look_now() -> ViewResponse:
     return redirect_to("overview.installation")
 
 
-def _can_check_installation() -> bool:
-    return require_actor().may(domain.CHECK_INSTALLATION)
-
-
 def _list_actor_tasks() -> list[Task]:
     """Collect the current user's tasks from every visible feature, sorted."""
     return sort_tasks(list_tasks(db.session(), require_actor(), clock.today()))
@@ -363,17 +360,16 @@ def _build_more_link(omitted: domain.OmittedTasks) -> dict[str, str]:
 def _build_task_rows(session: Session, listed_tasks: list[Task]) -> list[dict[str, Any]]:
     """Build display rows for tasks, naming the body if they concern several bodies."""
     body_names = queries.map_body_names_by_slug(session, domain.list_slugs_needing_body_name(listed_tasks))
-    return [_build_task_row(task, body_names.get(domain.parse_meeting_slug(task), "")) for task in listed_tasks]
-
-
-def _build_task_row(task: Task, body_name: str) -> dict[str, Any]:
-    return {
-        "text": task.text,
-        "href": task.href,
-        "due": _format_relative_day(task.due, clock.today()) if task.due else "",
-        "late": task.is_overdue(clock.today()),
-        "rule": ", ".join(filter(None, (body_name, task.rule))),
-    }
+    return [
+        {
+            "text": task.text,
+            "href": task.href,
+            "due": _format_relative_day(task.due, clock.today()) if task.due else "",
+            "late": task.is_overdue(clock.today()),
+            "rule": ", ".join(filter(None, (body_names.get(domain.parse_meeting_slug(task)), task.rule))),
+        }
+        for task in listed_tasks
+    ]
 
 
 def _format_relative_day(day: date, today: date) -> str:

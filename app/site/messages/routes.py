@@ -88,7 +88,7 @@ def _write(load_audience: Callable[..., Audience], origin: str, back: str) -> Vi
         audience=audience,
         groups=groups,
         case=case,
-        is_secret=case is not None and queries.find_secrecy(session, case) is not None,
+        is_secret=case is not None and queries.is_case_secret(session, case),
         answers_secret=queries.is_answered_secret(session, audience),
         # The message has no link, so no login is needed.
         send_check=replace(check_before_send(session), without_address=tuple(dict.fromkeys(without_address))),

@@ -23,7 +23,8 @@ from app.kernel.core import clock, settings
 from app.kernel.core.errors import DomainError, LimitReached
 from app.kernel.database import db, write_lock
 from app.kernel.mail import outbox
-from app.site.public import domain, notifications, queries
+from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.site.public import domain, queries
 from app.site.public.models import Subscription
 
 PATH = "/beslut/med-e-post/{key}"
@@ -57,8 +58,19 @@ def request_subscription(session: Session, *, email: str, network: str) -> None:
     subscription.place = network if subscription.told_until is None else ""
     session.flush()
     name = organisation.get_association(session).name
-    notifications.queue_confirmation_request(
-        session, subscription, link=_issue_link(session, subscription), association=name
+    link = _issue_link(session, subscription)
+    request = render_email("site/public/email/confirm_subscription.txt", association=name, link=link)
+    _queue(session, subscription, request, name)
+
+
+def _queue(session: Session, subscription: Subscription, email: Email, sender: str) -> None:
+    queue_rendered(
+        session,
+        email,
+        sender=sender,
+        address=subscription.email,
+        subject_type=Subscription.__tablename__,
+        subject_id=subscription.id,
     )
 
 
@@ -127,15 +139,12 @@ def queue_notice_emails(session: Session) -> None:
         since = subscription.told_until or clock.now()
         for notice in notices:
             if notice.posted_at > since:
-                notice_url = f"{get_board_url()}/{notice.id}"
-                notifications.queue_notice(
-                    session,
-                    subscription,
-                    notice,
-                    notice_url=notice_url,
-                    unsubscribe_url=_issue_link(session, subscription),
-                    association=name,
+                link = f"{get_board_url()}/{notice.id}"
+                own_link = _issue_link(session, subscription)
+                email = render_email(
+                    "site/public/email/notice.txt", notice=notice, link=link, unsubscribe_link=own_link
                 )
+                _queue(session, subscription, email, name)
         subscription.told_until = max([since, *(notice.posted_at for notice in notices)])
         if subscription.told_until > since and write_lock.is_batch_over(session):
             return  # the rest are notified in the next round

@@ -15,7 +15,6 @@ from app.funding.initiatives import queries as initiatives
 from app.kernel.database import secrecy
 from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.templating import SecretCase
 from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
 from app.site.messages.domain import Audience
 from app.site.messages.models import OfficeMessage
@@ -85,10 +84,9 @@ def is_answered_secret(session: Session, audience: Audience) -> bool:
     return bool(audience.answered and secrecy.map_grounds(session, FileVersion, [audience.answered.file_id]))
 
 
-def find_secrecy(session: Session, case: Case) -> SecretCase | None:
-    """Return the case if it is secret, or its application is (rule O3)."""
+def is_case_secret(session: Session, case: Case) -> bool:
+    """Return whether the case is secret, or its application is (rule O3)."""
     if secrecy.list_grounds(session, case):
-        return SecretCase(case.number)
+        return True
     application_id = initiatives.find_application_id_for_case(session, case.id)
-    is_secret = application_id and secrecy.map_grounds(session, Application, [application_id])
-    return SecretCase(case.number) if is_secret else None
+    return bool(application_id and secrecy.map_grounds(session, Application, [application_id]))

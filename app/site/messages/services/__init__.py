@@ -10,6 +10,7 @@ from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services import quotas
 from app.association.outgoing import services as outgoing
 from app.association.register.services import cases as register_cases
+from app.association.register.services.records import store_uploads
 from app.documents.screening.queries import list_approval_ids
 from app.documents.secrecy.queries import find_approval
 from app.kernel.core import clock
@@ -75,7 +76,7 @@ def send_message(
     session.add(message)
     session.flush()
     outgoing.require_no_secret_case(session, [message], field="text")
-    enclosed += enclosing.store_uploads(session, actor, enclosures)
+    enclosed += store_uploads(session, actor, enclosures.uploads, title="Bilaga till e-post")
     attachments = [to_attachment(file) for file in enclosed]
     findings = enclosing.screen_message(session, actor, message, enclosed, enclosures, addresses)
     message.approval_ids = list_approval_ids(session, findings)

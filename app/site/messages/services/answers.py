@@ -45,7 +45,8 @@ def load_for_answer(
         people = []
         for address in islice(addresses, _MAX_OFFERED):
             email = _clean_address(address.email)
-            people.append(Addressee(address.plain_name, email, _warn_if_no_reply(email), barred.get(email, "")))
+            note = "adressen ser inte ut att ta emot svar" if _NO_REPLY.match(email) else ""
+            people.append(Addressee(address.plain_name, email, note, barred.get(email, "")))
         return Group(label, footer_reason, people, is_ticked)
 
     outsiders = office.list_outsiders(letter)
@@ -66,10 +67,6 @@ def load_for_answer(
     if typed_address:
         groups.append(Group("", footer_reason, [Addressee("", typed_address)]))
     return Audience(case_audience.title, groups, case_id=case_id, answered=domain.Answered(original.id, letter))
-
-
-def _warn_if_no_reply(address: str) -> str:
-    return "adressen ser inte ut att ta emot svar" if _NO_REPLY.match(address) else ""
 
 
 def _clean_address(text: str) -> str:

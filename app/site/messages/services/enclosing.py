@@ -46,21 +46,6 @@ def screen_ahead(session: Session, case_id: int | None, enclosures: Enclosures) 
     screening_queries.screen_uploads_ahead(session, enclosures.uploads)
 
 
-def store_uploads(session: Session, actor: Actor, enclosures: Enclosures) -> list[FileVersion]:
-    return [
-        files.store(
-            session,
-            actor=actor,
-            kind="handling",
-            title="Bilaga till e-post",
-            filename=filename,
-            media_type=files.detect_incoming_type(filename, content),
-            content=content,
-        )
-        for filename, content in enclosures.uploads
-    ]
-
-
 def screen_message(
     session: Session,
     actor: Actor,

@@ -128,16 +128,9 @@ def show(day: date, place: str) -> ViewResponse:
     """Show one public decision with its awards and how and until when to appeal."""
     session, today = db.session(), clock.today()
     rows = queries.list_awards(session, since=day, until=day)
-    minutes = next(
-        (
-            published
-            for published in public_minutes.list_published_minutes(session, today, day=day)
-            if published.meeting_on == day
-        ),
-        None,
-    )
-    if minutes is not None:
-        return _render_published_decision(session, minutes, place, rows)
+    for minutes in public_minutes.list_published_minutes(session, today, day=day):
+        if minutes.meeting_on == day:
+            return _render_published_decision(session, minutes, place, rows)
     announced = filter_announced_grants(rows, map_appeal_periods(session, {row.meeting_id for row in rows}))
     if own := [row for row in announced if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place)]:
         row, awards = own[0], [each.award for each in own]  # a § may change several grants
@@ -350,29 +343,16 @@ def build_decision_lines(
         doubt = doubts.get((meeting_id, label))
         return domain.add_court_word(line, doubt.kind, doubt.public_sentence) if doubt else line
 
-    sortable_lines = [
-        (
-            decision.minutes.meeting_on,
-            decision.minutes.meeting_id,
-            decision.paragraph["tal"],
-            tell_of_court(
-                _build_decision_line(decision, awards, appeal_periods, today),
-                decision.minutes.meeting_id,
-                decision.paragraph["nummer"],
-            ),
-        )
-        for decision in public_minutes.list_decisions(session, minutes)
-    ]
-    sortable_lines += [
-        (
-            row.meeting_on,
-            row.meeting_id,
-            row.immediate or 0,
-            tell_of_court(_build_grant_line(row, appeal_periods, today), row.meeting_id, row.label),
-        )
-        for row in filter_announced_grants(awards, appeal_periods)
-    ]
-    sortable_lines += [(grant.decided_on, 0, 0, line) for grant in between if (line := _build_between_line(grant))]
+    sortable_lines = []
+    for decision in public_minutes.list_decisions(session, minutes):
+        meeting, paragraph, _ = decision
+        line = _build_decision_line(decision, awards, appeal_periods, today)
+        line = tell_of_court(line, meeting.meeting_id, paragraph["nummer"])
+        sortable_lines.append((meeting.meeting_on, meeting.meeting_id, paragraph["tal"], line))
+    for row in filter_announced_grants(awards, appeal_periods):
+        line = tell_of_court(_build_grant_line(row, appeal_periods, today), row.meeting_id, row.label)
+        sortable_lines.append((row.meeting_on, row.meeting_id, row.immediate or 0, line))
+    sortable_lines += [(grant.decided_on, 0, 0, other) for grant in between if (other := _build_between_line(grant))]
     sortable_lines.sort(key=lambda entry: (-entry[0].toordinal(), -entry[1], entry[2]))
     return [line for *_, line in sortable_lines]
 

@@ -6,7 +6,7 @@ from http import HTTPStatus
 from flask import render_template
 
 from app.association.organisation.queries import settings as settings_queries
-from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.http.forms import EmailField, Form
@@ -28,14 +28,10 @@ def ask() -> ViewResponse:
     if not settings_queries.get_charter(db.session()).decisions_by_mail:
         raise NotFound
     form = SubscribeForm()
-    if form.validate_on_submit():
-        try:
-            with db.transaction() as session:
-                services.request_subscription(session, email=form.email.data or "", network=client_network())
-        except DomainError as error:
-            form.add_domain_error(error)
-        else:
-            return redirect_to("decisions.asked")
+    if form.validate_on_submit() and form.run_service(
+        services.request_subscription, email=form.email.data or "", network=client_network()
+    ):
+        return redirect_to("decisions.asked")
     return form.render("site/public/ask.html")
 
 

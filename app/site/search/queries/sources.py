@@ -234,11 +234,8 @@ def _load_applications(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Application, Case.number).outerjoin(Application.case).where(Application.id.in_(ids))
     for application, number in session.execute(rows):
         day = clock.local_date(application.submitted_at or application.created_at)
-        answers = (
-            _list_answer_texts(submissions_by_application[application.id])
-            if application.id in submissions_by_application
-            else ()
-        )
+        submission = submissions_by_application.get(application.id)
+        answers = _list_answer_texts(submission) if submission else ()
         sums = [format_kronor(ore) for ore in (application.applied_ore, application.granted_ore) if ore]
         text = _join_texts(*answers, application.organisation_number, *sums)
         heading = application.name or "Ansökan utan namn"
@@ -345,16 +342,8 @@ def _load_published_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDoc
         doubt = doubts.get((row.meeting_id, paragraph.label))
         text = _join_texts(paragraph.text.removeprefix(paragraph.heading).strip(), row.number)
         note, place = _format_meeting_label(row.body_name, row.day), (row.day, paragraph.anchor)
-        yield SearchDocument(
-            paragraph.id,
-            paragraph.heading,
-            row.meeting_on,
-            paragraph.label,
-            note,
-            text,
-            place,
-            warning=doubt.public_sentence if doubt else "",
-        )
+        hit = SearchDocument(paragraph.id, paragraph.heading, row.meeting_on, paragraph.label, note, text, place)
+        yield hit._replace(warning=doubt.public_sentence) if doubt else hit
 
 
 # The case number of a § as it was published, where it may have been masked.

@@ -4,8 +4,9 @@ A § that is being typed is only marked as stale, and indexed by the worker or b
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable
 from functools import lru_cache
+from itertools import batched
 from typing import Any
 
 from sqlalchemy import bindparam, delete, event, insert, inspect, select, tuple_, update
@@ -99,7 +100,7 @@ def _write_word_changes(session: Session, words_by_entry: dict[int, dict[str, in
     before = {tuple(row) for row in execute(session, _select_words(entry_ids=list(words_by_entry)))}
     after = {(key, word, weight) for key, words in words_by_entry.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
-    for keys in _split_batches([(key, word) for key, word, _ in old]):
+    for keys in batched([(key, word) for key, word, _ in old], _AT_ONCE, strict=False):
         session.execute(delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys)))
     if new:
         names = ("entry_id", "word", "weight")
@@ -198,7 +199,7 @@ def _index_touched(session: Session) -> None:
         subjects = _resolve_subject_ids(session, kind, touched[kind])
         if kind is Kind.PARAGRAPH and set(subjects) == postponed:
             subjects = [key for key in subjects if not _mark_stale(session, key)]
-        for ids in _split_batches(subjects):
+        for ids in batched(subjects, _AT_ONCE, strict=False):
             reindex(session, kind, ids)
     session.info.pop(_TOUCHED, None)
     if not session.in_nested_transaction():
@@ -215,10 +216,6 @@ def _resolve_subject_ids(session: Session, kind: Kind, touched: Iterable[tuple[A
     for column, values in by_column.items():
         subject_ids.update(session.scalars(select(id_column).where(column.in_(values))))
     return sorted(subject_ids)
-
-
-def _split_batches(ids: list[Any]) -> Iterator[list[Any]]:
-    return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
 
 
 def _map_affected_kinds() -> dict[type[Base], list[tuple[Kind, str, Any]]]:

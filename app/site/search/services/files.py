@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from itertools import pairwise
+from itertools import batched, pairwise, zip_longest
 
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
@@ -35,14 +35,10 @@ class IndexedText:
 
     def split(self) -> list[IndexedText]:
         """Divide the text into one or more batches that are each quick to store."""
-        passages = self.passages
-        words = sorted(self.words)
-        batches = []
-        while passages or words:
-            batches.append(IndexedText(passages[:_PASSAGES_IN_A_BATCH], set(words[:_WORDS_IN_A_BATCH])))
-            passages = passages[_PASSAGES_IN_A_BATCH:]
-            words = words[_WORDS_IN_A_BATCH:]
-        return batches or [self]
+        passages = batched(self.passages, _PASSAGES_IN_A_BATCH, strict=False)
+        words = batched(sorted(self.words), _WORDS_IN_A_BATCH, strict=False)
+        pairs = zip_longest(passages, words, fillvalue=())
+        return [IndexedText(list(some_passages), set(some_words)) for some_passages, some_words in pairs] or [self]
 
 
 def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> IndexedText:
