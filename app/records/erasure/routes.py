@@ -58,7 +58,7 @@ def record(case_id: int, serial: int) -> ViewResponse:
     session = db.session()
     row = register.get_record(session, case_id=case_id, serial=serial)
     if row.erased_at is not None:
-        return _redirect_to_case(case_id, f"Handling {row.number} är redan gallrad.")
+        return flash_and_redirect(f"Handling {row.number} är redan gallrad.", "registry.case", case_id=case_id)
     return _handle_erasure_form(queries.plan_record_erasure(session, row))
 
 
@@ -69,7 +69,7 @@ def file(case_id: int, file_version_id: int) -> ViewResponse:
     session = db.session()
     plan = queries.plan_file_erasure(session, register.get_case(session, case_id), file_version_id)
     if plan.files[0].is_erased:
-        return _redirect_to_case(case_id, f"Fil {file_version_id} är redan gallrad.")
+        return flash_and_redirect(f"Fil {file_version_id} är redan gallrad.", "registry.case", case_id=case_id)
     return _handle_erasure_form(plan)
 
 
@@ -179,7 +179,7 @@ def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         services.confirm_and_erase, actor=actor, plan=plan, ground=form.to_ground(), credentials=form.credentials
     ):
-        return _redirect_to_case(plan.case.id, f"Du har gallrat {plan.subject}.")
+        return flash_and_redirect(f"Du har gallrat {plan.subject}.", "registry.case", case_id=plan.case.id)
     return form.render(
         "records/erasure/erase.html",
         plan=plan,
@@ -187,7 +187,3 @@ def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:
         recipients=list(notifications.list_recipients(session).values()),
         factors=accounts.load_second_factors(session, actor.user_id),
     )
-
-
-def _redirect_to_case(case_id: int, message: str) -> ViewResponse:
-    return flash_and_redirect(message, "registry.case", case_id=case_id)

@@ -146,14 +146,7 @@ def list_decisions(session: Session, case_id: int) -> list[Decision]:
     in_case = delegated.list_for_case(session, case_id)
     corrections = map_corrections(session, in_case)
     decisions = [
-        Decision(
-            f"delegated:{decision.id}",
-            decision.label,
-            decision.decided_on,
-            decision.decided_by,
-            decision.ground,
-            tuple(decision.clauses),
-        )
+        db.from_row(Decision, decision, key=f"delegated:{decision.id}", clauses=tuple(decision.clauses))
         for decision in in_case
         if decision.id not in corrections
     ]

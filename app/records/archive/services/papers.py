@@ -100,20 +100,13 @@ _ORIGINAL_DECISION_LABEL = "Beslutet i original (Word)"
 
 def list_decision_bundles(session: Session, year: int) -> Iterator[Bundle]:
     """Yield a bundle for each of the year's decisions made outside meetings."""
-    for delegated_decision in delegated.list_decisions(session, year=year):
-        yield _build_single_paper_bundle(
-            _build_delegated_paper(delegated_decision),
-            delegated_decision.body.name,
-            delegated_decision.case,
-            delegated_decision.label,
-        )
-    for per_capsulam_decision in per_capsulam.list_questions(session, drafts=False):
-        file, day = per_capsulam_decision.file_version, per_capsulam_decision.decided_on
-        if per_capsulam_decision.year == year and file and day:
-            paper = _build_per_capsulam_paper(per_capsulam_decision, file, day)
-            yield _build_single_paper_bundle(
-                paper, per_capsulam_decision.body.name, per_capsulam_decision.case, per_capsulam_decision.label
-            )
+    for decision in delegated.list_decisions(session, year=year):
+        paper = _build_delegated_paper(decision)
+        yield _build_single_paper_bundle(paper, decision.body.name, decision.case, decision.label)
+    for question in per_capsulam.list_questions(session, drafts=False):
+        if question.year == year and question.file_version and question.decided_on:
+            paper = _build_per_capsulam_paper(question, question.file_version, question.decided_on)
+            yield _build_single_paper_bundle(paper, question.body.name, question.case, question.label)
 
 
 def _build_single_paper_bundle(paper: Paper, body_name: str, case: Case | None, label: str) -> Bundle:
@@ -227,11 +220,8 @@ def _list_legacy_minutes_bundles(session: Session, year: int) -> Iterator[Bundle
     """Yield bundles for minutes from before Klubba, whose signatures are unknown."""
     for imported_minutes in legacy_minutes.list_minutes_of_year(session, year):
         records = [row for row in register.list_records(session, imported_minutes.case_id) if row.moved_in]
-        marks = (
-            [build_confidentiality_mark(imported_minutes.case)]
-            if imported_minutes.case.confidentiality_provision
-            else []
-        )
+        case = imported_minutes.case
+        marks = [build_confidentiality_mark(case)] if case.confidentiality_provision else []
         marks += [
             domain.MarkFacts(row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}.")
             for row in records
@@ -445,16 +435,8 @@ def _build_aggregation(session: Session, organisation_number: str, bundle: Bundl
         files = tuple(_list_paper_files(session, paper, f"{folder}/{number:02d}-{domain.slugify(paper.kind)}"))
         identifier = domain.compute_stable_uuid(organisation_number, paper.key)
         records.append(replace(paper, identifier=identifier, files=files))
-    return domain.AggregationFacts(
-        identifier=domain.compute_stable_uuid(organisation_number, bundle.key),
-        title=bundle.title,
-        body_name=bundle.body_name,
-        held_on=bundle.held_on,
-        case_number=bundle.case_number,
-        folder=folder,
-        records=tuple(records),
-        marks=bundle.marks,
-    )
+    identifier = domain.compute_stable_uuid(organisation_number, bundle.key)
+    return db.from_row(domain.AggregationFacts, bundle, identifier=identifier, folder=folder, records=tuple(records))
 
 
 def _list_paper_files(session: Session, paper: Paper, folder: str) -> Iterator[domain.FileFacts]:

@@ -1,7 +1,7 @@
 """Find and blank a passage in plain text, in running text with its look, and in JSON. Pure."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from textwrap import wrap
@@ -126,7 +126,9 @@ class Passage:
         return replace(_cut_excerpt(text, *first.span()), longer_word=_widen_to_words(text, *first.span()))
 
     def find_in_json(self, value: Any) -> Excerpt | None:
-        return _choose_excerpt(filter(None, map(self.find, self._list_texts(value))))
+        """Return the first hit of whole words, or else the first."""
+        excerpts = filter(None, map(self.find, self._list_texts(value)))
+        return min(excerpts, key=lambda excerpt: bool(excerpt.longer_word), default=None)
 
     def _list_texts(self, value: Any) -> Iterator[str]:
         if isinstance(value, str):
@@ -212,16 +214,6 @@ class Passage:
                 if move(fmt["fran"]) < move(fmt["till"]) and not self.pattern.search(unquote(fmt.get("lank", "")))
             ]
         return blanked
-
-
-def _choose_excerpt(excerpts: Iterable[Excerpt]) -> Excerpt | None:
-    """Return the first of whole words, or else the first."""
-    first = None
-    for excerpt in excerpts:
-        if not excerpt.longer_word:
-            return excerpt
-        first = first or excerpt
-    return first
 
 
 def _widen_to_words(text: str, start: int, end: int) -> str:

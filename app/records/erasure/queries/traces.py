@@ -81,7 +81,7 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
             file.document.title,
             *(row.title for row in titled_rows),
             # As an annex to a meeting, where it may have been removed since.
-            *(f"{row.title}, {_get_application_name(session, row)}" for row in attachments),
+            *(f"{row.title}, {session.get_one(Application, row.application_id).name}" for row in attachments),
         },
         [entry.sentence for entry in entries if entry.action == _RENAMED],
     )
@@ -96,10 +96,6 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
         packets=_list_packets(session, file, meeting_ids, registering_meetings),
         meeting_ids=meeting_ids,
     )
-
-
-def _get_application_name(session: Session, attachment: ApplicationFile) -> str:
-    return session.get_one(Application, attachment.application_id).name
 
 
 def _find_meetings_with_removed_item(session: Session, file: FileVersion) -> set[Subject]:
@@ -249,10 +245,6 @@ def list_wording_entries(session: Session, case_id: int) -> list[AuditEntry]:
     changes = [entry for entry in entries if is_rewording(entry.action, entry.details)]
     openings = [entry for entry in entries if entry.action == "registry.open_case"]
     return openings + changes if changes else []
-
-
-def get_application(session: Session, submission: Submission) -> Application:
-    return session.get_one(Application, submission.application_id)
 
 
 def find_submission(session: Session, file: FileVersion) -> Submission | None:

@@ -6,6 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
 from app.documents.files.domain import ERASED_TITLE
+from app.funding.applications.queries import get_application
 from app.funding.applying.documents import rebuild_submission_context
 from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core import clock
@@ -82,7 +83,7 @@ def get_document_data(session: Session, file: FileVersion) -> dict[str, Any]:
     """Return what a document was made from. Early releases kept none for applications, but it can be rebuilt."""
     if file.data or (submission := queries.find_submission(session, file)) is None:
         return file.data or {}
-    return dict(rebuild_submission_context(session, queries.get_application(session, submission), submission))
+    return dict(rebuild_submission_context(session, get_application(session, submission.application_id), submission))
 
 
 def drop_draft_packets(session: Session, act: Erasure, meeting_id: int) -> None:

@@ -75,10 +75,6 @@ def list_exposures(session: Session) -> Sequence[Exposure]:
     return session.scalars(select(Exposure).options(selectinload(Exposure.emails)).order_by(Exposure.id)).all()
 
 
-def count_unhandled(session: Session) -> int:
-    return session.scalars(select(func.count()).select_from(Exposure).where(_IS_UNHANDLED)).one()
-
-
 def summarize_marks(session: Session) -> tuple[int | None, ...]:
     """Return a fingerprint that changes when something is marked confidential or masked, or minutes are unpublished."""
     return tuple(db.fetch_rows(session, _select_mark_summary()).one())

@@ -4,7 +4,6 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -43,12 +42,9 @@ def list_showings(session: Session, paragraph: Paragraph | None) -> list[Showing
         for text in version.data["paragrafer"]:  # the published §§, each with its number (tal) and heading (rubrik)
             if text["tal"] == paragraph.number:
                 is_wholly_masked = bool(MASK.fullmatch(text["rubrik"]))  # its heading is nothing but a mask
-                showings.append(Showing(version, version_grounds, is_wholly_masked, _has_masks(text)))
+                has_masks = bool(MASK.search(json.dumps(text, ensure_ascii=False)))
+                showings.append(Showing(version, version_grounds, is_wholly_masked, has_masks))
     return showings
-
-
-def _has_masks(text: dict[str, Any]) -> bool:
-    return bool(MASK.search(json.dumps(text, ensure_ascii=False)))
 
 
 def get_period(version: PublishedVersion, today: date) -> Period:

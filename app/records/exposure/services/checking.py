@@ -77,7 +77,7 @@ def check_after_upgrade() -> str | None:
     """Run the check, and return a line for the operator if anything is unhandled."""
     run_check()
     with db.new_session(read_only=True) as session:
-        count = queries.count_unhandled(session)
+        count = len(queries.list_summaries(session))
     if not count:
         return None
     return (

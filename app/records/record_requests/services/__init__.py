@@ -11,7 +11,6 @@ from app.association.inbox import services as inbox
 from app.association.register.domain import CaseState, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
-from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -108,19 +107,7 @@ def forget_request(session: Session, record_id: int) -> Sequence[outbox.OutboxMe
 
 
 def store_uploads(session: Session, actor: Actor, uploads: Sequence[Upload]) -> list[FileVersion]:
-    media_types = [files.detect_incoming_type(*upload) for upload in uploads]
-    return [
-        files.store(
-            session,
-            actor=actor,
-            kind="handling",
-            title=domain.HEADING,
-            filename=upload.filename,
-            media_type=media_type,
-            content=upload.content,
-        )
-        for upload, media_type in zip(uploads, media_types, strict=True)
-    ]
+    return register_records.store_uploads(session, actor, uploads, title=domain.HEADING)
 
 
 def register_in_case(

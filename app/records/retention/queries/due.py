@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from datetime import date, datetime, time
+from datetime import date
 from itertools import islice
 
 from sqlalchemy import ColumnElement, Select, select
@@ -54,10 +54,6 @@ def _may_be_erased(session: Session, key: Disposable, item: DueItem) -> bool:
         return not any(erasure.plan_file_erasure(session, record.case, file_id).protection for _, file_id in files)
     plan = erasure.plan_record_erasure(session, record)
     return plan.protection is None and not any(map(is_recent_bookkeeping, plan.files))
-
-
-def _start_of_day(day: date) -> datetime:
-    return datetime.combine(day, time(), clock.STOCKHOLM)
 
 
 def _find_records(session: Session, *conditions: ColumnElement[bool]) -> Iterator[DueItem]:
@@ -137,7 +133,7 @@ def _is_finished_email() -> ColumnElement[bool]:
 
 def list_emails(session: Session, year: int) -> Sequence[OutboxMessage]:
     """List a year's sent or failed e-mails that have not been erased."""
-    start, end = _start_of_day(date(year, 1, 1)), _start_of_day(date(year + 1, 1, 1))
+    start, end = clock.start_of_year(year), clock.start_of_year(year + 1)
     in_year = (OutboxMessage.created_at >= start) & (OutboxMessage.created_at < end)
     return session.scalars(select(OutboxMessage).where(_is_finished_email(), in_year)).all()
 
@@ -145,7 +141,7 @@ def list_emails(session: Session, year: int) -> Sequence[OutboxMessage]:
 def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
     """Yield one item per year that has sent or failed e-mails from before the cutoff."""
     statement = select(OutboxMessage.created_at).where(
-        _is_finished_email(), OutboxMessage.created_at < _start_of_day(before)
+        _is_finished_email(), OutboxMessage.created_at < clock.start_of_year(before.year)
     )
     counts = Counter(clock.local_date(moment).year for moment in session.scalars(statement))
     for year, count in sorted(counts.items()):
@@ -154,7 +150,7 @@ def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
 
 def _find_drafts(session: Session, before: date) -> Iterator[DueItem]:
     """Yield idle application drafts, named by number since the office may not read them."""
-    for draft in list_idle_drafts(session, _start_of_day(before)):
+    for draft in list_idle_drafts(session, clock.start_of_year(before.year)):
         started_on = clock.local_date(draft.created_at).isoformat()
         yield DueItem(draft.id, f"Utkast nr {draft.id}", f"Påbörjat {started_on}")
 
