@@ -91,7 +91,8 @@ def _find_referring_tables(session: Session, model: type[db.Base], ids: Select[i
 
 def find_file_protection(session: Session, file: FileVersion) -> Protection | None:
     """Return why a file must stay. What protects one version protects the whole document."""
-    return memo.memoize(session, f"file protection {file.id}", lambda: _load_file_protection(session, file))
+    key = f"protection of file {file.id} on {clock.today()}"
+    return memo.memoize(session, key, lambda: _load_file_protection(session, file))
 
 
 def _load_file_protection(session: Session, file: FileVersion) -> Protection | None:
