@@ -11,7 +11,7 @@ from xml.sax.saxutils import escape, quoteattr
 from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
-from app.documents.word.ooxml import Parts, rels_part_name
+from app.documents.word.ooxml import Parts, add_part
 from app.documents.word.vocabulary import TEXT_TAG, RenderState
 from app.kernel.text.cleaning import remove_unprintable
 
@@ -25,7 +25,6 @@ _EMU = 635  # per twip
 _BAR_HEIGHT, _BAR_GAP, _PADDING, _CHAR_WIDTH, _MAX_HEIGHT = 220, 210, 100, 92, 9000  # twips
 _LABEL_SHARE = 0.22  # share of the scale left free beyond the longest bar
 MAX_LABEL_CHARS = 95  # longer labels are cut
-_CONTENT_TYPES = "[Content_Types].xml"
 
 
 def chart_xml(chart: Mapping[str, Any], state: RenderState, *, keep_next: bool) -> str:
@@ -56,19 +55,12 @@ def _legend_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
 
 
-def add_chart_parts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str]) -> Parts:
-    """Return the parts with ``changed`` applied and a new part for each chart."""
-    blobs = {**parts.blobs, **changed}
-    rels_name = rels_part_name(parts.names_by_type("document.main+xml")[0])
+def add_chart_parts(parts: Parts, charts: Sequence[str]) -> Parts:
+    """Return the parts with a new one for each chart."""
     for number, xml in enumerate(charts, start=1):
-        name = f"word/charts/diagram{number}.xml"
-        blobs[name] = xml.encode()
-        override = f'<Override PartName="/{name}" ContentType="{CT.DML_CHART}"/></Types>'
-        blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
-        target = name.removeprefix("word/")
-        relationship = f'<Relationship Id="diagram{number}" Type="{RT.CHART}" Target="{target}"/>'
-        blobs[rels_name] = blobs[rels_name].replace(b"</Relationships>", f"{relationship}</Relationships>".encode())
-    return Parts(blobs, parts.types)
+        name = f"diagram{number}"
+        parts = add_part(parts, f"word/charts/{name}.xml", xml.encode(), CT.DML_CHART, RT.CHART, name)
+    return parts
 
 
 def _shade(colour: str, strength: float) -> str:

@@ -6,7 +6,6 @@ strings.
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 
 from lxml import etree
@@ -333,7 +332,7 @@ def clamp_tab_stops(parts: Parts) -> Parts:
         return parts
     for tab in overflowing:
         tab.set(_POSITION, str(width))
-    return replace(parts, blobs={**parts.blobs, names[0]: etree.tostring(styles)})
+    return parts.with_blobs({names[0]: etree.tostring(styles)})
 
 
 def read_styles(parts: Parts) -> TemplateStyles:

@@ -35,10 +35,6 @@ def _bookmark_name(bookmark: int) -> str:
     return f"_Toc9{bookmark:08}"
 
 
-def _link_xml(bookmark: int, content: str) -> str:
-    return f'<w:hyperlink w:anchor="{_bookmark_name(bookmark)}" w:history="1">{content}</w:hyperlink>'
-
-
 def add_bookmark(number: int, xml: str) -> str:
     """Bookmark a run's text as a link target for the table of contents or a note number."""
     id_attr = f'w:id="{9000 + number}"'
@@ -89,7 +85,8 @@ def toc_xml(entries: Sequence[Data], state: RenderState) -> str:
         # A subheading without a number skips the number's tab stop, or a short one would have its page there.
         is_tabbed = entry["nummer"][:1].isdigit() or entry["niva"] > 1
         separator = _TAB if is_tabbed else _run_xml(number and " ")
-        line = _link_xml(entry["bokmarke"], f"{number}{separator}{_run_xml(entry['rubrik'])}{_page_xml(entry)}")
+        content = f"{number}{separator}{_run_xml(entry['rubrik'])}{_page_xml(entry)}"
+        line = f'<w:hyperlink w:anchor="{target}" w:history="1">{content}</w:hyperlink>'
         if position == 1:
             line = _alternate_content(_begin_field('TOC \\o "1-2" \\h \\z \\u')) + line
         if position == len(entries):

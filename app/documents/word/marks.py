@@ -140,8 +140,6 @@ def _has_room_above_header(parts: Parts, body: Element) -> bool:
 
 def _add_missing_margins(parts: Parts, main: str, body: Element, side: str) -> Parts:
     """Add an empty header or footer for each kind of page that has none, of its own or from an earlier section."""
-    blobs = dict(parts.blobs)
-    types = dict(parts.types)
     has_even_pages = bool(find(ooxml.parse_part(parts.blob_by_type("settings+xml")), f"./w:evenAndOddHeaders{_IS_ON}"))
     defined: set[str] = set()
     for section in _list_sections(body):
@@ -151,30 +149,23 @@ def _add_missing_margins(parts: Parts, main: str, body: Element, side: str) -> P
             if not is_used or page_type in defined:
                 continue
             defined.add(page_type)
-            rel_id = _add_part(blobs, types, main, side, page_type)
+            parts, rel_id = _add_margin(parts, main, side, page_type)
             # LibreOffice 25.2 drops a footer that precedes its header.
             index = 0 if side == "header" else len(find(section, "./w:headerReference | ./w:footerReference"))
             section.insert(index, _make_element(f'<w:{side}Reference w:type="{page_type}" r:id="{rel_id}"/>'))
-            blobs[main] = etree.tostring(body)
-    return Parts(blobs, types)
+            parts = parts.with_blobs({main: etree.tostring(body)})
+    return parts
 
 
-def _add_part(blobs: dict[str, bytes], types: dict[str, str], main: str, side: str, page_type: str) -> str:
-    """Add an empty header or footer to the package, and return the id of its relationship."""
+def _add_margin(parts: Parts, main: str, side: str, page_type: str) -> tuple[Parts, str]:
+    """Return the parts with an empty header or footer, and the id of its relationship."""
     tag, content_type, relation = (
         ("hdr", CT.WML_HEADER, RT.HEADER) if side == "header" else ("ftr", CT.WML_FOOTER, RT.FOOTER)
     )
     stem = f"{side}-klubba-{page_type}"
-    while (name := f"{main.rpartition('/')[0]}/{stem}.xml") in blobs:
+    while (name := f"{main.rpartition('/')[0]}/{stem}.xml") in parts.blobs:
         stem += "x"
-    blobs[name] = f"<w:{tag} {_XMLNS}/>".encode()
-    types[name] = content_type
-    override = f'<Override PartName="/{name}" ContentType="{content_type}"/></Types>'
-    blobs["[Content_Types].xml"] = blobs["[Content_Types].xml"].replace(b"</Types>", override.encode())
-    relationship = f'<Relationship Id="{stem}" Type="{relation}" Target="{stem}.xml"/></Relationships>'
-    rels = ooxml.rels_part_name(main)
-    blobs[rels] = blobs[rels].replace(b"</Relationships>", relationship.encode())
-    return stem
+    return ooxml.add_part(parts, name, f"<w:{tag} {_XMLNS}/>".encode(), content_type, relation, stem), stem
 
 
 def _insert_placeholder(root: Element, side: str) -> None:

@@ -196,6 +196,9 @@ class Parts:
         """Return the content of the first part whose content type has the suffix."""
         return next((self.blobs[name] for name in self.names_by_type(suffix)), None)
 
+    def with_blobs(self, changed: Mapping[str, bytes]) -> Parts:
+        return Parts({**self.blobs, **changed}, self.types)
+
     @property
     def stories(self) -> list[str]:
         """Names of the parts that contain text: body, headers, footers and notes."""
@@ -251,6 +254,18 @@ def rels_part_name(part: str) -> str:
     """Return the name of a part's relationships (.rels) part."""
     folder, _, name = part.rpartition("/")
     return f"{folder}/_rels/{name}.rels"
+
+
+def add_part(parts: Parts, name: str, blob: bytes, content_type: str, rel_type: str, rel_id: str) -> Parts:
+    """Return the parts with a new one, which the main document refers to by ``rel_id``."""
+    [main] = parts.names_by_type("document.main+xml")
+    target = name.removeprefix(f"{main.rpartition('/')[0]}/")
+    override = f'<Override PartName="/{name}" ContentType="{content_type}"/></Types>'
+    relationship = f'<Relationship Id="{rel_id}" Type="{rel_type}" Target="{target}"/></Relationships>'
+    blobs = {**parts.blobs, name: blob}
+    blobs["[Content_Types].xml"] = blobs["[Content_Types].xml"].replace(b"</Types>", override.encode())
+    blobs[rels_part_name(main)] = blobs[rels_part_name(main)].replace(b"</Relationships>", relationship.encode())
+    return Parts(blobs, {**parts.types, name: content_type})
 
 
 def add_hyperlinks(rels_xml: bytes, links: Mapping[str, str]) -> bytes:

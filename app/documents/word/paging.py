@@ -26,8 +26,6 @@ _LINE_HEIGHT, _PARAGRAPH_GAP = 14, 160  # twips: for each half point of the font
 _DEFAULT_HEIGHT = 13_900  # twips
 _CHARACTER_WIDTH = 0.9  # of a digit's width
 _UNFILLED_LINE = 0.7  # of a paragraph's last line; headings and lists leave most of theirs
-_CONTENT_TYPES = "[Content_Types].xml"
-
 _SECTION = re.compile(r"<w:sectPr\b.*?</w:sectPr>", re.DOTALL)
 # Section properties that only the first section may keep: a title page, the kind of break, the first page number.
 _ONLY_AT_START = re.compile(r'<w:(?:titlePg|type|pgNumType)\b[^>]*/>|<w:\w+Reference [^>]*w:type="first"[^>]*/>')
@@ -206,8 +204,7 @@ def add_header_parts(parts: ooxml.Parts, heads: Mapping[str, RunningHead]) -> oo
     """Return the parts with a new header for each of ``heads``."""
     if not heads:
         return parts
-    blobs = dict(parts.blobs)
-    types = dict(parts.types)
+    blobs = parts.blobs
     rels_name = ooxml.rels_part_name(parts.names_by_type("document.main+xml")[0])
     targets = {rel.get("Id"): rel.get("Target", "") for rel in ooxml.parse_part(blobs[rels_name])}
     drawing_ids = count(100_000)  # they must be unique in the document
@@ -215,12 +212,8 @@ def add_header_parts(parts: ooxml.Parts, heads: Mapping[str, RunningHead]) -> oo
         source = f"word/{targets[head.template_id].removeprefix('/word/')}"
         name = f"word/header{number}.xml"
         xml = re.sub(r'(<wp:docPr [^>]*?\bid=")\d+', lambda m: f"{m[1]}{next(drawing_ids)}", blobs[source].decode())
-        blobs[name] = xml.replace("</w:hdr>", f"{head.paragraph_xml}</w:hdr>").encode()
-        types[name] = CT.WML_HEADER
+        header = xml.replace("</w:hdr>", f"{head.paragraph_xml}</w:hdr>").encode()
+        parts = ooxml.add_part(parts, name, header, CT.WML_HEADER, RT.HEADER, rel_id)
         if rels := blobs.get(ooxml.rels_part_name(source)):
-            blobs[ooxml.rels_part_name(name)] = rels
-        override = f'<Override PartName="/{name}" ContentType="{CT.WML_HEADER}"/></Types>'
-        blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
-        relationship = f'<Relationship Id="{rel_id}" Type="{RT.HEADER}" Target="header{number}.xml"/></Relationships>'
-        blobs[rels_name] = blobs[rels_name].replace(b"</Relationships>", relationship.encode())
-    return ooxml.Parts(blobs, types)
+            parts = parts.with_blobs({ooxml.rels_part_name(name): rels})
+    return parts

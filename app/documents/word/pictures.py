@@ -6,7 +6,7 @@ from xml.sax.saxutils import quoteattr
 
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
-from app.documents.word.ooxml import NAMESPACES, Parts, rels_part_name
+from app.documents.word.ooxml import NAMESPACES, Parts, add_part
 from app.documents.word.vocabulary import RenderState
 from app.kernel.text.cleaning import remove_unprintable
 
@@ -15,7 +15,6 @@ _EMU = 635  # per twip
 _TWIPS_PER_PIXEL = 12  # 120 dpi: a small picture is not enlarged beyond that
 _MAX_HEIGHT = 6200  # twips, 11 cm
 _WHOLE = 100_000  # DrawingML counts in thousandths of a per cent
-_CONTENT_TYPES = "[Content_Types].xml"
 
 
 def picture_xml(picture: Mapping[str, Any], alt_text: str, state: RenderState) -> str:
@@ -59,13 +58,7 @@ def picture_xml(picture: Mapping[str, Any], alt_text: str, state: RenderState) -
 
 def add_picture_parts(parts: Parts, images: Mapping[str, str], read_picture: Callable[[str], bytes]) -> Parts:
     """Return the parts with a new one for each picture; ``images`` has media types by SHA-256."""
-    blobs = dict(parts.blobs)
-    rels_name = rels_part_name(parts.names_by_type("document.main+xml")[0])
     for number, (sha256, media_type) in enumerate(images.items(), start=1):
-        target = f"media/klubbabild{number}.{media_type.removeprefix('image/')}"
-        blobs[f"word/{target}"] = read_picture(sha256)
-        override = f'<Override PartName="/word/{target}" ContentType="{media_type}"/></Types>'
-        blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
-        relationship = f'<Relationship Id="klubbabild{number}" Type="{RT.IMAGE}" Target="{target}"/>'
-        blobs[rels_name] = blobs[rels_name].replace(b"</Relationships>", f"{relationship}</Relationships>".encode())
-    return Parts(blobs, parts.types)
+        name = f"word/media/klubbabild{number}.{media_type.removeprefix('image/')}"
+        parts = add_part(parts, name, read_picture(sha256), media_type, RT.IMAGE, f"klubbabild{number}")
+    return parts

@@ -81,7 +81,7 @@ def render(
     if state.new_lists:
         numbering = compiled.numbering.build_part(state.new_lists)
         changed |= dict.fromkeys(compiled.parts.names_by_type("numbering+xml"), numbering)
-    parts = charts.add_chart_parts(compiled.parts, changed, state.charts)
+    parts = charts.add_chart_parts(compiled.parts.with_blobs(changed), state.charts)
     if read_picture:
         parts = pictures.add_picture_parts(parts, state.images, read_picture)
     parts = paging.add_header_parts(parts, running_heads)
