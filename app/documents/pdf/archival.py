@@ -21,6 +21,7 @@ from lxml import etree
 
 from app.documents.pdf.libreoffice import ConversionError, find_missing_characters, to_pdf
 from app.documents.pdf.word_text import UNREADABLE, find_main_part
+from app.kernel.text.office_archive import copy_archive
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.word_runs import read_typed_paragraph
 
@@ -113,21 +114,16 @@ def find_unprintable_characters(content: bytes) -> str:
 
 def _set_docx_title(content: bytes, title: str) -> bytes:
     """Set the title in a Word file's properties; PDF/UA requires one."""
-    stream = BytesIO()
-    with zipfile.ZipFile(BytesIO(content)) as before, zipfile.ZipFile(stream, "w") as after:
-        for entry in before.infolist():
-            part = before.read(entry)
-            after.writestr(entry, _set_core_title(part, title) if entry.filename == _CORE_PART else part)
-    return stream.getvalue()
-
-
-def _set_core_title(core: bytes, title: str) -> bytes:
-    properties = _parse_xml(core)
-    element = properties.find(_TITLE)
-    if element is None:
-        element = etree.SubElement(properties, _TITLE)
-    element.text = title
-    return etree.tostring(properties, xml_declaration=True, encoding="UTF-8", standalone=True)
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        if _CORE_PART not in archive.namelist():
+            return content
+        properties = _parse_xml(archive.read(_CORE_PART))
+        element = properties.find(_TITLE)
+        if element is None:
+            element = etree.SubElement(properties, _TITLE)
+        element.text = title
+        core = etree.tostring(properties, xml_declaration=True, encoding="UTF-8", standalone=True)
+        return copy_archive(archive, {_CORE_PART: core})
 
 
 def _read_source(content: bytes) -> _Source:

@@ -100,10 +100,6 @@ class ConversionKilledError(ConversionError, RetryableError):
     """Something else ended LibreOffice, as when memory runs out. It says nothing of the file."""
 
 
-class _ConversionTimeoutError(Exception):
-    """LibreOffice did not finish in time and was killed."""
-
-
 def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = "") -> bytes:
     """Convert a file to PDF with LibreOffice. ``suffix`` is its extension, such as ".docx".
 
@@ -170,10 +166,10 @@ def _convert(program: str, content: bytes, suffix: str, timeout: float, target: 
                 return output
         except ConversionKilledError as killed:
             error = killed
-        except _ConversionTimeoutError:
-            error = ConversionTimeoutError("documents.pdf_too_slow")
+        except ConversionTimeoutError as timed_out:
             if has_request_context():  # the probe would make the person wait as long again
-                raise error from None
+                raise
+            error = timed_out
             break
     raise error if _is_working(program) else ConverterUnavailableError("documents.pdf_program_down")
 
@@ -182,7 +178,7 @@ def _is_working(program: str) -> bool:
     """Tell whether LibreOffice can convert a file that is known to be good."""
     try:
         return bool(_try_convert(program, _PROBE_CONTENT, ".txt", _SHORT_TIMEOUT))
-    except _ConversionTimeoutError, ConversionKilledError:
+    except ConversionTimeoutError, ConversionKilledError:
         return False
 
 
@@ -268,7 +264,7 @@ def find_missing_characters(text: str) -> str:
 
 def has_font(name: str) -> bool:
     """Tell whether this font, or a metric-compatible one, is installed."""
-    return bool(({name} | _METRIC_COMPATIBLE.get(name, ("", set()))[1]) & _installed_fonts())
+    return any(_is_metric_compatible(name, family) for family in _installed_fonts())
 
 
 @lru_cache(maxsize=8)
@@ -323,7 +319,7 @@ def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, t
         try:
             process.wait(timeout)
         except subprocess.TimeoutExpired:
-            raise _ConversionTimeoutError from None
+            raise ConversionTimeoutError("documents.pdf_too_slow") from None
         finally:
             with suppress(ProcessLookupError):  # also kills leftover children
                 os.killpg(process.pid, signal.SIGKILL)

@@ -12,6 +12,7 @@ from io import BytesIO
 
 from lxml import etree
 
+from app.kernel.text.office_archive import copy_archive
 from app.kernel.text.safe_xml import parse_untrusted_xml
 
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
@@ -28,18 +29,15 @@ def iter_loosened_copies(content: bytes) -> Iterator[bytes]:
 
 def _rewrite(content: bytes, change: Callable[[etree._Element], None]) -> bytes | None:
     """Apply a change to the body and the styles; None if it makes no difference."""
-    stream, is_changed = BytesIO(), False
-    with zipfile.ZipFile(BytesIO(content)) as before, zipfile.ZipFile(stream, "w") as after:
-        for name in before.namelist():
-            part = before.read(name)
-            if _PARTS.fullmatch(name):
-                root = parse_untrusted_xml(part)
-                original = etree.tostring(root, encoding="UTF-8")
-                change(root)
-                part = etree.tostring(root, encoding="UTF-8")
-                is_changed = is_changed or part != original
-            after.writestr(name, part)
-    return stream.getvalue() if is_changed else None
+    changed = {}
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        for name in filter(_PARTS.fullmatch, archive.namelist()):
+            root = parse_untrusted_xml(archive.read(name))
+            original = etree.tostring(root, encoding="UTF-8")
+            change(root)
+            if (part := etree.tostring(root, encoding="UTF-8")) != original:
+                changed[name] = part
+        return copy_archive(archive, changed) if changed else None
 
 
 def _let_rows_split(root: etree._Element) -> None:

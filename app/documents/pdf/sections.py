@@ -5,35 +5,29 @@ header. Klubba 0.2.0 wrote them so, and stored files never change.
 """
 
 import zipfile
-import zlib
 from io import BytesIO
 
 from lxml import etree
 
+from app.documents.pdf.word_text import UNREADABLE
+from app.kernel.text.office_archive import copy_archive
 from app.kernel.text.safe_xml import parse_untrusted_xml
 
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
-_UNREADABLE = (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError, etree.XMLSyntaxError)
 
 
 def put_headers_first(content: bytes) -> bytes:
     """Return the file unchanged if its order is right, or if it cannot be read."""
-    stream = BytesIO()
     try:
-        with zipfile.ZipFile(BytesIO(content)) as before:
+        with zipfile.ZipFile(BytesIO(content)) as archive:
             changed = {
                 name: xml
-                for name in before.namelist()
-                if name.startswith("word/document") and (xml := _reorder(before.read(name)))
+                for name in archive.namelist()
+                if name.startswith("word/document") and (xml := _reorder(archive.read(name)))
             }
-            if not changed:
-                return content
-            with zipfile.ZipFile(stream, "w") as after:
-                for name in before.namelist():
-                    after.writestr(name, changed.get(name) or before.read(name))
-    except _UNREADABLE:
+            return copy_archive(archive, changed) if changed else content
+    except UNREADABLE:
         return content
-    return stream.getvalue()
 
 
 def _reorder(xml: bytes) -> bytes | None:

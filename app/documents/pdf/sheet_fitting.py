@@ -9,10 +9,10 @@ import re
 import zipfile
 import zlib
 from io import BytesIO
-from posixpath import join, normpath
 
 from lxml import etree
 
+from app.kernel.text.office_archive import copy_archive, read_links
 from app.kernel.text.safe_xml import parse_untrusted_xml
 
 _S = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
@@ -38,28 +38,21 @@ _BEFORE_NAMES = ("sheets", "functionGroups", "externalReferences")
 
 def fit_sheets(content: bytes) -> bytes | None:
     """Return the fitted copy of an .xlsx file; None if no sheet needs it, or the file cannot be read."""
-    stream = BytesIO()
     try:
-        with zipfile.ZipFile(BytesIO(content)) as original:
-            changed = _map_fitted_parts(original)
-            if not changed:
-                return None
-            with zipfile.ZipFile(stream, "w") as copy:
-                for name in original.namelist():
-                    copy.writestr(name, changed.get(name) or original.read(name))
+        with zipfile.ZipFile(BytesIO(content)) as archive:
+            changed = _map_fitted_parts(archive)
+            return copy_archive(archive, changed) if changed else None
     except _UNREADABLE:
         return None
-    return stream.getvalue()
 
 
 def _map_fitted_parts(archive: zipfile.ZipFile) -> dict[str, bytes]:
     """Map the path of each XML part that has to change to its new content."""
     workbook = parse_untrusted_xml(archive.read(_WORKBOOK))
-    relations = parse_untrusted_xml(archive.read("xl/_rels/workbook.xml.rels"))
-    paths = {link.get("Id"): normpath(join("/xl", link.get("Target", "")))[1:] for link in relations}
+    links = read_links(archive, _WORKBOOK)
     changed = {}
     for position, entry in enumerate(workbook.findall(f"{_S}sheets/{_S}sheet")):
-        path = paths[entry.get(_RELATION)]
+        _, path = links[entry.get(_RELATION, "")]
         if archive.getinfo(path).file_size > _MAX_PART_BYTES:
             continue
         sheet = parse_untrusted_xml(archive.read(path))

@@ -9,6 +9,7 @@ import zipfile
 from io import BytesIO
 
 from app.documents.pdf.word_text import UNREADABLE
+from app.kernel.text.office_archive import copy_archive
 
 _BODY = "word/document.xml"
 _SPAN = re.compile("(§§\u00a0[0-9/:]+–)(?=[0-9])".encode())
@@ -16,15 +17,9 @@ _SPAN = re.compile("(§§\u00a0[0-9/:]+–)(?=[0-9])".encode())
 
 def join_spans(content: bytes) -> bytes:
     """Return the file unchanged if it has no span, or if it cannot be read."""
-    stream = BytesIO()
     try:
-        with zipfile.ZipFile(BytesIO(content)) as before:
-            body, count = _SPAN.subn(rb"\1" + "\u2060".encode(), before.read(_BODY))
-            if not count:
-                return content
-            with zipfile.ZipFile(stream, "w") as after:
-                for name in before.namelist():
-                    after.writestr(name, body if name == _BODY else before.read(name))
+        with zipfile.ZipFile(BytesIO(content)) as archive:
+            body, count = _SPAN.subn(rb"\1" + "\u2060".encode(), archive.read(_BODY))
+            return copy_archive(archive, {_BODY: body}) if count else content
     except UNREADABLE:
         return content
-    return stream.getvalue()

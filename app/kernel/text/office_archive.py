@@ -2,6 +2,7 @@
 
 import posixpath
 import zipfile
+from collections.abc import Mapping
 from io import BytesIO
 
 from lxml import etree
@@ -41,6 +42,15 @@ def is_long_document(content: bytes) -> bool:
 def parse_part(archive: zipfile.ZipFile, path: str) -> etree._Element:
     """Parse an XML part. A missing part gives an empty element."""
     return parse_untrusted_xml(archive.read(path) if path in archive.NameToInfo else b"<none/>")
+
+
+def copy_archive(archive: zipfile.ZipFile, changed: Mapping[str, bytes]) -> bytes:
+    """Return an uncompressed copy in which the ``changed`` parts have new content."""
+    stream = BytesIO()
+    with zipfile.ZipFile(stream, "w") as copy:
+        for name in archive.namelist():
+            copy.writestr(name, changed.get(name) or archive.read(name))
+    return stream.getvalue()
 
 
 def read_links(archive: zipfile.ZipFile, path: str) -> dict[str, tuple[str, str]]:
