@@ -8,6 +8,7 @@ import click
 from flask.cli import AppGroup
 
 from app.documents.files import services
+from app.documents.files.services import templates
 from app.documents.kinds import KINDS, DocumentKind
 from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -48,9 +49,9 @@ def check() -> None:
 
     Fields that the delivered template prints and yours lacks are warnings, and do not fail.
     """
-    faults_by_kind = {kind: services.list_template_errors(kind) for kind in KINDS.values()}
+    faults_by_kind = {kind: templates.list_template_errors(kind) for kind in KINDS.values()}
     for kind, faults in faults_by_kind.items():
-        path = services.find_folder_template(kind) or kind.template
+        path = templates.find_folder_template(kind) or kind.template
         click.echo(f"{path}: {'behöver rättas' if faults else 'i ordning'}")
         for fault in faults:
             click.echo(f"  {fault}")
@@ -61,7 +62,7 @@ def check() -> None:
 
 
 def _print_warnings(kind: DocumentKind) -> None:
-    for warning in services.list_template_warnings(kind):
+    for warning in templates.list_template_warnings(kind):
         click.echo(f"  Varning: {warning}")
 
 
@@ -82,7 +83,7 @@ def import_templates(checkout: Path) -> None:
         outcomes = [
             _import_template(kind, docx)
             for kind in KINDS.values()
-            if (docx := services.read_changed_template(checkout, kind)) is not None
+            if (docx := templates.read_changed_template(checkout, kind)) is not None
         ]
     except OSError as error:
         raise click.ClickException(f"Mallarna kan inte importeras: {error}.") from None
@@ -97,13 +98,13 @@ def import_templates(checkout: Path) -> None:
 def _import_template(kind: DocumentKind, docx: bytes) -> bool:
     """Import one changed template, print the outcome, and return whether it succeeded."""
     # A faulty template in the folder would keep the server from starting.
-    if faults := services.list_template_errors(kind, docx):
+    if faults := templates.list_template_errors(kind, docx):
         click.echo(f"{kind.template}: inte importerad. Rätta mallen och kör kommandot igen.")
         for fault in faults:
             click.echo(f"  {fault}")
         return False
     try:
-        path = services.add_folder_template(kind, docx)
+        path = templates.add_folder_template(kind, docx)
     except FileExistsError as error:
         click.echo(
             f"{kind.template}: inte importerad, eftersom det redan finns en annan mall i "
@@ -125,7 +126,7 @@ def restyle(kinds: tuple[str, ...]) -> None:
     """
     try:
         for name in kinds or KINDS:
-            click.echo(str(services.copy_template_to_folder(KINDS[name])))
+            click.echo(str(templates.copy_template_to_folder(KINDS[name])))
     except OSError as error:
         raise click.ClickException(f"Mallen kan inte kopieras: {error}.") from None
 

@@ -33,13 +33,7 @@ def find_export(session: Session, source_id: int, *, sealed: bool) -> PdfExport 
 
 def find_export_by_sha256(session: Session, sha256: str) -> PdfExport | None:
     """Return the oldest unsealed export of any file with this SHA-256, or None."""
-    return session.scalar(
-        select(PdfExport)
-        .join(PdfExport.source)
-        .where(FileVersion.sha256 == sha256, PdfExport.sealed.is_(False))
-        .order_by(PdfExport.id)
-        .options(joinedload(PdfExport.file_version))
-    )
+    return next((export for export in list_exports_by_sha256(session, sha256) if not export.sealed), None)
 
 
 def find_source_of_pdf(session: Session, sha256: str) -> FileVersion | None:

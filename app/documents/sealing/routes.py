@@ -148,9 +148,10 @@ def _blocked_tasks(blocked: list[PdfExport]) -> Iterator[Task]:
 
 def _certificate_tasks(today: date) -> list[Task]:
     """Return a task if the configured key is unreadable or its certificate expires soon."""
-    if settings().seal.key_file is None:
+    key_file = settings().seal.key_file
+    if key_file is None:  # a self-issued certificate is renewed automatically
         return []
-    expires_at = services.get_certificate_expiry()
+    expires_at = services.get_certificate_expiry(key_file)
     if expires_at is None:
         text = "Be den som sköter servern rätta nyckeln till förbundets sigill"
         return [Task(text=text, href=url_for("sealing.check"))]

@@ -32,14 +32,10 @@ from app.documents.files.services.rendering import (
 )
 from app.documents.files.services.templates import (
     TEMPLATES,
-    add_folder_template,
     copy_template_to_folder,
     exit_on_invalid_templates,
-    find_folder_template,
     list_template_errors,
-    list_template_warnings,
     load_sample,
-    read_changed_template,
     read_disk_template,
 )
 from app.documents.files.services.versions import (

@@ -144,12 +144,9 @@ def exit_on_invalid_templates() -> None:
     faults = [
         f"{find_folder_template(kind) or kind.template}: {fault}"
         for kind in KINDS.values()
-        if find_folder_template(kind) or not _is_unchanged(kind)
+        if find_folder_template(kind)
+        or not checksums.is_delivered_as(read_delivered_template(kind), str(kind.template), TEMPLATES)
         for fault in list_template_errors(kind)
     ]
     if faults:
         raise SystemExit("\n".join(["Word-mallarna behöver rättas:", *faults]))
-
-
-def _is_unchanged(kind: DocumentKind) -> bool:
-    return checksums.is_delivered_as(read_delivered_template(kind), str(kind.template), TEMPLATES)

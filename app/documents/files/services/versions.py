@@ -1,6 +1,6 @@
 """Store, read and verify file versions."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from functools import partial
 from io import SEEK_END, BytesIO
 from typing import Any, BinaryIO, Protocol
@@ -158,8 +158,14 @@ def verify_files(session: Session) -> list[Verification]:
     """Check that every stored file is intact and is the one that the audit log names."""
     rows = queries.list_checksums(session)
     faults = {sha256: describe_file_damage(sha256) for sha256 in sorted({row.sha256 for row in rows})}
-    findings = tuple(finding for row in rows for finding in _file_findings(row, faults[row.sha256]))
-    return [Verification(f"{len(rows)} filversioner i {len(faults)} filer", findings)]
+    findings = []
+    for row in rows:
+        place = f"file_version {row.id}"
+        if fault := faults[row.sha256]:
+            findings.append(Finding(place, f"Filen {row.filename} ({row.sha256}) {fault}."))
+        if row.logged not in {None, row.sha256}:
+            findings.append(Finding(place, f"Raden om {row.filename} anger en annan fil än den som loggen anger."))
+    return [Verification(f"{len(rows)} filversioner i {len(faults)} filer", tuple(findings))]
 
 
 def describe_file_damage(sha256: str) -> str:
@@ -171,11 +177,3 @@ def describe_file_damage(sha256: str) -> str:
     except ValueError:
         return "har ändrats på disken"
     return ""
-
-
-def _file_findings(row: queries.ChecksumRow, fault: str) -> Iterator[Finding]:
-    place = f"file_version {row.id}"
-    if fault:
-        yield Finding(place, f"Filen {row.filename} ({row.sha256}) {fault}.")
-    if row.logged not in {None, row.sha256}:
-        yield Finding(place, f"Raden om {row.filename} anger en annan fil än den som loggen anger.")

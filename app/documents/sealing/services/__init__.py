@@ -115,16 +115,12 @@ def prepare_key(session: Session) -> str:
     return f"Sigill av {key.holder}, giltigt till {key.expires_at.date()}."
 
 
-def get_certificate_expiry() -> datetime | None:
-    """Return when the configured certificate expires (UTC).
-
-    None for a self-issued certificate, which is renewed automatically, and for an unreadable key
-    file.
-    """
+def get_certificate_expiry(key_file: Path) -> datetime | None:
+    """Return when the configured certificate expires (UTC); None for an unreadable key file."""
     from app.documents.sealing.services import keys  # noqa: PLC0415 -- keeps web processes small
 
     try:
-        return keys.get_certificate_expiry()
+        return keys.load_key_file(key_file).expires_at
     except DomainError:
         return None
 

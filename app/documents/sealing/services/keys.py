@@ -214,12 +214,6 @@ def get_seal_key(name: str) -> SealKey:
     return key
 
 
-def get_certificate_expiry() -> datetime | None:
-    """Return when the configured certificate expires; None for a self-issued one."""
-    file = settings().seal.key_file
-    return load_key_file(file).expires_at if file else None
-
-
 def get_trust_roots() -> tuple[x509.Certificate, ...]:
     """Return the root certificates that the association's seals must chain to.
 
@@ -292,7 +286,11 @@ def _parse_key_file(file: Path, _mtime_ns: int, password: str) -> SealKey:
 
 def _from_pem(content: bytes, password: bytes | None) -> SealKey:
     key = serialization.load_pem_private_key(content, password)
-    return _split_chain(key, x509.load_pem_x509_certificates(content))
+    certificates = x509.load_pem_x509_certificates(content)
+    own = next((cert for cert in certificates if cert.public_key() == key.public_key()), None)
+    if own is None:
+        raise ValueError("no certificate belongs to the key")
+    return SealKey(key, own, tuple(cert for cert in certificates if cert != own))
 
 
 def _from_p12(content: bytes, password: bytes | None) -> SealKey:
@@ -300,14 +298,6 @@ def _from_p12(content: bytes, password: bytes | None) -> SealKey:
     if key is None or certificate is None:
         raise ValueError("the file holds no key with a certificate")
     return SealKey(key, certificate, tuple(others))
-
-
-def _split_chain(key: PrivateKeyTypes, certificates: list[x509.Certificate]) -> SealKey:
-    """Separate the key's own certificate from the chain; ``ValueError`` if it is missing."""
-    matching = [cert for cert in certificates if cert.public_key() == key.public_key()]
-    if not matching:
-        raise ValueError("no certificate belongs to the key")
-    return SealKey(key, matching[0], tuple(cert for cert in certificates if cert != matching[0]))
 
 
 def _find_root(key: SealKey) -> x509.Certificate:

@@ -83,7 +83,7 @@ def test_in_production_the_own_authority_has_to_be_asked_for(configure_seal):
     configure_seal(production=True, self_made=True)
     assert keys.get_seal_key(NAME).holder == NAME
     assert len(keys.get_trust_roots()) == 1
-    assert (keys.get_expected_holder(), keys.get_certificate_expiry()) == ("", None)
+    assert keys.get_expected_holder() == ""
 
 
 @pytest.mark.parametrize("form", ["pem", "p12"])
@@ -95,7 +95,7 @@ def test_a_key_file_seals_and_is_trusted(configure_seal, own_key, tagged, tmp_pa
     key = keys.get_seal_key("Någon annan")
 
     assert (key.holder, keys.get_expected_holder()) == (NAME, NAME)
-    assert keys.get_certificate_expiry() == own_key.expires_at
+    assert key.expires_at == own_key.expires_at
     assert keys.get_trust_roots() == own_key.others
     assert check_seal(seal(tagged, key)).valid
 
