@@ -196,8 +196,8 @@ def record_board_watch(session: Session, until: datetime, since: datetime = AFTE
 def post_at_members(session: Session, world: World, meeting: Meeting) -> None:
     """Give the kommuner and the region their boards, and register the notice on each today."""
     for board in create_member_boards(session, world):
-        notice_board.register_posting(
-            session, actor=office(world), meeting_id=meeting.id, board_id=board.id, posted_on=clock.today()
+        notice_board.register_postings(
+            session, actor=office(world), meeting_id=meeting.id, board_ids=[board.id], posted_on=clock.today()
         )
     session.flush()
 

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, time, timedelta
 
 from app.association.organisation.domain import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
-from app.kernel.text.swedish import format_datetime, format_day
+from app.kernel.text.swedish import format_datetime, format_day, pluralize
 
 BOARD_PATH = "/anslagstavla"
 APPEAL_DAYS = 21
@@ -151,8 +151,8 @@ class DisplayRecord:
     @property
     def sentence(self) -> str:
         """Return "Visad 22 dagar av 22, längsta uppehåll 4 minuter."."""
-        days = "dag" if self.days_seen == 1 else "dagar"
-        return f"Visad {self.days_seen} {days} av {self.days}, längsta uppehåll {format_duration(self.longest)}."
+        days = pluralize(self.days_seen, "1 dag", "dagar")
+        return f"Visad {days} av {self.days}, längsta uppehåll {format_duration(self.longest)}."
 
 
 def format_notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> str:
@@ -302,8 +302,8 @@ def format_duration(length: timedelta) -> str:
     days, hours, minutes = minutes // 1440, minutes // 60 % 24, minutes % 60
     parts = [
         f"{days} dygn" if days else "",
-        _format_count(hours, "timme", "timmar"),
-        _format_count(minutes, "minut", "minuter") if not days else "",
+        pluralize(hours, "1 timme", "timmar") if hours else "",
+        pluralize(minutes, "1 minut", "minuter") if minutes and not days else "",
     ]
     return " ".join(filter(None, parts)) or "under en minut"
 
@@ -313,10 +313,6 @@ def describe_pauses(pauses: Iterable[Pause]) -> str:
     return " samt ".join(
         f"mellan {format_datetime(pause.begins)} och {format_datetime(pause.ends)}" for pause in pauses
     )
-
-
-def _format_count(number: int, singular: str, plural: str) -> str:
-    return f"{number} {singular if number == 1 else plural}" if number else ""
 
 
 def find_display_gaps(

@@ -290,10 +290,10 @@ class Player:
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
         """Put the notice, or that of one §, up on the members' boards."""
         for board in notice_board_queries.list_missing_boards(self.session, meeting.id, paragraph_id):
-            notice_board.register_posting(
+            notice_board.register_postings(
                 **self.cast.office,
                 meeting_id=meeting.id,
-                board_id=board.id,
+                board_ids=[board.id],
                 posted_on=clock.today(),
                 paragraph_id=paragraph_id,
             )

@@ -97,7 +97,10 @@ def _build_notice_entry(notice: queries.NoticeRow, organisation_number: str) -> 
 
 def _build_meeting_entry(meeting: queries.MeetingNotice, organisation_number: str, page: str) -> FeedEntry:
     published = _format_timestamp(meeting.summoned_at or domain.start_of_day(clock.today()))
-    time_and_place = f"Kl. {ui.clock_time(meeting.next_time)}, {meeting.place}"
+    lines = [f"Kl. {ui.clock_time(meeting.next_time)}, {meeting.place}"]
+    if meeting.public and not meeting.cancelled:
+        url = _build_absolute_url("budget_meeting.proposal", day=meeting.held_on)
+        lines.append(f"Sammanträdet är offentligt. Förslaget till budget: {url}")
     prefix = "Inställt: " if meeting.cancelled else ""
     return FeedEntry(
         id=_build_feed_id(organisation_number, "sammantrade", meeting.id, *filter(None, [meeting.resumes_on])),
@@ -105,15 +108,8 @@ def _build_meeting_entry(meeting: queries.MeetingNotice, organisation_number: st
         href=f"{page}#sammantraden",
         published=published,
         updated=_format_timestamp(meeting.told_at) if meeting.told_at else published,
-        lines=(time_and_place, *_public_meeting_lines(meeting)),
+        lines=tuple(lines),
     )
-
-
-def _public_meeting_lines(meeting: queries.MeetingNotice) -> tuple[str, ...]:
-    if not meeting.public or meeting.cancelled:
-        return ()
-    url = _build_absolute_url("budget_meeting.proposal", day=meeting.held_on)
-    return (f"Sammanträdet är offentligt. Förslaget till budget: {url}",)
 
 
 def _build_feed_id(organisation_number: str, *parts: object) -> str:

@@ -259,7 +259,7 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(db_s
         return row.period.last_day
 
     clock.stop("2016-11-22T12:00")
-    services.register_posting(db_session, **arguments, board_id=physical.id, posted_on=date(2016, 11, 22))
+    services.register_postings(db_session, **arguments, board_ids=[physical.id], posted_on=date(2016, 11, 22))
     assert get_last_day() == date(2016, 12, 12)
     clock.stop("2016-12-13T12:00")
     assert get_last_day() == date(2016, 12, 13)

@@ -89,11 +89,11 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     assert text not in map_task_deadlines()
     assert queries.list_missing_boards(db_session, meeting.id, paragraph_id) == []
     with pytest.raises(DomainError) as twice:
-        services.register_posting(
+        services.register_postings(
             db_session,
             actor=None,
             meeting_id=meeting.id,
-            board_id=physical.id,
+            board_ids=[physical.id],
             posted_on=date(2016, 11, 21),
             paragraph_id=paragraph_id,
         )

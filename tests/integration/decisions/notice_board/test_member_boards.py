@@ -24,7 +24,9 @@ NOTICES = "/sammantraden/2016-11-18/anslag"
 
 
 def post(session, meeting, board, day):
-    return services.register_posting(session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=day)
+    return services.register_postings(session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=day)[
+        0
+    ]
 
 
 def last_day(session, version):

@@ -24,7 +24,9 @@ def list_postings(session, meeting):
 
 
 def put_up(session, meeting, board, day=ATTESTED, actor=None):
-    return services.register_posting(session, actor=actor, meeting_id=meeting.id, board_id=board.id, posted_on=day)
+    return services.register_postings(session, actor=actor, meeting_id=meeting.id, board_ids=[board.id], posted_on=day)[
+        0
+    ]
 
 
 def test_rule_k19_the_digital_notice_goes_up_the_day_that_the_last_one_signs(db_session, world):

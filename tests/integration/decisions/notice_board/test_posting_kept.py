@@ -64,8 +64,8 @@ def test_office_gets_tasks_to_post_repost_and_confirm(app, db_session, world, ph
     assert list_notice_tasks() == [(f"Sätt upp anslaget på {words}", date(2016, 11, 23))]
     assert list_notice_tasks(world.actor(world.chair)) == []
 
-    posting = services.register_posting(
-        db_session, actor=None, meeting_id=meeting.id, board_id=physical.id, posted_on=date(2016, 11, 21)
+    [posting] = services.register_postings(
+        db_session, actor=None, meeting_id=meeting.id, board_ids=[physical.id], posted_on=date(2016, 11, 21)
     )
     assert list_notice_tasks() == []
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T08:00"))

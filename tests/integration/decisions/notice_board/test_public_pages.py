@@ -158,8 +158,8 @@ def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(db_s
 def test_rule_f7_a_physical_boards_notice_is_not_on_the_digital_one(db_session, world, client):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
-    posting = services.register_posting(
-        db_session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=date(2016, 11, 21)
+    [posting] = services.register_postings(
+        db_session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=date(2016, 11, 21)
     )
     db_session.flush()
 
@@ -238,8 +238,8 @@ def test_invalid_posting_day_shows_a_field_error_and_keeps_the_input(db_session,
 def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user, clock):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
-    posting = services.register_posting(
-        db_session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=date(2016, 11, 21)
+    [posting] = services.register_postings(
+        db_session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=date(2016, 11, 21)
     )
     db_session.flush()
     clock.move(days=2)
