@@ -143,17 +143,6 @@ def list_added_recipients(session: Session, line: DispatchRecipient) -> Sequence
     return session.scalars(select(DispatchRecipient).filter_by(added_to_id=line.id)).all()
 
 
-def get_recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:
-    """Return one recipient of this very meeting; raises NotFound."""
-    recipient = session.scalar(
-        select(DispatchRecipient)
-        .where(DispatchRecipient.id == recipient_id, DispatchRecipient.meeting_id == meeting_id)
-        .options(joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.message))
-        .execution_options(populate_existing=True)
-    )
-    return db.or_404(recipient)
-
-
 def get_frozen_paragraphs(version: MinutesVersion) -> list[dict[str, Any]]:
     """Return the §§ of a frozen version as they were printed."""
     rows: list[dict[str, Any]] = (version.file_version.data or {}).get("paragrafer") or []
@@ -189,23 +178,9 @@ def build_delivery_facts(dispatch: Dispatch) -> DeliveryFacts:
     return DeliveryFacts(dispatch.way, mail.sent_at, mail.failed_at, mail.last_error or "")
 
 
-def get_listed_pairs(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:
-    """Return the (paragraph id, name) pairs already listed as recipients of these §§."""
-    rows = session.execute(
-        select(DispatchRecipient.paragraph_id, DispatchRecipient.name).where(
-            DispatchRecipient.paragraph_id.in_(list(paragraph_ids))
-        )
-    )
-    return {(paragraph_id, name) for paragraph_id, name in rows}
-
-
 def map_paragraphs_by_number(session: Session, meeting_id: int) -> dict[int, Paragraph]:
     """Return the §§ of a meeting that have numbers, by number."""
-    rows = session.scalars(
-        select(Paragraph)
-        .where(Paragraph.meeting_id == meeting_id, Paragraph.number.is_not(None))
-        .order_by(Paragraph.number)
-    )
+    rows = session.scalars(select(Paragraph).filter_by(meeting_id=meeting_id))
     return {paragraph.number: paragraph for paragraph in rows if paragraph.number is not None}
 
 

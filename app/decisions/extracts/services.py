@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import format_mid_sentence
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
@@ -15,7 +16,6 @@ from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries
 from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail, correct_line
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
-from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.secrecy.queries import find_approval
@@ -26,6 +26,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
 from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
+from app.kernel.mail.templating import format_body, render_email
 from app.kernel.text import parsing
 from app.kernel.text.sensitive import SensitiveFinding
 from app.kernel.text.swedish import pluralize
@@ -61,7 +62,7 @@ def create_recipients(session: Session, _actor: Actor | None, minutes: AttestedM
         for position, name in enumerate(dict.fromkeys(row.get("expedieras") or ()))
         if minutes.paragraph_id in {None, paragraphs[row["tal"]].id}
     ]
-    already_listed = queries.get_listed_pairs(session, {paragraph.id for paragraph, *_ in entries})
+    already_listed = {(row.paragraph_id, row.name) for row in queries.list_recipients(session, minutes.meeting_id)}
     recipients = [
         DispatchRecipient(
             meeting_id=minutes.meeting_id,
@@ -346,8 +347,9 @@ def _build_extract_email(
     session: Session, meeting: Meeting, version: MinutesVersion, extract: Extract, numbers: Sequence[int]
 ) -> ExtractEmail:
     association = organisation.get_association(session)
-    return render_extract_email(
-        [
+    email = render_email(
+        "decisions/extracts/email/extract.txt",
+        paragraphs=[
             DecidedParagraph(row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"]))
             for row in queries.get_frozen_paragraphs(version)
             if row["tal"] in numbers
@@ -355,13 +357,14 @@ def _build_extract_email(
         association=association.name,
         telephone=association.telephone,
         address=association.email,
-        body_name=meeting.body.name,
+        body=format_mid_sentence(meeting.body.name),
         span=extract.paragraphs,
         held_on=meeting.held_on,
         attested_on=max(attestation.attested_on for attestation in version.attestations),
         how_to_appeal=settings_queries.get_charter(session).how_to_appeal,
         is_corrected=bool(_list_corrections(extract)),
     )
+    return ExtractEmail(email.subject, format_body(email, sender=association.name))
 
 
 def _join_names(lines: Iterable[DispatchRecipient]) -> str:
@@ -589,7 +592,8 @@ def reopen_recipient(session: Session, *, actor: Actor | None, meeting_id: int, 
         NotFound: when the recipient is not this meeting's.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    recipient = queries.get_recipient(session, meeting_id=meeting_id, recipient_id=recipient_id)
+    recipients = {row.id: row for row in queries.list_recipients(session, meeting_id)}
+    recipient = db.or_404(recipients.get(recipient_id))
     _detach(recipient)
     session.flush()
     number = recipient.paragraph.number or 0

@@ -4,6 +4,7 @@ from datetime import UTC, date, datetime
 
 import pytest
 
+from app.association.organisation.domain import format_mid_sentence
 from app.decisions.circulation.domain import Recipient
 from app.decisions.extracts.domain import (
     MARKS,
@@ -12,13 +13,14 @@ from app.decisions.extracts.domain import (
     DeliveryFacts,
     DeliveryMethod,
     DeliveryState,
+    ExtractEmail,
     Register,
     Suggestion,
     derive_state,
     is_applicant,
     suggest_delivery,
 )
-from app.decisions.extracts.notifications import render_extract_email
+from app.kernel.mail.templating import format_body, render_email
 
 MEMBERS = [Recipient("Norrsele kommun", "Kommun@norrsele.example"), Recipient("Älvby kommun", "")]
 REGISTER = Register({"Förbundets medlemmar": MEMBERS})
@@ -102,17 +104,21 @@ def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() ->
 
 
 def build_test_email(*paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: str = "Styrelsen"):
-    return render_extract_email(
-        paragraphs,
-        association="Samordningsförbundet Älvbygden",
-        body_name=body,
+    association = "Samordningsförbundet Älvbygden"
+    email = render_email(
+        "decisions/extracts/email/extract.txt",
+        paragraphs=paragraphs,
+        association=association,
+        body=format_mid_sentence(body),
         span="§§ 5–6",
         held_on=date(2016, 11, 18),
         attested_on=date(2016, 11, 21),
         how_to_appeal="Skriv till förvaltningsrätten.",
         telephone=contact,
         address="",
+        is_corrected=False,
     )
+    return ExtractEmail(email.subject, format_body(email, sender=association))
 
 
 def test_email_states_the_decision_of_each_paragraph() -> None:
