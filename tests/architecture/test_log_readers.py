@@ -19,7 +19,7 @@ READERS = {
         "association/organisation": "_render_next_numbers",
         "association/register": "case list_log_entries log",
         "decisions/assignments": "list_history",
-        "decisions/per_capsulam": "_is_answer decision",
+        "decisions/per_capsulam": "decision",
         "finance/books": "type_year",
         "finance/budget": "_render_version_page",
         "funding/casework": "list_events",

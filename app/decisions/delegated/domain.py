@@ -1,7 +1,6 @@
 """Decisions outside meetings: kinds, numbers, what each has to say (rules F17/K16). Pure."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 
@@ -47,33 +46,30 @@ SENTENCES = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class DecisionFacts:
-    """What is checked before a decision is registered; ``clauses`` without the word "att"."""
-
-    kind: DecisionKind
-    decided_on: date
-    heading: str
-    clauses: Sequence[str]
-    ground: str
-    urgency: str
-
-
-def check_decision(facts: DecisionFacts, *, today: date) -> None:
-    """Refuse a decision that lacks what its notification has to say (rules F17/K16).
+def check_decision(
+    kind: DecisionKind,
+    decided_on: date,
+    heading: str,
+    clauses: Sequence[str],
+    ground: str,
+    urgency: str,
+    *,
+    today: date,
+) -> None:
+    """Refuse a decision that lacks what its notification has to say (rules F17/K16); ``clauses`` without "att".
 
     Raises:
         DomainError: on ``heading``, ``clauses``, ``ground``, ``urgency`` or ``decided_on``.
     """
-    if not facts.heading.strip():
+    if not heading.strip():
         raise DomainError("delegation.no_heading", field="heading")
-    if not facts.clauses:
+    if not clauses:
         raise DomainError("delegation.no_decision", field="clauses")
-    if not facts.ground.strip():
+    if not ground.strip():
         raise DomainError("delegation.no_ground", field="ground")
-    if facts.kind is DecisionKind.URGENT and not facts.urgency.strip():
+    if kind is DecisionKind.URGENT and not urgency.strip():
         raise DomainError("delegation.no_urgency", field="urgency")
-    if facts.decided_on > today:
+    if decided_on > today:
         raise DomainError("delegation.in_future", field="decided_on")
 
 

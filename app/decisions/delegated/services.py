@@ -26,7 +26,7 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.association.register.services.readers import Exposure, Rows
 from app.decisions.delegated import domain, queries
-from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
+from app.decisions.delegated.domain import DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.services import between, gate, recusals
@@ -120,8 +120,7 @@ def register_decision(
     """
     typed, ground = cleaning.split_att_clauses(clauses), ground.strip()
     att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter, may_correct=True)
-    facts = DecisionFacts(kind, decided_on, heading, att_clauses, ground, urgency)
-    domain.check_decision(facts, today=clock.today())
+    domain.check_decision(kind, decided_on, heading, att_clauses, ground, urgency, today=clock.today())
     if replaces and not is_replaceable(session, replaces):
         raise DomainError("delegation.replaced", label=replaces.label)
     if replaces and decided_on < min(replaces.decided_on, replaces.case.opened_on) - domain.MAX_BACKDATING:
@@ -303,31 +302,19 @@ def register_and_queue(
         content=content,
         file_version_ids=[decision.file_version_id, *papers],
     )
-    _queue_notification(session, actor, decision.body_id, content, decision.case_id, origin, summary)
-    session.flush()
-    return record.id
-
-
-def _queue_notification(
-    session: Session,
-    actor: Actor | None,
-    body_id: int,
-    heading: str,
-    case_id: int | None,
-    origin: Origin,
-    summary: str = "",
-) -> None:
     agenda_services.enqueue_matter(
         session,
         actor=actor,
-        body_id=body_id,
+        body_id=decision.body_id,
         reason=WaitingReason.NOTIFICATION,
         kind=ItemKind.NOTIFICATION,
-        heading=heading,
-        case_id=case_id,
+        heading=content,
+        case_id=decision.case_id,
         source_label=summary,
         origin=origin,
     )
+    session.flush()
+    return record.id
 
 
 def queue_committee_minutes(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
@@ -335,10 +322,15 @@ def queue_committee_minutes(session: Session, actor: Actor | None, attested: Att
     if agenda_queries.get_meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
     day = ui.long_date(attested.meeting_on)
-    heading = f"{format_genitive(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
-    board = organisation_queries.get_board(session)
-    _queue_notification(
-        session, actor, board.id, heading, attested.case_id, Origin(minutes_version_id=attested.version_id)
+    agenda_services.enqueue_matter(
+        session,
+        actor=actor,
+        body_id=organisation_queries.get_board(session).id,
+        reason=WaitingReason.NOTIFICATION,
+        kind=ItemKind.NOTIFICATION,
+        heading=f"{format_genitive(attested.body_name)} protokoll den {day}, {attested.paragraphs}",
+        case_id=attested.case_id,
+        origin=Origin(minutes_version_id=attested.version_id),
     )
 
 

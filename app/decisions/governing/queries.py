@@ -45,10 +45,6 @@ class VersionRow:
         return self.period is not None and self.period.overlaps(first, last or first)
 
 
-def list_all(session: Session, *conditions: ColumnElement[bool]) -> Sequence[GoverningDocument]:
-    return execute(session, _select_documents().where(*conditions)).unique().scalars().all()
-
-
 @prepared
 def _select_documents() -> Statement:
     versions = joinedload(GoverningDocument.versions).joinedload(GoverningVersion.file)
@@ -57,7 +53,7 @@ def _select_documents() -> Statement:
 
 def list_documents(session: Session, reader: Actor | None, *conditions: ColumnElement[bool]) -> list[GoverningDocument]:
     """List the documents that the reader may see. Confidential ones require access to the register (rule O3)."""
-    documents = list_all(session, *conditions)
+    documents = execute(session, _select_documents().where(*conditions)).unique().scalars().all()
     ids_to_check = [] if READ_REGISTER.allows(reader) else [document.id for document in documents]
     secret = secrecy.map_grounds(session, GoverningDocument, ids_to_check)
     return [document for document in documents if document.id not in secret]

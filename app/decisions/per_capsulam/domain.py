@@ -119,7 +119,6 @@ class AskingFacts:
     """What is looked at before a question is sent."""
 
     allowed: bool  # the association has turned the form on
-    heading: str
     clauses: Sequence[str]
     deadline: date
     today: date

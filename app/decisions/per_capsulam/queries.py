@@ -7,7 +7,6 @@ from typing import Any
 
 from sqlalchemy import Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
-from sqlalchemy.orm.interfaces import ORMOption
 
 from app.association.accounts import queries as accounts
 from app.association.organisation.queries import seats as seat_queries
@@ -31,8 +30,15 @@ def get_question(session: Session, decision_id: int, *, locked: bool = False) ->
     if locked:
         has_id = PerCapsulamDecision.id == decision_id
         session.execute(select(PerCapsulamDecision.id).where(has_id).with_for_update())
-    question = session.get(PerCapsulamDecision, decision_id, options=_eager_options(), populate_existing=locked)
-    return db.or_404(question)
+    options = (
+        joinedload(PerCapsulamDecision.case),
+        joinedload(PerCapsulamDecision.body),
+        joinedload(PerCapsulamDecision.file_version),
+        selectinload(PerCapsulamDecision.papers).joinedload(PerCapsulamPaper.file_version),
+        selectinload(PerCapsulamDecision.voters),
+        selectinload(PerCapsulamDecision.answers).joinedload(PerCapsulamAnswer.voter),
+    )
+    return db.or_404(session.get(PerCapsulamDecision, decision_id, options=options, populate_existing=locked))
 
 
 def list_questions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision]:
@@ -201,7 +207,6 @@ def load_asking_facts(session: Session, question: PerCapsulamDecision, *, nobody
     lacking = ((seat.name, find_missing_prerequisite(session, seat)) for seat in seats)
     return AskingFacts(
         allowed=charter.per_capsulam,
-        heading=question.heading,
         clauses=tuple(question.clauses),
         deadline=question.deadline,
         today=clock.today(),
@@ -216,22 +221,6 @@ def load_asking_facts(session: Session, question: PerCapsulamDecision, *, nobody
 def list_counted_answers(question: PerCapsulamDecision, *, led_by: int | None = None) -> list[Answer]:
     """List the counted answers as domain objects; ``led_by`` is the tie-breaker's id."""
     return [Answer(answer.form, answer.matter, leads=answer.voter.person_id == led_by) for answer in question.counted]
-
-
-def _eager_options() -> tuple[ORMOption, ...]:
-    """Build the options that load a question's related rows.
-
-    They are built on call, since a loader option configures all mappers and every model must be
-    imported first.
-    """
-    return (
-        joinedload(PerCapsulamDecision.case),
-        joinedload(PerCapsulamDecision.body),
-        joinedload(PerCapsulamDecision.file_version),
-        selectinload(PerCapsulamDecision.papers).joinedload(PerCapsulamPaper.file_version),
-        selectinload(PerCapsulamDecision.voters),
-        selectinload(PerCapsulamDecision.answers).joinedload(PerCapsulamAnswer.voter),
-    )
 
 
 def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:

@@ -71,7 +71,8 @@ def decision(decision_id: int) -> ViewResponse:
     # Nobody is led by the others: answers show when one has answered, or when it is over.
     show_answers = not is_open or bool(own_voter_ids & answered.keys())
     # 0.1.0–0.3.0 logged what was answered.
-    entries = [entry for entry in audit_log.list_entries(session, question) if show_answers or not _is_answer(entry)]
+    entries = audit_log.list_entries(session, question)
+    entries = [entry for entry in entries if show_answers or entry.action != "per_capsulam.answered"]
     return render_template(
         "decisions/per_capsulam/decision.html",
         decision=question,
@@ -94,10 +95,6 @@ def decision(decision_id: int) -> ViewResponse:
         entries=entries,
         blockers=_describe_blockers(session, question),
     )
-
-
-def _is_answer(entry: audit_log.AuditEntry) -> bool:
-    return entry.action == "per_capsulam.answered"
 
 
 def _describe_blockers(session: Session, question: PerCapsulamDecision) -> list[str]:
@@ -350,30 +347,17 @@ def list_per_capsulam_tasks(session: Session, actor: Actor, _today: date) -> lis
                 rule="sista dag att svara",
                 mine=True,
             )
-            for question in _list_unanswered(session, actor)
+            for question in queries.list_unanswered_by(session, actor.person_id)
+            if actor.may(policies.ANSWER_PER_CAPSULAM, question)  # she may no longer answer for the place
         ]
     if actor.may(policies.PREPARE_PER_CAPSULAM):
         for question in queries.list_unfinished(session):
-            tasks += (
-                _list_missing_voter_tasks(session, question)
-                if question.state is PcState.ASKED
-                else [_build_notification_task(question)]
-            )
+            if question.state is PcState.ASKED:
+                tasks += _list_missing_voter_tasks(session, question)
+            else:
+                href = url_for("per_capsulam.decision", decision_id=question.id)
+                tasks.append(Task(f"Anmäl {question.label}, {question.heading}", href, rule="nästa sammanträde"))
     return tasks
-
-
-def _list_unanswered(session: Session, actor: Actor) -> list[PerCapsulamDecision]:
-    """Return the questions that wait for this person, who still answers for a place."""
-    questions = queries.list_unanswered_by(session, actor.person_id)
-    return [question for question in questions if actor.may(policies.ANSWER_PER_CAPSULAM, question)]
-
-
-def _build_notification_task(question: PerCapsulamDecision) -> Task:
-    return Task(
-        text=f"Anmäl {question.label}, {question.heading}",
-        href=url_for("per_capsulam.decision", decision_id=question.id),
-        rule="nästa sammanträde",
-    )
 
 
 def _list_missing_voter_tasks(session: Session, question: PerCapsulamDecision) -> list[Task]:

@@ -182,13 +182,14 @@ def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: 
     session.refresh(question, ["papers"])
 
 
-def list_blockers(session: Session, question: models.PerCapsulamDecision) -> list[str]:
-    """List the reasons that block sending a draft, other than the missing assurance that nobody is recused."""
-    return _list_blocking_reasons(session, question, queries.load_asking_facts(session, question, nobody_recused=True))
+def list_blockers(
+    session: Session, question: models.PerCapsulamDecision, facts: AskingFacts | None = None
+) -> list[str]:
+    """Return what stops a draft from being sent: codes, and a whole sentence where people are named.
 
-
-def _list_blocking_reasons(session: Session, question: models.PerCapsulamDecision, facts: AskingFacts) -> list[str]:
-    """Return what stops a question: codes, and a whole sentence where people are named."""
+    Without ``facts``, the missing assurance that nobody is recused is not among them.
+    """
+    facts = facts or queries.load_asking_facts(session, question, nobody_recused=True)
     names = join_words(facts.unreachable)
     reasons = [
         format_error(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
@@ -214,7 +215,7 @@ def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_re
     """
     question = _lock_draft(session, decision_id)
     facts = queries.load_asking_facts(session, question, nobody_recused=nobody_recused)
-    if reasons := _list_blocking_reasons(session, question, facts):
+    if reasons := list_blockers(session, question, facts):
         raise DomainError("transition.blocked", reasons=reasons)
     check_typed_text(session, question, heading=question.heading)
     if question.case_id is None:

@@ -514,11 +514,8 @@ def list_awaiting_publication(session: Session, since: date) -> list[Waiting]:
 
     Recent means meetings, or withdrawals, from ``since`` on. The oldest meeting comes first.
     """
-    return db.fetch_all(
-        session,
-        Waiting,
-        _select_waiting(since=since, withdrawn_since=datetime.combine(since, time.min, clock.STOCKHOLM)),
-    )
+    withdrawn_since = datetime.combine(since, time.min, clock.STOCKHOLM)
+    return db.fetch_all(session, Waiting, _select_waiting(since=since, withdrawn_since=withdrawn_since))
 
 
 @prepared

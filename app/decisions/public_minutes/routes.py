@@ -17,7 +17,7 @@ from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build
 from app.decisions.matters.queries.appeals import map_public_doubts
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
-from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
+from app.decisions.public_minutes.domain import Kind, SecrecyFinding, Verdict, masking
 from app.decisions.public_minutes.forms import ManualMaskForm, PublishForm, UnpublishForm, VerdictForm
 from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.files import services as files
@@ -387,17 +387,16 @@ def _list_decided_rows(treatment: services.MaskingReview) -> list[dict[str, Any]
     by_hand = [
         (domain.describe_path(treatment.data, decision.passage.path), decision) for decision in treatment.by_hand
     ]
-    return [_build_decision_row(place, decision) for place, decision in (*on_findings, *by_hand)]
-
-
-def _build_decision_row(place: str, decision: Decision) -> dict[str, Any]:
-    return {
-        "where": place,
-        "decision": decision,
-        "masked": decision.verdict is Verdict.MASK,
-        "whole": decision.passage.whole,
-        "mark": domain.hash_finding_key(decision.key),
-    }
+    return [
+        {
+            "where": place,
+            "decision": decision,
+            "masked": decision.verdict is Verdict.MASK,
+            "whole": decision.passage.whole,
+            "mark": domain.hash_finding_key(decision.key),
+        }
+        for place, decision in (*on_findings, *by_hand)
+    ]
 
 
 @pages.route("/forhandsgranska", methods=GET_POST)

@@ -537,7 +537,7 @@ def verify_published(session: Session) -> list[Verification]:
     logged = queries.map_logged_hashes(session)
     versions = queries.list_all_versions(session)
     faults = [
-        Fault(_format_location(version), problem)
+        Fault(f"published_version {version.id}", problem)
         for version in versions
         for problem in _iter_problems(session, version, logged)
     ]
@@ -547,10 +547,6 @@ def verify_published(session: Session) -> list[Verification]:
         for version_id in sorted(logged.keys() - existing_ids)
     ]
     return [Verification(pluralize(len(versions), "1 publicerad version", "publicerade versioner"), tuple(faults))]
-
-
-def _format_location(version: PublishedVersion) -> str:
-    return f"published_version {version.id}"
 
 
 def _iter_problems(session: Session, version: PublishedVersion, logged: dict[int, str]) -> Iterator[str]:

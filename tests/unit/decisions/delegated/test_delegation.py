@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.decisions.delegated.domain import DecisionFacts, DecisionKind, build_counter_name, check_decision, format_label
+from app.decisions.delegated.domain import DecisionKind, build_counter_name, check_decision, format_label
 from app.kernel.core.errors import DomainError
 
 TODAY = date(2017, 2, 15)
@@ -19,7 +19,7 @@ FULL = {
 
 
 def facts(**changes):
-    return DecisionFacts(**(FULL | changes))
+    return FULL | changes
 
 
 @pytest.mark.parametrize(
@@ -35,14 +35,14 @@ def facts(**changes):
 )
 def test_a_decision_that_lacks_something_is_refused_on_its_field(changes, field):
     with pytest.raises(DomainError) as refused:
-        check_decision(facts(**changes), today=TODAY)
+        check_decision(**facts(**changes), today=TODAY)
 
     assert refused.value.field == field
 
 
 def test_complete_decision_is_accepted():
-    check_decision(facts(), today=TODAY)
-    check_decision(facts(kind=DecisionKind.URGENT, urgency="Kursen börjar i morgon"), today=TODAY)
+    check_decision(**facts(), today=TODAY)
+    check_decision(**facts(kind=DecisionKind.URGENT, urgency="Kursen börjar i morgon"), today=TODAY)
 
 
 def test_rule_f17_k16_each_kind_and_year_has_its_own_series():

@@ -27,7 +27,6 @@ from app.kernel.core.errors import DomainError
 TODAY = date(2017, 2, 15)
 FULL = AskingFacts(
     allowed=True,
-    heading="Föräldrakurs",
     clauses=("bevilja 180 000 kr",),
     deadline=date(2017, 2, 22),
     today=TODAY,
