@@ -22,7 +22,7 @@ READERS = {
         "decisions/per_capsulam": "decision",
         "finance/books": "type_year",
         "finance/budget": "_render_version_page",
-        "funding/casework": "list_events",
+        "funding/casework": "_list_events list_events",
         "funding/initiatives": "_list_import_entries initiative list_events",
         "funding/payments": "show",
         "kernel/http": "event_rows",

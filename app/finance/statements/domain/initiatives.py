@@ -200,7 +200,9 @@ def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exh
         *(f"{reason}: {', '.join(names)}." for reason, names in missing_by_reason.items() if names),
     ]
     results = participation.results
-    participant_exhibits = (_build_participants_table(participation), *_build_charts(results)) if results.lines else ()
+    participant_exhibits: tuple[Exhibit, ...] = ()
+    if results.lines:
+        participant_exhibits = (_build_participants_table(participation), *_build_charts(results))
     goals = (_build_goals_table(initiative, results) for initiative in participation.initiatives if initiative.goals)
     awaited_goals = (_build_awaited_goals_table(initiative) for initiative in unreported if initiative.agreed_goals)
     text = " ".join(filter(None, sentences))

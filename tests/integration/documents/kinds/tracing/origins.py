@@ -66,6 +66,10 @@ BACKGROUND = follows(
     rf"<typed> ansöker om {AMOUNT} i medfinansiering för insatsen <typed> under <typed>\.",
     r"<typed> tillstyrker ansökan\.",
 )
+ROUND_TABLE = follows(
+    r"Ärende Sökt <typed> Förslag \d\. <typed>(?: <typed>){3} Summa(?: <typed>){3}"
+    r"(?: Kvar av ramen för <typed> [\d ]+)?"
+) + standing(r"Beloppen är i kronor\.(?: Ramen är också minskad med .+)?")
 ANNEX_TITLE = "(?:Beredningsunderlag|Försättsblad till ansökan|Ansökan)"
 ANNEXES = {"nr": follows(r"\d"), "titel": follows(ANNEX_TITLE), "text": follows(rf"Bilaga \d, {ANNEX_TITLE}")}
 PROSE = each("mellanrubrik stycke punkt", TYPED)
@@ -120,6 +124,7 @@ ORIGINS = {
         "arenden.att.text": GRANT + standing(STANDING_PROPOSALS, f"utse en ledamot {ATTESTS}"),
         "arenden.punkter.text": TYPED,
         **under("arenden.bilagor", ANNEXES),
+        **under("ansokningar", PROSE | {"stycke": ROUND_TABLE}),
     },
     "protokoll": {
         **COMMON,

@@ -75,7 +75,8 @@ def list_foreign_paragraphs(kind, values, docx):
 
     def match_field(path):
         texts = [value for each, value in values if each == path]
-        return match_any(squeeze(line) for text in texts for line in (text, *text.splitlines())) + "?"
+        parts = (part for text in texts for part in (text, *re.split(r"[\t\n]", text)))  # lines, and a table's cells
+        return match_any(map(squeeze, parts)) + "?"
 
     patterns = [r"Låstversion\d·Kontrollkod\w{4}-\w{4}", "§§1–7"]  # the engine's own lines
     for paragraph in list_paragraphs(read_delivered_template(kind)):
