@@ -18,7 +18,7 @@ from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.imports.existing_data import documents, queries
 from app.imports.existing_data.domain import drafts, minutes
 from app.imports.existing_data.domain.rows import Context, ImportRow, format_row_fields
-from app.imports.existing_data.domain.source import comparison_key
+from app.imports.existing_data.domain.source import comparison_key, is_same_text
 from app.imports.existing_data.domain.unread import Unread
 from app.imports.existing_data.services import KINDS, drafting, saving
 from app.imports.existing_data.services.kind import Kind, SaveContext
@@ -168,9 +168,7 @@ def _require_valid_mappings(pairs: Sequence[tuple[str, str]], readings: Sequence
     """Refuse a --column or --value that names nothing in the files, or no possible meaning."""
     choices = [choice for reading in readings for choice in reading.choices]
     for text, meaning in pairs if not all(reading.refusal for reading in readings) else ():
-        matching_choices = [
-            choice for choice in choices if text and comparison_key(choice.text) == comparison_key(text)
-        ]
+        matching_choices = [choice for choice in choices if text and is_same_text(choice.text, text)]
         if not matching_choices:
             names = ", ".join(dict.fromkeys(choice.text for choice in choices))
             raise click.UsageError(f"Write NAME=MEANING, where NAME is one of: {names}.")
@@ -237,13 +235,11 @@ def _print_doubts_and_faults(kind: Kind, reading: Reading) -> None:
                 marks[row.group, f"{severity}. {labels.get(name, '')}{message}"].append(row)
     sizes = Counter(row.group for row in rows)
     for (group, text), marked in marks.items():
-        is_common = len(marked) == sizes[group] >= _MIN_ROWS_FOR_SUMMARY
-        for where in (
-            [f"{reading.name}, alla {len(marked)} rader"]
-            if is_common
-            else (_format_row_location(kind, reading, row) for row in marked)
-        ):
-            click.echo(f"{where}: {text}", err=True)
+        if len(marked) == sizes[group] >= _MIN_ROWS_FOR_SUMMARY:
+            click.echo(f"{reading.name}, alla {len(marked)} rader: {text}", err=True)
+        else:
+            for row in marked:
+                click.echo(f"{_format_row_location(kind, reading, row)}: {text}", err=True)
 
 
 def _format_row_location(kind: Kind, reading: Reading, row: ImportRow) -> str:
@@ -266,9 +262,8 @@ def _save_readings(kind: Kind, readings: Sequence[Reading], context: Context) ->
                 saving.save_import(session, actor=None, move=move, on_progress=lambda _done: bar.update(1))
     except saving.RowsRefusedError as rows_error:
         for (part_id, row_index), errors in rows_error.refusals.items():
-            where = _format_row_location(
-                kind, readings_by_part_id[part_id], readings_by_part_id[part_id].rows[row_index]
-            )
+            reading = readings_by_part_id[part_id]
+            where = _format_row_location(kind, reading, reading.rows[row_index])
             click.echo(f"{where}: Fel. {' '.join(errors.values())}", err=True)
         raise click.ClickException(_NOTHING_SAVED_MESSAGE) from None
     except DomainError as error:

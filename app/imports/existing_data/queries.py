@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import cache
+from itertools import batched
 from typing import Any
 
 from sqlalchemy import Column, Table, select, tuple_
@@ -75,21 +76,16 @@ def _map_models_by_table() -> dict[str, Any]:
     return {mapper.class_.__table__.name: mapper.class_ for mapper in db.Base.registry.mappers}
 
 
-def _batch_keys(keys: Sequence[Any]) -> Iterator[Sequence[Any]]:
-    return (keys[start : start + _KEYS_PER_STATEMENT] for start in range(0, len(keys), _KEYS_PER_STATEMENT))
-
-
 def list_existing_rows(session: Session, table: Table, keys: Sequence[Any]) -> list[Any]:
     """List the rows with these primary keys that still exist."""
     columns = list(table.primary_key)
     primary_key = tuple_(*columns) if len(columns) > 1 else columns[0]
     normalized_keys = [tuple(key) if isinstance(key, list) else key for key in keys]
     statement = select(_map_models_by_table()[table.name]).order_by(*columns)
-    return [
-        row
-        for batch in _batch_keys(normalized_keys)
-        for row in session.scalars(statement.where(primary_key.in_(batch)))
-    ]
+    rows: list[Any] = []
+    for batch in batched(normalized_keys, _KEYS_PER_STATEMENT, strict=False):
+        rows += session.scalars(statement.where(primary_key.in_(batch)))
+    return rows
 
 
 def get_primary_key(row: Any) -> Any:
@@ -102,7 +98,7 @@ def list_referring_rows(session: Session, table: Table, keys: Sequence[Any]) -> 
     """Yield (table, key, referenced key) for each row that refers to one of these rows."""
     for column in _referring_columns(table):
         primary_key = list(column.table.primary_key)
-        for batch in _batch_keys(keys):
+        for batch in batched(keys, _KEYS_PER_STATEMENT, strict=False):
             for target, *key in session.execute(select(column, *primary_key).where(column.in_(batch))):
                 yield column.table.name, key[0] if len(key) == 1 else tuple(key), target
 
@@ -126,12 +122,8 @@ def flatten_keys(keys_by_table: Mapping[str, Sequence[Any]]) -> set[tuple[str, A
 def list_sealed_undone_keys(session: Session) -> set[tuple[str, Any]]:
     """Return the append-only rows that remain from imports that were undone."""
     created_by_import = session.scalars(select(Move.made).where(Move.state == MoveState.TAKEN_BACK))
-    return {
-        table_and_key
-        for keys_by_table in created_by_import
-        for table_and_key in flatten_keys(keys_by_table)
-        if table_and_key[0] in append_only.SEALED_TABLES
-    }
+    keys = (key for keys_by_table in created_by_import for key in flatten_keys(keys_by_table))
+    return {(table, key) for table, key in keys if table in append_only.SEALED_TABLES}
 
 
 def list_later_log_entries(session: Session, table: str, ids: Collection[int], after_entry_id: int) -> list[AuditEntry]:

@@ -17,6 +17,7 @@ from app.imports.existing_data.domain.rows import Context, ImportRow, Question, 
 from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import KINDS, drafting, pictures, reading, saving, undo
 from app.imports.existing_data.services.kind import Kind, SaveContext
+from app.imports.existing_data.services.progress import count_done
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
@@ -148,8 +149,7 @@ def move(move_id: int) -> ViewResponse:
         state=STATE_WORDS[current_import.state],
         outcome=drafts.describe_outcome,
         entries=audit_log.list_entries(session, current_import),
-        progress=current_import.state is MoveState.SAVING
-        and (saving.count_processed_rows(move_id), saving.count_rows(current_import)),
+        progress=current_import.state is MoveState.SAVING and (count_done(move_id), saving.count_rows(current_import)),
     )
 
 
@@ -163,39 +163,27 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
     def build_anchor_url(draft_row: _DraftRow, target: str) -> str:
         return f"#{target}" if draft_row.page == page else f"?sida={draft_row.page}#{target}"
 
-    faults = [
-        (build_anchor_url(draft_row, field), message)
-        for draft_row in draft_rows
-        for field, message in draft_row.faults()
-    ]
-    unsure = [
-        (build_anchor_url(draft_row, row), row_name) for draft_row in draft_rows for row, row_name in draft_row.doubts()
-    ]
+    faults, unsure = [], []
+    for draft_row in draft_rows:
+        faults += [(build_anchor_url(draft_row, field), message) for field, message in draft_row.faults()]
+        unsure += [(build_anchor_url(draft_row, row), row_name) for row, row_name in draft_row.doubts()]
     flag_counts_by_page = Counter(draft_row.page for draft_row in draft_rows for _ in draft_row.doubts())
     flag_counts_by_page.update(draft_row.page for draft_row in draft_rows if any(draft_row.faults()))
     first_pages = {entry.part: entry.page for entry in reversed(draft_rows)}
-    parts_starting_here = [
-        part for part, _ in drafting.list_parts_in_save_order(move) if first_pages.get(part, 1) == page
-    ]
+    parts = [part for part, _ in drafting.list_parts_in_save_order(move)]
+    parts_starting_here = [part for part in parts if first_pages.get(part, 1) == page]
     views_by_part: dict[MovePart, list[dict[str, Any]]] = {}
     for draft_row in draft_rows:
         if draft_row.page == page:
-            view = _build_row_view(
-                draft_row.kind,
-                draft_row.row,
-                draft_row.place,
-                _describe_duplicate(session, draft_row),
-                draft_row.question,
-            )
+            duplicate_note = _describe_duplicate(session, draft_row)
+            view = _build_row_view(draft_row.kind, draft_row.row, draft_row.place, duplicate_note, draft_row.question)
             views_by_part.setdefault(draft_row.part, []).append(view)
     return render_template(
         "imports/existing_data/review.html",
         move=move,
         kinds=KINDS,
         views_by_part={
-            part: views_by_part.get(part, [])
-            for part, _ in drafting.list_parts_in_save_order(move)
-            if part in views_by_part or part in parts_starting_here
+            part: views_by_part.get(part, []) for part in parts if part in views_by_part or part in parts_starting_here
         },
         mappings={part: _build_mapping_view(part) for part in parts_starting_here},
         totals=(totals := drafting.total_by_year(move)),
@@ -235,8 +223,7 @@ def _build_mapping_view(part: MovePart) -> dict[str, Any]:
 def _add_faults(context: Context, entry: _DraftRow) -> _DraftRow:
     """Add the errors from checking the row against existing data, replacing its doubts."""
     faults = entry.kind.check(context, entry.row)
-    doubts = {name: text for name, text in entry.row.doubts.items() if name not in faults}
-    row = replace(entry.row, faults={**entry.row.faults, **faults}, doubts=doubts)
+    row = replace(entry.row, faults={**entry.row.faults, **faults}).without_doubts(faults)
     return replace(entry, row=row)
 
 
@@ -269,10 +256,9 @@ def _describe_duplicate(session: Session, draft_row: _DraftRow) -> str:
     """Describe the existing data that a valid, included row duplicates, else ""."""
     if any(draft_row.faults()) or not drafts.will_be_saved(draft_row.kind.by_name, draft_row.row):
         return ""
+    saving = SaveContext(session, require_actor(), draft_row.part.name, draft_row.part.content)
     try:
-        return draft_row.kind.describe_duplicate(
-            SaveContext(session, require_actor(), draft_row.part.name, draft_row.part.content), draft_row.row
-        )
+        return draft_row.kind.describe_duplicate(saving, draft_row.row)
     except DomainError:  # Reported when the import is saved
         return ""
 
@@ -329,10 +315,8 @@ def correct(move_id: int) -> ViewResponse:
     number = int(argument) if argument.isascii() and argument.isdecimal() else None
     try:
         with db.transaction() as session:
-            corrections, dropped_part_id = (
-                forms.parse_corrections(request.form),
-                number if action == "without" else None,
-            )
+            corrections = forms.parse_corrections(request.form)
+            dropped_part_id = number if action == "without" else None
             drafting.save_corrections(
                 session, move_id=move_id, corrections=corrections, dropped_part_id=dropped_part_id
             )

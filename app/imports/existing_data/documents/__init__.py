@@ -67,16 +67,12 @@ def _parse_by_content(name: str, content: bytes) -> Source | None:
     if content.startswith(_IMAGE_MAGIC) or get_extension(name) == "svg":
         raise DomainError("moving_in.picture", name=name)
     if content.startswith(table_reader.ZIP_MAGIC):
-        return _parse_office_file(name, content)
+        with open_archive(content) as archive:
+            if WORKBOOK_PART in archive.namelist():
+                return plain.read_workbook(name, archive)
+            return word.read_word_file(name, archive)
     if b"%PDF-" in content[:1024]:
         from app.imports.existing_data.documents import pdf  # noqa: PLC0415 -- only PDFs pay for its library
 
         return pdf.read_pdf(name, content)
     return plain.read_plain_text(name, content)
-
-
-def _parse_office_file(name: str, content: bytes) -> Source | None:
-    with open_archive(content) as archive:
-        if WORKBOOK_PART in archive.namelist():
-            return plain.read_workbook(name, archive)
-        return word.read_word_file(name, archive)

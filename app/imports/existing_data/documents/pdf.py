@@ -109,11 +109,8 @@ class _RuledTable:
         cells = list(zip(self.rows[-1], rows[0], strict=True)) if rows else []
         continuations = [(above, cell) for above, cell in cells if cell.text]
         has_fewer_cells = len(continuations) < sum(bool(above.text) for above, _ in cells)
-        if (
-            has_fewer_cells
-            and all(above.text for above, _ in continuations)
-            and any(cell.text[0].islower() for _, cell in continuations)
-        ):
+        has_text_above = all(above.text for above, _ in continuations)
+        if has_fewer_cells and has_text_above and any(cell.text[0].islower() for _, cell in continuations):
             self.rows[-1] = [
                 source.SourceCell(
                     flow.join_wrapped_lines(above.text, cell.text).strip(),

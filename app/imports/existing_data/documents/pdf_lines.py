@@ -96,11 +96,9 @@ def build_cell(lines: Sequence[Glyphs], right_edge: float, page: int = 0) -> Sou
     full_lines = {
         get_line_text(line) for line, below in pairwise(lines) if _is_filled_by_one_word(line, below[0], right_edge)
     }
-    separators = [
-        "",
-        *(_choose_line_separator(last, paragraph, full_lines) for last, paragraph in pairwise(paragraphs)),
-    ]
-    text = "".join(separator + paragraph.text for separator, paragraph in zip(separators, paragraphs, strict=False))
+    text = paragraphs[0].text if paragraphs else ""
+    for last, paragraph in pairwise(paragraphs):
+        text += _choose_line_separator(last, paragraph, full_lines) + paragraph.text
     return SourceCell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=paragraphs)
 
 

@@ -107,11 +107,8 @@ def find_grids(vertical: Sequence[Rule], horizontal: Sequence[Rule], height: flo
         bands[-1].append(vertical_rule)
         bottom = min(bottom, vertical_rule.start)
     candidates = (Grid(band, horizontal) for band in bands)
-    return [
-        grid
-        for grid in candidates
-        if grid.xs[2:] and grid.ys[1:] and all(b - a < height / 2 for a, b in pairwise(grid.ys))
-    ]
+    tables = (grid for grid in candidates if grid.xs[2:] and grid.ys[1:])
+    return [grid for grid in tables if all(b - a < height / 2 for a, b in pairwise(grid.ys))]
 
 
 def build_aligned_rows(pages: Iterable[Sequence[Glyphs]]) -> list[list[SourceCell]]:

@@ -98,6 +98,10 @@ def _is_board_meeting_title(text: str) -> bool:
     return bool(board["surely"]) and board.start() < other.start()
 
 
+def _may_be_board_meeting(entry: CalendarEntry) -> bool:
+    return _is_board_meeting_title(entry.title) or not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}")
+
+
 def _split_title_and_place(entry: CalendarEntry) -> None:
     """Split an entry's text into title and place, if some part names the kind of event."""
     entry.title = _COMMENTARY_PATTERN.sub("", entry.title)
@@ -138,13 +142,7 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
     rows: dict[tuple[object, ...], ImportRow] = {}
     titles = {title for entry in entries if (title := _get_title(entry))}
     unknown_words_by_title = {title: _list_unknown_title_words(title, context) for title in titles}
-    _infer_missing_years(
-        [
-            entry
-            for entry in entries
-            if _is_board_meeting_title(entry.title) or not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}")
-        ]
-    )
+    _infer_missing_years([entry for entry in entries if _may_be_board_meeting(entry)])
     cancelled_days = {entry.day for entry in entries if entry.loose and _CANCELLATION_NOTE_PATTERN.search(entry.title)}
     timed_days = {entry.day for entry in entries if entry.starts_at}
     for entry in sorted(entries, key=lambda entry: str(entry.day)):
@@ -233,10 +231,8 @@ def _build_row(entry: CalendarEntry, defaults: CalendarEntry, *, names_board: bo
 
     If the list never names the board, an entry that is called nothing else is its meeting.
     """
-    if _is_board_meeting_title(entry.title):
-        return _build_meeting_row(entry, defaults)
-    if not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}"):
-        if not entry.title:
+    if _may_be_board_meeting(entry):
+        if not entry.title or _is_board_meeting_title(entry.title):
             return _build_meeting_row(entry, defaults)
         if not names_board and entry.loose and (entry.starts_at or defaults.starts_at or not has_times):
             return _build_meeting_row(replace(entry, place=_clean_place(entry.title)), defaults)
@@ -279,14 +275,9 @@ def _build_meeting_row(entry: CalendarEntry, defaults: CalendarEntry, *, unsure:
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the meetings and the other days as JSON."""
-    return {
-        "meetings": [
-            {
-                name: field_value or None
-                for name, field_value in row.as_json().items()
-                if field_value or name != "ends_on"
-            }
-            for row in list_included_rows(rows, MEETING.name)
-        ],
-        "other_days": [row.as_json("day", "what") for row in rows if row.group == OTHER.name],
-    }
+    meetings = [
+        {name: value or None for name, value in row.as_json().items() if value or name != "ends_on"}
+        for row in list_included_rows(rows, MEETING.name)
+    ]
+    other_days = [row.as_json("day", "what") for row in rows if row.group == OTHER.name]
+    return {"meetings": meetings, "other_days": other_days}

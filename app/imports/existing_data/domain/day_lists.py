@@ -66,30 +66,24 @@ _LIST_METADATA_PATTERN = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad
 def read_entries(source: Source, mapper: Mapper) -> list[CalendarEntry]:
     """Parse calendar entries from tables and lines of text; ask for the year if the file lacks it."""
     entries = _read_entries(source, mapper, source.name)
-    if any(times.lacks_year(entry.yearless or entry.day) for entry in entries if isinstance(entry.day, str)) and (
-        year := mapper.ask_year()
-    ):
+    lacks_year = any(times.lacks_year(entry.yearless or entry.day) for entry in entries if isinstance(entry.day, str))
+    if lacks_year and (year := mapper.ask_year()):
         return _read_entries(source, mapper, str(year))
     return entries
 
 
 def _read_entries(source: Source, mapper: Mapper, name: str) -> list[CalendarEntry]:
     """Parse the entries; ``name`` gives the year where no heading does."""
-    titles = [
-        paragraph.text for paragraph in source.paragraphs if not times.DAY.search(times.normalize_text(paragraph.text))
-    ]
-    parts = [
-        part
-        for table in source.tables
-        for part in split_stacked_tables(transpose_if_sideways(table, _COLUMNS), _COLUMNS)
-    ]
-    heads = [mapper.map_columns(part, _find_date_header(part), _COLUMNS) for part in parts]
-    entries = [
-        entry
-        for head in heads
-        if head and not head.table.hidden and head.columns.keys() & {"day", "board"}
-        for entry in _parse_table_entries(head, [*titles, name], mapper)
-    ] or [entry for table in source.tables for entry in _parse_month_grid(table, [*titles, name], mapper)]
+    titles = [paragraph.text for paragraph in source.paragraphs if not _contains_date(paragraph.text)]
+    parts: list[SourceTable] = []
+    for table in source.tables:
+        parts += split_stacked_tables(transpose_if_sideways(table, _COLUMNS), _COLUMNS)
+    entries: list[CalendarEntry] = []
+    for head in [mapper.map_columns(part, _find_date_header(part), _COLUMNS) for part in parts]:
+        if head and not head.table.hidden and head.columns.keys() & {"day", "board"}:
+            entries += _parse_table_entries(head, [*titles, name], mapper)
+    if not entries:
+        entries = [entry for table in source.tables for entry in _parse_month_grid(table, [*titles, name], mapper)]
     if entries and source.separated:
         return entries
     # Lines beside the tables: "Presidiet: 29 maj".
@@ -150,10 +144,10 @@ def _join_date_cards(lines: list[str]) -> list[str]:
     timed_cards = [card for card in cards if any(_has_time_without_date(line) for line in card)]
     if len(timed_cards) < max(2, len(cards) / 3):
         return lines
-    relevant_cards = (
-        [card_line for card_line in card if not _IRRELEVANT_LINE_PATTERN.fullmatch(card_line)] for card in cards
-    )
-    joined = ("\t".join(_LABEL.sub("", line) for line in card) for card in relevant_cards)
+    joined = [
+        "\t".join(_LABEL.sub("", line) for line in card if not _IRRELEVANT_LINE_PATTERN.fullmatch(line))
+        for card in cards
+    ]
     return [*lines[: starts[0]], *joined]
 
 
@@ -169,21 +163,19 @@ def _parse_month_grid(table: SourceTable, titles: list[str], mapper: Mapper) -> 
             continue
         year = times.find_year(*(cell.text for cell in table.lines[: header_index + 1]), table.name, *titles)
         for line in table.lines[header_index + 1 :]:
-            other_texts = [times.normalize_text(cell.text) for n, cell in enumerate(line.cells) if n not in months]
+            other_cells = [cell for n, cell in enumerate(line.cells) if n not in months]
+            other_texts = [times.normalize_text(cell.text) for cell in other_cells]
             starts_at, ends_at, words = times.extract_times("\t".join(other_texts))
             for column in months:
                 for match in _DAY_OF_MONTH_PATTERN.finditer(times.normalize_text(line.at(column).text)):
                     day = f"{match['day']} {head.at(column).text}"
-                    entry = CalendarEntry(
-                        times.parse_date_or_text(day, year), "", *times.extract_times(match["rest"])[:2]
-                    )
+                    entry = CalendarEntry(times.parse_date_or_text(day, year), words.strip(_STRIP_CHARS), loose=True)
+                    entry.starts_at, entry.ends_at, _ = times.extract_times(match["rest"])
                     if not entry.starts_at:
                         entry.starts_at, entry.ends_at = starts_at, ends_at
-                    entry.title, entry.loose = words.strip(_STRIP_CHARS), True
                     if re.search(r"[*†)¹²]", line.at(column).text):
                         entry.doubt = "Dagen har en not. Gäller annan tid eller plats?"
                     entry.read, entry.where = f"{day}: {line.text}", table.where(line)
-                    other_cells = (cell for n, cell in enumerate(line.cells) if n not in months)
                     mapper.skip_cells(head.cells)
                     origins = from_cells(line.at(column), *other_cells)
                     entry.origins = dict.fromkeys(("held_on", "starts_at", "ends_at", "place"), origins)
@@ -235,10 +227,8 @@ def _parse_table_entries(head: TableHeader, titles: list[str], mapper: Mapper) -
         elif re.search(r"\d", cells[date_column]):
             entry = _parse_row_entry(cells[date_column], cells, year)
             entry.title = head.text(line, "what") or _get_crossed_column_names(head, line)
-            entry.cancelled, entry.doubt = (
-                line.struck_or_hidden,
-                _describe_date_doubt(entry, cells[date_column], year),
-            )
+            entry.cancelled = line.struck_or_hidden
+            entry.doubt = _describe_date_doubt(entry, cells[date_column], year)
             # Without a time, the remark names the day instead of annotating it
             if not entry.starts_at:
                 entry.title = entry.title or head.text(line, "remark")
@@ -293,19 +283,17 @@ def _convert_us_date(text: str) -> str:
 def _parse_row_entry(date_text: str, cells: dict[str, str], year: int | None) -> CalendarEntry:
     """Parse a row's dates and times into an entry, repairing times that Excel changed."""
     match = times.DAY.search(date_text)
-    entry = (
-        _build_entry(match, date_text[match.end() :], year)
-        if match
-        else CalendarEntry(times.parse_date_or_text(date_text, year))
-    )
+    if match:
+        entry = _build_entry(match, date_text[match.end() :], year)
+    else:
+        entry = CalendarEntry(times.parse_date_or_text(date_text, year))
     entry.place, entry.title = entry.title, ""
     for name in ("starts_at", "ends_at"):  # 15.30 is the number 15,3 to Excel
         cells[name] = re.sub(r"^(\d\d?),3$", r"\1.30", cells[name])
     if re.fullmatch(r"\d{4}-\d\d-\d\d", cells["starts_at"]):  # 9-12 is a day to Excel
         entry.starts_at = cells["starts_at"]
     elif cells["starts_at"]:
-        starts_at, ends_at, _ = times.extract_times("kl " + cells["starts_at"].lower().lstrip("kl. "))
-        entry.starts_at, entry.ends_at = starts_at, ends_at
+        entry.starts_at, entry.ends_at, _ = times.extract_times("kl " + cells["starts_at"].lower().lstrip("kl. "))
     end_match = times.DAY.search(f"{cells['ends_on']} {cells['ends_at']}")
     if ends_at := times.DAY.sub("", cells["ends_at"]).strip():
         entry.ends_at = times.parse_time_or_text(ends_at)
@@ -339,9 +327,8 @@ def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntr
             year = times.find_year(text) or year
             mapper.skip_text(text if _is_period_heading(text) else "")
             heading = heading if times.extract_times(text)[0] else text
-        if not date_matches or (
-            not date_matches[1:] and _LIST_METADATA_PATTERN.search(text[: date_matches[0].start()])
-        ):
+            continue
+        if not date_matches[1:] and _LIST_METADATA_PATTERN.search(text[: date_matches[0].start()]):
             continue
         before = re.sub(r"(?i)\bv(?:ecka|\.)? ?\d\d?\b", "", text[: date_matches[0].start()])
         before = re.sub(r" (?:är|träffas|hålls|sammanträder) $", "", before)

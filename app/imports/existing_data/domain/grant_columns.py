@@ -45,12 +45,8 @@ def map_grant_columns(table: SourceTable, mapper: Mapper, this_year: int) -> tup
         if head.below and _is_second_header_row(head, head.below[0]):
             upper, lower, head = head.line, head.below[0], replace(head, below=head.below[1:])
         names = dict(_join_header_rows(head, upper, lower))
-        mapper.skip_cells(
-            cell
-            for line in (upper, lower)
-            for n, cell in enumerate(line.cells)
-            if cell.text and cell.text in names.get(n, "")
-        )
+        for line in (upper, lower):
+            mapper.skip_cells(cell for n, cell in enumerate(line.cells) if cell.text and cell.text in names.get(n, ""))
         head = _suggest_amount_columns(_suggest_status_column(_suggest_name_column(head)), names)
     years = {year for name in names.values() if (year := _parse_column_year(name))}
     if this_year > _YEARS_OFFERED:
@@ -117,8 +113,7 @@ def _suggest_status_column(head: TableHeader) -> TableHeader:
             continue
         suggestions = {grant_words.guess_status(value) for value in values}
         if grant_words.NOT_GRANTED in suggestions or any(map(grant_words.says_granted, values)):
-            others = {meaning: column for meaning, column in head.columns.items() if column != n}
-            return replace(head, columns=others | {"state": n})
+            return head.with_column("state", n)
     return head
 
 

@@ -161,13 +161,10 @@ def parse_yearly_amounts(text: str, years: range, unit: str = "") -> list[Amount
         return [(year, amounts[0]) for year in [int(match[0]) for match in year_matches] or years]
     if not parts or len(year_matches) < len(parts):
         return [(None, amount) for amount in amounts]
-    after = [
-        next((year_match for year_match in year_matches if year_match.start() >= match.end()), None) for match in parts
-    ]
-    before = [
-        next((year_match for year_match in year_matches[::-1] if year_match.end() <= match.start()), None)
-        for match in parts
-    ]
+    after, before = [], []
+    for part in parts:
+        after.append(next((year for year in year_matches if year.start() >= part.end()), None))
+        before.append(next((year for year in reversed(year_matches) if year.end() <= part.start()), None))
     paired = after if None not in after and len(set(after)) == len(after) else before
     return [
         (int(year_match[0]) if year_match else None, amount) for year_match, amount in zip(paired, amounts, strict=True)

@@ -63,9 +63,8 @@ def _contains_amount(lines: list[str]) -> bool:
 
 def _list_lines(source: Source) -> Iterator[str]:
     """Yield the paragraphs whole; a table of labels and values reads as lines of both."""
-    for block in flow.reflow_paragraphs(
-        flow.strip_email_wrapping(source), lambda line, _: re.search(r"\d\.$", line)
-    ).blocks:
+    reflowed = flow.reflow_paragraphs(flow.strip_email_wrapping(source), lambda line, _: re.search(r"\d\.$", line))
+    for block in reflowed.blocks:
         if not isinstance(block, SourceParagraph):
             yield from _flatten_table(block)
         else:
@@ -105,15 +104,10 @@ def _group_lines_by_initiative(source: Source) -> list[list[str]]:
         is_a_name = has_no_facts and len(line) < _LONGEST_NAME and not line.endswith(".")
         has_amount = _contains_amount(groups[-1])
         may_start_group = not label and not _CONTINUATION_PATTERN.match(flat) and not PARTY_PATTERN.fullmatch(line)
-        name_match = (
-            _NAMED_INITIATIVE_PATTERN.search(flat) if has_amount and grant_facts.contains_amount(flat) else None
-        )
+        name_match = has_amount and grant_facts.contains_amount(flat) and _NAMED_INITIATIVE_PATTERN.search(flat)
         names_other_initiative = name_match and (name_match[1] or name_match[2]) not in " ".join(groups[-1])
-        if (
-            label == "name"
-            or names_other_initiative
-            or (may_start_group and (is_a_name or (has_amount and not has_no_facts)))
-        ):
+        starts_group = may_start_group and (is_a_name or (has_amount and not has_no_facts))
+        if label == "name" or names_other_initiative or starts_group:
             groups.append([])
         if groups[-1] or not has_no_facts or is_a_name or label:
             groups[-1].append(line)
@@ -149,11 +143,9 @@ def _extract_name_and_owner(facts: GrantFacts, text: str) -> None:
     parts = [
         part for part in parts if part and not _CONTINUATION_PATTERN.match(part) and comparison_key(part) not in _LABELS
     ]
-    name_match, owner_match, party = (
-        _NAMED_INITIATIVE_PATTERN.search(text),
-        _OWNER_PATTERN.search(text),
-        PARTY_PATTERN.search(text),
-    )
+    name_match = _NAMED_INITIATIVE_PATTERN.search(text)
+    owner_match = _OWNER_PATTERN.search(text)
+    party = PARTY_PATTERN.search(text)
     if parts and PARTY_PATTERN.fullmatch(parts[0]):
         parts[:2] = parts[1::-1]
     name = parts[0] if parts else ""

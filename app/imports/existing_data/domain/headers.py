@@ -29,6 +29,10 @@ class TableHeader:
         """Return the text of a row's cell in a named column."""
         return self.cell(line, name).text
 
+    def with_column(self, name: str, column: int) -> TableHeader:
+        others = {other: n for other, n in self.columns.items() if n != column}
+        return replace(self, columns=others | {name: column})
+
 
 Synonyms = Mapping[str, Sequence[str]]
 """For each meaning, the column names that suggest it. The first is its label on the page, and
@@ -75,16 +79,13 @@ def _expand_ditto_marks(source_lines: Iterable[SourceLine]) -> tuple[SourceLine,
 
 def split_stacked_tables(table: SourceTable, column_synonyms: Synonyms) -> list[SourceTable]:
     """Split a table into the lists stacked in it, each with its own header and titles."""
-    starts, last_header_index = [0], None
+    starts, last_header_index = [0], len(table.lines)  # no header yet
     for index, line in enumerate(table.lines):
         if len(line.filled) < _MIN_HEADER_COLUMNS or re.search(r"@|\d[-/ ]\d", line.text):
             continue
         if len(_guess_columns(line, column_synonyms)) >= max(_MIN_HEADER_COLUMNS, len(line.filled) * 0.6):
-            if (
-                last_header_index is not None
-                and index > last_header_index + 1
-                and line.filled != table.lines[last_header_index].filled
-            ):
+            has_list_above = index > last_header_index + 1
+            if has_list_above and line.filled != table.lines[last_header_index].filled:
                 title_starts = (n for n in range(index, last_header_index + 1, -1) if table.lines[n - 1].filled[1:])
                 starts.append(next(title_starts, index))
             last_header_index = index

@@ -3,7 +3,6 @@
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from datetime import date
 from typing import Any
 
@@ -101,9 +100,7 @@ def _drop_repeated(facts: GrantFacts, earlier: Mapping[int | None, int]) -> None
 def _drop_shared_doubts(rows: list[ImportRow]) -> list[ImportRow]:
     """Drop the doubts about a field that the file gives for no initiative."""
     absent = {name for name in _OPTIONAL if not any(row[name] for row in rows)}
-    return [
-        replace(row, doubts={name: text for name, text in row.doubts.items() if name not in absent}) for row in rows
-    ]
+    return [row.without_doubts(absent) for row in rows]
 
 
 def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[GrantFacts]]:
@@ -113,12 +110,10 @@ def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[G
     for row in (row for table in tables for row in table if not row.owner):
         candidate_owners = [owner for name, owner in owners if name == comparison_key(row.name)]
         row.owner = candidate_owners[0] if len(candidate_owners) == 1 else ""
-    relevant_tables = (
-        table
-        if any(row.amounts for row in table)
-        else [facts for facts in table if comparison_key(facts.name) in funded_names]
-        for table in tables
-    )
+    relevant_tables = []
+    for table in tables:
+        has_amounts = any(row.amounts for row in table)
+        relevant_tables.append([row for row in table if has_amounts or comparison_key(row.name) in funded_names])
     return list(filter(None, relevant_tables))
 
 
@@ -197,9 +192,8 @@ def _build_amount_rows(facts: GrantFacts, mapper: Mapper) -> Iterator[ImportRow]
         if year is None and len(years) > 1:
             total_text = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
             doubts = {"ore": f"Fördela {total_text} på åren."}
-            yield from (
-                ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts, origins=origins) for period_year in years
-            )
+            for period_year in years:
+                yield ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts, origins=origins)
             continue
         doubts = {}
         if isinstance(ore, int) and ore < grant_facts.SMALLEST_GRANT:

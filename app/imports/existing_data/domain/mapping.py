@@ -37,15 +37,10 @@ class Choice:
 
     def find_option(self, answer: str) -> str:
         """Return the code of the option that has this code or label, or ""."""
-        options = self.options.items()
-        return next(
-            (
-                code
-                for code, label in options
-                if comparison_key(answer) in {comparison_key(code), comparison_key(label)}
-            ),
-            "",
-        )
+        for code, label in self.options.items():
+            if comparison_key(answer) in {comparison_key(code), comparison_key(label)}:
+                return code
+        return ""
 
 
 class Mapper(Layout):
@@ -117,9 +112,8 @@ class Mapper(Layout):
             meaning = meanings.get(n, NOT_READ)
             choice.meaning = meaning if columns.get(meaning, n) == n else NOT_READ
             name = offered.line.at(n).text
-            is_inexact = choice.meaning in column_synonyms.keys() - _SELF_EVIDENT and not is_known_column_name(
-                name, column_synonyms
-            )
+            depends_on_name = choice.meaning in column_synonyms.keys() - _SELF_EVIDENT
+            is_inexact = depends_on_name and not is_known_column_name(name, column_synonyms)
             if n not in answers and (is_inexact or n in guesses):
                 choice.doubt = f"Kolumnen ”{choice.text}” läses som {choice.options[meaning]}."
         if head is None and not answers:

@@ -164,12 +164,9 @@ def split_name(name: str, email: str = "") -> tuple[str, str, bool]:
     family_name, comma, given_name = " ".join(words).partition(",")
     first, _, last = (_to_ascii_letters(part) for part in email.partition("@")[0].partition("."))
     if comma:
-        is_swapped = first == _to_ascii_letters(family_name) and last == _to_ascii_letters(
-            given_name
-        )  # two cells of a CSV file
-        return (
-            (family_name, given_name.strip(), True) if is_swapped else (given_name.strip(), family_name.strip(), True)
-        )
+        if first == _to_ascii_letters(family_name) and last == _to_ascii_letters(given_name):  # two cells of a CSV file
+            return family_name, given_name.strip(), True
+        return given_name.strip(), family_name.strip(), True
     for split_index in range(1, len(words)) if first and last else ():
         before, after = " ".join(words[:split_index]), " ".join(words[split_index:])
         if _to_ascii_letters(before) == first:
@@ -201,15 +198,13 @@ def resolve_member_name(text: str, context: Context) -> str:
     text = next((name for name, short in _STATE_AGENCY_PATTERNS.items() if re.fullmatch(short, text)), text)
     exact_matches = [name for name in context.members if comparison_key(name) == comparison_key(text)]
     is_region = "region" in text.lower()
-    similar_names = [
-        name
-        for name in context.members
-        if (
-            comparison_key(_strip_member_type(text)) == comparison_key(_strip_member_type(name))
-            or comparison_key(text) in {"region", "regionen"}
-        )
-        and (is_region == ("region" in name.lower()) or (" " not in text and not is_region))
-    ]
+    is_any_region = comparison_key(text) in {"region", "regionen"}
+    similar_names = []
+    for name in context.members:
+        has_same_place = comparison_key(_strip_member_type(text)) == comparison_key(_strip_member_type(name))
+        has_same_type = is_region == ("region" in name.lower()) or (" " not in text and not is_region)
+        if (has_same_place or is_any_region) and has_same_type:
+            similar_names.append(name)
     if exact_matches or len(similar_names) == 1:
         return (exact_matches or similar_names)[0]
     return re.sub(r" (Kommun|Stad|Län)\b", lambda m: m[0].lower(), text.title()) if text.isupper() else text

@@ -86,9 +86,7 @@ def _drop_shared_doubts(rows: Sequence[ImportRow], mapper: Mapper) -> list[Impor
     absent = {name for name in ("email", "order_of_call") if not any(row[name] for row in seats)}
     if seats and "email" in absent:
         mapper.remarks.append(f"Filen har inga e-postadresser. {_NO_EMAIL}")
-    return [
-        replace(row, doubts={name: text for name, text in row.doubts.items() if name not in absent}) for row in rows
-    ]
+    return [row.without_doubts(absent) for row in rows]
 
 
 def _map_groups(entries: Sequence[PersonEntry], context: Context, mapper: Mapper) -> dict[str, str]:
@@ -186,8 +184,7 @@ def _ask_for_role(row: ImportRow, heading: str, context: Context, *, is_asked_ab
     if not heading:
         return row
     answered = {"member_organisation", "role"} if is_asked_about else {"member_organisation"}
-    doubts = {name: text for name, text in row.doubts.items() if name not in answered}
-    return replace(row, values={**row.values, "body": heading}, doubts=doubts)
+    return replace(row, values={**row.values, "body": heading}).without_doubts(answered)
 
 
 def _list_missing_field_doubts(

@@ -155,11 +155,8 @@ class _Reader:
             self.mapper.skip_text(text)
         if not is_short:
             return
-        if (
-            MentionKind.BODY in values_by_kind
-            or self.above.get(MentionKind.ROLE) in NON_BODY_ROLES
-            or _NO_SEATS.match(text)
-        ):
+        follows_non_body_role = self.above.get(MentionKind.ROLE) in NON_BODY_ROLES
+        if MentionKind.BODY in values_by_kind or follows_non_body_role or _NO_SEATS.match(text):
             self.above = {}
         self.above |= {kind: values_by_kind[kind] for kind in _SHARED & values_by_kind.keys()}
         if MentionKind.BODY in self.above and not values_by_kind and not _SAYS_NOTHING.fullmatch(text):
@@ -271,21 +268,14 @@ class _Reader:
         """Read the substitutes on a person's row. They share its member, body and term."""
         if row_facts.get(MentionKind.ROLE) in {Role.SUBSTITUTE, *NON_BODY_ROLES}:
             return  # The cell may name anybody, and stays unread
-        shared = {
-            kind: text
-            for kind, text in row_facts.items()
-            if kind in {MentionKind.MEMBER, MentionKind.BODY, *_TERM, "former"}
-        }
+        shared_kinds = {MentionKind.MEMBER, MentionKind.BODY, *_TERM, "former"}
+        shared = {kind: text for kind, text in row_facts.items() if kind in shared_kinds}
         name_cell, *contact_cells = map(line.at, columns)
         entries = self._read_people_in(name_cell.text, [name_cell])
         for entry in entries:
             entry.add_mentions(self._find_in(*contact_cells) if len(entries) == 1 else ())
-            entry.above = (
-                self.above
-                | shared
-                | {MentionKind.ROLE: trace(Role.SUBSTITUTE, get_origins(entry.own_facts.get(MentionKind.NAME)))}
-                | entry.above
-            )
+            role = trace(Role.SUBSTITUTE, get_origins(entry.own_facts.get(MentionKind.NAME)))
+            entry.above = self.above | shared | {MentionKind.ROLE: role} | entry.above
             entry.read, entry.is_beside = [line.text], True
         self.entries += entries
 
@@ -544,16 +534,15 @@ def _belongs_to_next_name(remaining: Sequence[Mention], gaps: Sequence[str]) -> 
 
 def read_entries(source: Source, context: Context, mapper: Mapper) -> tuple[list[PersonEntry], Facts]:
     """Return every person in the source, and the facts stated once for all of them."""
-    reader, source = (
-        _Reader(context, mapper),
-        flow.reflow_paragraphs(flow.strip_email_wrapping(_rejoin_broken_emails(source)), _starts_new_person),
-    )
+    reader = _Reader(context, mapper)
+    source = flow.reflow_paragraphs(flow.strip_email_wrapping(_rejoin_broken_emails(source)), _starts_new_person)
     mapper.add_labels(name for names in COLUMNS.values() for name in names)
     tables = [block for block in source.blocks if isinstance(block, SourceTable)]
     years = (int(year) for table in tables for year in re.findall(r"20\d\d", table.name))
     reader.latest = max(years, default=0)
     people_tables = [table for table in source.tables if find_people_header(transpose_people_table(table))]
-    reader.has_sheets = source.form is SourceFormat.WORKBOOK and len(people_tables) > 1
+    people_sheets = people_tables if source.form is SourceFormat.WORKBOOK else []
+    reader.has_sheets = len(people_sheets) > 1
     if not tables and (people_tables or (source.separated and mapper.answers)):
         reader.table((people_tables or source.tables)[0], loose=source.form is not SourceFormat.TEXT)
     else:
@@ -564,9 +553,7 @@ def read_entries(source: Source, context: Context, mapper: Mapper) -> tuple[list
                 continue
             reader.text(run)
             run = []
-            reader.table(
-                block, aside=source.form is SourceFormat.WORKBOOK and bool(people_tables) and block not in people_tables
-            )
+            reader.table(block, aside=bool(people_sheets) and block not in people_sheets)
         reader.text(run)
     return _merge_duplicate_people(_fold_presidium_into_board(_drop_repeated_substitutes(reader.entries))), reader.once
 
@@ -583,11 +570,8 @@ def _drop_repeated_substitutes(entries: Sequence[PersonEntry]) -> list[PersonEnt
     kept = []
     for entry in entries:
         first = firsts[identify(entry)]
-        if (
-            entry.is_beside
-            and first is not entry
-            and entry.own_facts.get(MentionKind.NAME, "") not in {"", mentions.VACANT}
-        ):
+        is_named = entry.own_facts.get(MentionKind.NAME, "") not in {"", mentions.VACANT}
+        if entry.is_beside and first is not entry and is_named:
             first.add_repetition(entry)
         else:
             kept.append(entry)
@@ -608,15 +592,12 @@ def _rejoin_broken_emails(source: Source) -> Source:
     blocks: list[SourceParagraph | SourceTable] = []
     for block in source.blocks:
         above = blocks[-1] if blocks else None
-        if (
-            isinstance(above, SourceParagraph)
-            and isinstance(block, SourceParagraph)
-            and block.page
-            and _BROKEN_EMAIL_PATTERN.search(f"{above.text}\n{block.text}")
-        ):
-            blocks[-1] = replace(block, text=above.text + block.text)
-        else:
-            blocks.append(block)
+        if isinstance(above, SourceParagraph) and isinstance(block, SourceParagraph):
+            is_broken = block.page and _BROKEN_EMAIL_PATTERN.search(f"{above.text}\n{block.text}")
+            if is_broken:
+                blocks[-1] = replace(block, text=above.text + block.text)
+                continue
+        blocks.append(block)
     return replace(source, blocks=tuple(blocks))
 
 

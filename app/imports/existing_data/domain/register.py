@@ -160,8 +160,7 @@ def _detect_number_column(head: TableHeader) -> TableHeader:
         texts = [text for line in head.below if (text := line.at(column).text)]
         unnamed = "number" not in head.columns and comparison_key(cell.text) == "ärende"
         if unnamed and texts and all(parse_foreign_number(text, date.max.year) for text in texts):
-            others = {name: n for name, n in head.columns.items() if n != column}
-            return replace(head, columns=others | {"number": column})
+            return head.with_column("number", column)
     return head
 
 
@@ -199,10 +198,8 @@ def _detect_direction_column(head: TableHeader) -> TableHeader:
     for column in range(len(head.line.cells)):
         words = {comparison_key(line.at(column).text) for line in head.below} - {""}
         free = "direction" not in head.columns and column not in others.values()
-        if free and words and all(any(pattern.fullmatch(word) for _, pattern in _DIRECTION_PATTERNS) for word in words):
-            return replace(
-                head, columns={name: n for name, n in head.columns.items() if n != column} | {"direction": column}
-            )
+        if free and words and all(map(_parse_direction, words)):
+            return head.with_column("direction", column)
     return head
 
 
@@ -242,12 +239,10 @@ def _has_text(head: TableHeader, line: SourceLine) -> bool:
 def _flag_number_gap(previous_row: ImportRow, row: ImportRow) -> ImportRow:
     """Flag a large gap from the previous case number, since numbering continues after it."""
     previous, current = _parse_row_number(previous_row), _parse_row_number(row)
-    if not (
-        previous and current and current.year == previous.year and current.serial - previous.serial > _MAX_SERIAL_GAP
-    ):
-        return row
-    doubt = f"Numret före är {previous_row['number']}. Stämmer det? Nya ärenden får nummer efter detta."
-    return row.with_doubts({"number": doubt})
+    if previous and current and current.year == previous.year and current.serial - previous.serial > _MAX_SERIAL_GAP:
+        doubt = f"Numret före är {previous_row['number']}. Stämmer det? Nya ärenden får nummer efter detta."
+        return row.with_doubts({"number": doubt})
+    return row
 
 
 def _flag_unusual_numbers(rows: Sequence[ImportRow]) -> list[ImportRow]:
@@ -381,19 +376,19 @@ def _leave_out_struck(row: ImportRow) -> ImportRow:
 
 def _is_public(mark: str) -> bool:
     """Say whether a secrecy cell is empty or says that the case is public."""
-    return (
-        comparison_key(mark) in _NO
-        or re.fullmatch(r"\d?(?:offentlig|öppen|ejsekretess)\w*", comparison_key(mark)) is not None
-    )
+    key = comparison_key(mark)
+    return key in _NO or re.fullmatch(r"\d?(?:offentlig|öppen|ejsekretess)\w*", key) is not None
 
 
 def _parse_closed_state(state: str, doubts: dict[str, str], mapper: Mapper) -> tuple[bool, str]:
     """Return whether a case is closed, and when; an unknown status adds to ``doubts``."""
-    day = times.DAY.search(times.normalize_text(state))
-    if not comparison_key(state) or (not _STILL_OPEN.match(comparison_key(state)) and re.search(r"\d\d", state)):
-        return bool(comparison_key(state)), day[0] if day else state if comparison_key(state) else ""
-    is_open = comparison_key(state) in _NO or _STILL_OPEN.match(comparison_key(state))
-    suggestion = "open" if is_open else "closed" if _CLOSED.match(comparison_key(state)) else ""
+    key = comparison_key(state)
+    if not key:
+        return False, ""
+    if not _STILL_OPEN.match(key) and re.search(r"\d\d", state):
+        day = times.DAY.search(times.normalize_text(state))
+        return True, day[0] if day else state
+    suggestion = "open" if key in _NO or _STILL_OPEN.match(key) else "closed" if _CLOSED.match(key) else ""
     meaning = mapper.ask("Status", state, _STATES, suggestion)
     if not meaning:
         doubts["closed"] = f"Det står ”{state[:40]}”. Kryssa i om ärendet är avslutat."
@@ -402,12 +397,9 @@ def _parse_closed_state(state: str, doubts: dict[str, str], mapper: Mapper) -> t
 
 def _find_secrecy_remark(lines: Sequence[tuple[TableHeader, SourceLine]]) -> str:
     """Find a cell or sheet name that mentions secrecy outside its column (rule O3)."""
-    cells = (
-        clean_line(cell.text)
-        for head, line in lines
-        for column, cell in enumerate(line.cells)
-        if column != head.columns.get("secrecy")
-    )
+    cells = []
+    for head, line in lines:
+        cells += [clean_line(cell.text) for n, cell in enumerate(line.cells) if n != head.columns.get("secrecy")]
     sheets = (head.table.name for head, _ in lines)
     return next(filter(SECRECY.search, (*cells, *sheets)), "")
 
@@ -438,9 +430,7 @@ def _build_record_row(head: TableHeader, line: SourceLine, heading: str, mapper:
     if "content" not in head.columns:
         content = (content or clean_line(head.text(line, "heading"))).removeprefix(f"{heading}: ")
     direction, text = _suggest_direction(head, line), head.text(line, "direction")
-    is_text_followed = direction == text or any(
-        words.fullmatch(comparison_key(text)) for _, words in _DIRECTION_PATTERNS
-    )
+    is_text_followed = direction == text or bool(_parse_direction(text))
     if text and not head.columns.keys() & {*_DIRECTIONS, "sender"}:
         direction = mapper.ask("Riktning", text, _DIRECTIONS, direction if direction in _DIRECTIONS else "") or text
         is_text_followed = True
@@ -451,13 +441,9 @@ def _build_record_row(head: TableHeader, line: SourceLine, heading: str, mapper:
     party = "" if is_own_record or not comparison_key(party) else party  # a dash
     if not party and direction in ("in", "out"):
         doubts["counterpart"] = f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
-    values = {
-        "dated": times.parse_or_keep_text(parsing.parse_date, day.text),
-        "direction": direction,
-        "counterpart": party,
-    }
-    values["content"] = content or heading
-    if isinstance(values["dated"], date) and values["dated"] > today():
+    dated = times.parse_or_keep_text(parsing.parse_date, day.text)
+    values = {"dated": dated, "direction": direction, "counterpart": party, "content": content or heading}
+    if isinstance(dated, date) and dated > today():
         doubts["dated"] = "Datumet ligger i framtiden."
     origins = _list_record_origins(head, line, day, heading, is_text_followed=is_text_followed)
     return ImportRow("record", values, line.text, head.table.where(line), doubts, origins=origins)
@@ -485,21 +471,20 @@ def _list_record_origins(
 def _suggest_direction(head: TableHeader, line: SourceLine) -> str:
     """Infer a record's direction from its columns or sheet name; else return the text."""
     text = head.text(line, "direction")
-    for direction, words in _DIRECTION_PATTERNS:
-        if words.fullmatch(comparison_key(text)):
-            return direction
+    if direction := _parse_direction(text):
+        return direction
     filled = [name for name in _DIRECTIONS if head.text(line, name)]
     if not filled and {"sender", "receiver"} <= {*head.columns}:
         sides = (("in", "sender"), ("out", "receiver"))
         others = (candidate for candidate, name in sides if _is_external_party(head.text(line, name)))
         filled = list(others) or ["made"]
     if not filled and not text:  # a sheet for each direction
-        filled = [
-            candidate
-            for candidate, words in _DIRECTION_PATTERNS
-            if words.fullmatch(comparison_key(head.table.name.partition(" ")[0]))
-        ]
+        return _parse_direction(head.table.name.partition(" ")[0])
     return filled[0] if len(filled) == 1 else text
+
+
+def _parse_direction(text: str) -> str:
+    return next((direction for direction, words in _DIRECTION_PATTERNS if words.fullmatch(comparison_key(text))), "")
 
 
 def _is_external_party(party: str) -> bool:

@@ -1,7 +1,7 @@
 """Parsed import rows: typed fields, each kept with its source text. Pure."""
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, time, timedelta
 from enum import StrEnum
@@ -119,6 +119,9 @@ class ImportRow:
     def with_doubts(self, doubts: Mapping[str, str]) -> ImportRow:
         """Return a copy with the doubts added."""
         return replace(self, doubts={**self.doubts, **doubts})
+
+    def without_doubts(self, names: Container[str]) -> ImportRow:
+        return replace(self, doubts={name: text for name, text in self.doubts.items() if name not in names})
 
     def as_json(self, *names: str) -> dict[str, Any]:
         """Return the named values, or all of them, as JSON."""

@@ -248,3 +248,7 @@ def _sanitize_cell(raw_cell: SourceCell | str, *, masked: bool) -> SourceCell:
 def comparison_key(text: str) -> str:
     """Normalize a name for comparison: "Fr.o.m." and "FR O M" both give "from"."""
     return re.sub(r"[^\w§]|_", "", fold_for_search(text).casefold())
+
+
+def is_same_text(first: str, second: str) -> bool:
+    return comparison_key(first) == comparison_key(second)

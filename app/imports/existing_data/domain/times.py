@@ -75,11 +75,9 @@ def lacks_year(day: date | str) -> bool:
     if isinstance(day, date) or isinstance(parse_date_or_text(day), date):
         return False
     match = DAY.fullmatch(normalize_text(day))
-    return (
-        match is not None
-        and isinstance(parse_date_or_text(match["day"]), str)
-        and isinstance(parse_date_or_text(match["day"], _LEAP_YEAR), date)
-    )
+    if match is None or isinstance(parse_date_or_text(match["day"]), date):
+        return False
+    return isinstance(parse_date_or_text(match["day"], _LEAP_YEAR), date)
 
 
 def parse_period_bound(text: str, *, last: bool, year: int | None = None) -> date | str:

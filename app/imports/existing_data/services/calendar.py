@@ -17,11 +17,9 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     """Describe the imported minutes or overlapping planned meeting that day, else ""."""
     session, year = saving.session, row["held_on"].year
     board_id = organisation.get_board(session).id
-    if any(
-        (imported_minutes.body_id, imported_minutes.held_on) == (board_id, row["held_on"])
-        for imported_minutes in legacy_minutes.list_minutes(session)
-    ):
-        return f"Sammanträdet {row['held_on']} har hållits, och protokollet är importerat."
+    for imported_minutes in legacy_minutes.list_minutes(session):
+        if (imported_minutes.body_id, imported_minutes.held_on) == (board_id, row["held_on"]):
+            return f"Sammanträdet {row['held_on']} har hållits, och protokollet är importerat."
     plan = plans.find_plan(session, body_id=board_id, year=year)
     for day in plans.list_year_days(session, plan, body_id=board_id, year=year):
         hours = day.hours

@@ -28,10 +28,8 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     for initiative in initiatives_queries.list_all_initiatives(saving.session):
         if initiative.is_own:
             continue
-        is_same = (
-            source.comparison_key(initiative.name),
-            source.comparison_key(initiative.first_application.organisation),
-        ) == (source.comparison_key(row["name"]), source.comparison_key(row["owner"]))
+        owner = initiative.first_application.organisation
+        is_same = source.is_same_text(initiative.name, row["name"]) and source.is_same_text(owner, row["owner"])
         first, last = row["starts_on"] or initiative.starts_on, row["ends_on"] or initiative.ends_on
         if is_same and first <= initiative.ends_on and initiative.starts_on <= last:
             return f"Insatsen {initiative.name} finns redan."
@@ -60,11 +58,8 @@ def _find_or_open_case(saving: SaveContext, grant: EarlierGrant, number: str) ->
     numbers = (f"{number or 'Insats'}-{n}" if n or not number else number for n in count(0 if number else 1))
     while existing_case := register.find_case(session, candidate := next(numbers)):
         application = applications.find_application_for_case(session, existing_case.id)
-        if (
-            candidate == number
-            and not application
-            and not initiatives_queries.find_imported_application_id(session, existing_case.id)
-        ):
+        is_taken = application or initiatives_queries.find_imported_application_id(session, existing_case.id)
+        if candidate == number and not is_taken:
             return existing_case.id
     if parsed_number := parse_foreign_number(number, grant.starts_on.year):
         counters.continue_from(session, build_counter_name(parsed_number.year), parsed_number.serial)

@@ -21,7 +21,7 @@ from app.meetings.minutes.domain.terms import counter_name, series_of
 def _get_body_id(session: Session, row: ImportRow) -> int:
     bodies = organisation.list_bodies(session)
     for body in bodies:
-        if source.comparison_key(body.name) == source.comparison_key(row["body"]):
+        if source.is_same_text(body.name, row["body"]):
             return body.id
     body_names = ", ".join(body.name for body in bodies)
     raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=body_names)
@@ -59,10 +59,8 @@ def _save_minutes(saving: SaveContext, row: ImportRow) -> None:
 
 
 def _get_highest_paragraph_number(session: Session, body_id: int, year: int) -> int:
-    used_numbers = legacy_minutes.list_paragraph_numbers(session, body_id, year) | minutes_queries.list_used_numbers(
-        session, body_id, year
-    )
-    return max(used_numbers, default=0)
+    imported_numbers = legacy_minutes.list_paragraph_numbers(session, body_id, year)
+    return max(imported_numbers | minutes_queries.list_used_numbers(session, body_id, year), default=0)
 
 
 def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:

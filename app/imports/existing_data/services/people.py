@@ -51,9 +51,8 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     first_day = min(first_day, row["valid_to"] or first_day)
     for person in filter(None, [match.person] if match.is_settled else match.namesakes):
         for seat in seat_queries.list_person_seats(session, person.id):
-            overlaps = first_day <= (seat.valid_to or first_day) and seat.valid_from <= (
-                row["valid_to"] or seat.valid_from
-            )
+            last_day = row["valid_to"] or seat.valid_from
+            overlaps = first_day <= (seat.valid_to or first_day) and seat.valid_from <= last_day
             if overlaps and seat.body_name == body and (body or seat.role == row["role"]):
                 return f"{person.label} är redan {seat.role_word} {seat.span}. Det ändras inte."
     return ""

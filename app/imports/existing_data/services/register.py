@@ -54,12 +54,9 @@ def _list_missing_records(session: Session, case: Case, row: ImportRow) -> list[
         existing_counts[record_key := (record_row["dated"], source.comparison_key(record_row["content"]))] -= 1
         if existing_counts[record_key] < 0:
             missing.append(record_row)
-    is_other_case = missing == row.list_children("record") and source.comparison_key(
-        case.heading
-    ) != source.comparison_key(row["heading"])
-    if is_other_case and not initiatives.find_imported_application_id(
-        session, case.id
-    ):  # Such a case has a generated heading
+    is_other_case = missing == row.list_children("record") and not source.is_same_text(case.heading, row["heading"])
+    # An imported initiative's case has a generated heading
+    if is_other_case and not initiatives.find_imported_application_id(session, case.id):
         raise DomainError("moving_in.case_taken", field="number", number=case.number, heading=case.heading)
     return missing
 
@@ -68,13 +65,10 @@ def _find_matching_case(session: Session, row: ImportRow) -> Case | None:
     """Return the case with a row's number; 2025/2 is 2025-02 when it is about the same thing."""
     if case := cases.find_case(session, row["number"]):
         return case
-    similar_cases = (
-        case
-        for case in cases.find_cases(session, case_numbers.list_alternative_spellings(row["number"]))
-        if source.comparison_key(case.heading) == source.comparison_key(row["heading"])
-        or _has_generated_heading(session, case)
-    )
-    return next(similar_cases, None)
+    for case in cases.find_cases(session, case_numbers.list_alternative_spellings(row["number"])):
+        if source.is_same_text(case.heading, row["heading"]) or _has_generated_heading(session, case):
+            return case
+    return None
 
 
 def _has_generated_heading(session: Session, case: Case) -> bool:
@@ -95,11 +89,9 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
             return "Årets ärenden har redan nummer, så ett äldre diarium ändrar inte mönstret."
         return "Så numreras ärendena redan." if format_pattern_for_display(pattern) == row["pattern"] else ""
     existing_case = _find_matching_case(saving.session, row)
-    if (
-        existing_case is None
-        or _list_missing_records(saving.session, existing_case, row)
-        or _replaces_generated_heading(saving, existing_case, row)
-    ):
+    if existing_case is None or _list_missing_records(saving.session, existing_case, row):
+        return ""
+    if _replaces_generated_heading(saving, existing_case, row):
         return ""
     return f"Ärendet {existing_case.number} finns redan i diariet."
 

@@ -17,7 +17,7 @@ from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import register
 from app.imports.existing_data.services.drafting import get_draft_for_update, list_parts_in_save_order
 from app.imports.existing_data.services.kind import Kind, SaveContext
-from app.imports.existing_data.services.progress import Progress, count_done
+from app.imports.existing_data.services.progress import Progress
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error, format_reasons
 from app.kernel.database import audit_log, bell, db, outages
@@ -64,11 +64,6 @@ def track_created_rows(session: Session) -> Iterator[dict[str, list[Any]]]:
 def count_rows(move: Move) -> int:
     """Return how many rows a draft has, children not counted."""
     return sum(len(part.rows) for part in move.parts)
-
-
-def count_processed_rows(move_id: int) -> int:
-    """Return how many rows the worker has been through."""
-    return count_done(move_id)
 
 
 def _is_large(move: Move) -> bool:

@@ -75,9 +75,8 @@ def _describe_dependents(session: Session, move: Move) -> Iterator[str]:
                 phrase = _DEPENDENCY_PHRASES.get(name, "används på ett annat ställe")
                 yield f"{_format_row_name(rows_by_key[target])} {phrase}."
             reported_keys.add(target)
-        for entry in queries.list_later_log_entries(
-            session, table.name, rows_by_key.keys() - reported_keys, min(move.made[queries.LOG])
-        ):
+        unreported_keys = rows_by_key.keys() - reported_keys
+        for entry in queries.list_later_log_entries(session, table.name, unreported_keys, min(move.made[queries.LOG])):
             if (queries.LOG, entry.id) not in own_keys and entry.user_id is not None:
                 yield f"{entry.actor_name} {entry.sentence}."
 
@@ -140,13 +139,10 @@ def _delete_rows(session: Session, actor: Actor | None, table: Table, keys: list
     referenced_keys = {
         target for name, _, target in queries.list_referring_rows(session, table, keys) if name != table.name
     }
-    rows = queries.list_existing_rows(
-        session, table, [key for key in keys if isinstance(key, list) or key not in referenced_keys]
-    )
-    logged_ids = {
-        entry.subject_id
-        for entry in queries.list_later_log_entries(session, table.name, {getattr(row, "id", 0) for row in rows}, 0)
-    }
+    unreferenced_keys = [key for key in keys if isinstance(key, list) or key not in referenced_keys]
+    rows = queries.list_existing_rows(session, table, unreferenced_keys)
+    entries = queries.list_later_log_entries(session, table.name, {getattr(row, "id", 0) for row in rows}, 0)
+    logged_ids = {entry.subject_id for entry in entries}
     for row in reversed(rows):
         if getattr(row, "id", None) in logged_ids:
             record_audit(session, actor, row, "remove", "tog bort det som hade importerats", gone=True)

@@ -17,6 +17,7 @@ from app.association.organisation.services.members import add_body
 from app.imports.existing_data.domain import drafts
 from app.imports.existing_data.models import Move
 from app.imports.existing_data.services import KINDS, drafting, saving, undo
+from app.imports.existing_data.services.progress import count_done
 from app.imports.existing_data.services.reading import Reading
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -382,7 +383,7 @@ def test_progress_is_reported_before_the_storage_folder_exists(db_session, offic
     settings().storage_dir.rmdir()
 
     def record_progress(*_given):
-        progress_values.add(saving.count_processed_rows(move_id))
+        progress_values.add(count_done(move_id))
 
     event.listen(Session, "before_commit", record_progress)
     saving.save_next_queued_import()
