@@ -107,6 +107,13 @@ def working_day_on_or_after(day: date) -> date:
     return next_working_day(day) if is_day_off(day) else day
 
 
+def working_day_on_or_before(day: date) -> date:
+    """Return the day itself, or the working day before it."""
+    while is_day_off(day):
+        day -= _ONE_DAY
+    return day
+
+
 _OFFICE_HOURS = range(7, 18)  # Swedish time
 
 

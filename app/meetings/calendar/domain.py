@@ -2,14 +2,14 @@
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 from itertools import pairwise
 
 from app.association.organisation.domain import Charter
 from app.kernel.core.actor import has_meeting_seat, is_auditor, is_board, is_office, permission
-from app.kernel.core.days import is_day_off, is_holiday
+from app.kernel.core.days import is_day_off, is_holiday, working_day_on_or_before
 from app.kernel.text.swedish import format_day
 
 _DAY = timedelta(days=1)
@@ -60,25 +60,18 @@ def compute_deadlines(held_on: date, charter: Charter) -> tuple[Deadline, ...]:
     forward. The last day of attestation is counted as the law counts it (rule K7) and moved back in
     the same way. The notice is posted at the latest the second day after that (rule K19).
     """
-    attestation_day = _working_day_on_or_before(held_on + timedelta(days=charter.attestation_days))
+    attestation_day = working_day_on_or_before(held_on + timedelta(days=charter.attestation_days))
     days_before = (
         (DeadlineKind.APPLY, charter.application_days),
         (DeadlineKind.GROUP, charter.group_days),
         (DeadlineKind.SUMMONS, charter.summons_days),
     )
     return (
-        *(Deadline(kind, _working_day_on_or_before(held_on - timedelta(days=days))) for kind, days in days_before),
+        *(Deadline(kind, working_day_on_or_before(held_on - timedelta(days=days))) for kind, days in days_before),
         Deadline(DeadlineKind.MEETING, held_on),
         Deadline(DeadlineKind.ATTESTATION, attestation_day),
         Deadline(DeadlineKind.POSTING, attestation_day + timedelta(days=_POSTING_DAYS)),
     )
-
-
-def _working_day_on_or_before(day: date) -> date:
-    """Return the day itself, or the working day before it."""
-    while is_day_off(day):
-        day -= _DAY
-    return day
 
 
 def propose_meeting_days(earlier_days: Iterable[date], year: int, planned: Iterable[date] = ()) -> dict[date, date]:
@@ -107,11 +100,8 @@ def _same_weekday_in_year(day: date, year: int) -> date:
 def _nearest_free_working_day(day: date, year: int, used_days: set[date]) -> date:
     """Return the nearest unused working day within the year; the later one on a tie."""
     candidates = (day + sign * n * _DAY for n in range(366) for sign in (1, -1))
-    return next(
-        candidate
-        for candidate in candidates
-        if candidate.year == year and candidate not in used_days and not is_day_off(candidate)
-    )
+    in_year = (candidate for candidate in candidates if candidate.year == year)
+    return next(candidate for candidate in in_year if candidate not in used_days and not is_day_off(candidate))
 
 
 def _describe_day_off(day: date) -> str:
@@ -244,17 +234,13 @@ NOT_OURS_LABEL = "Inte aktuellt"
 
 def build_duties(year: int, done: Mapping[DutyKind, tuple[date, str]], started_on: date = date.min) -> tuple[Duty, ...]:
     """Build a calendar year's duties in order; ``done`` has the date and reference (§ 45)."""
-    year_duties = (
-        Duty(
-            kind,
-            heading.format(year=year + year_offset),
-            date(year, *remind_from),
-            date(year, *due),
-            *done.get(kind, ()),
-        )
-        for kind, (heading, remind_from, due, year_offset) in _DUTY_SPECS.items()
-    )
-    return tuple(replace(duty, earlier=duty.due_on < started_on) for duty in year_duties)
+    year_duties = []
+    for kind, (heading, remind_from, due, year_offset) in _DUTY_SPECS.items():
+        title, due_on = heading.format(year=year + year_offset), date(year, *due)
+        done_on, reference = done.get(kind, (None, ""))
+        earlier = due_on < started_on
+        year_duties.append(Duty(kind, title, date(year, *remind_from), due_on, done_on, reference, earlier))
+    return tuple(year_duties)
 
 
 def compute_duty_status(duty: Duty, today: date) -> str:

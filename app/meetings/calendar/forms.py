@@ -6,7 +6,6 @@ from flask import request
 
 from app.kernel.http.forms import DateField, InlineConflictForm, TextField, TimeField
 from app.kernel.text import parsing
-from app.meetings.calendar.models import PlannedMeeting
 
 
 class DayOfYear(DateField):
@@ -25,12 +24,6 @@ class DayForm(InlineConflictForm):
     ends_at = TimeField("Slutar", "Fyll i när sammanträdet slutar.")
     ends_on = DayOfYear("Slutar en annan dag", description="Fyll i när sammanträdet hålls under flera dagar.")
     place = TextField("Plats", "Fyll i var sammanträdet hålls.")
-
-    def prefill(self, latest: PlannedMeeting | None) -> None:
-        """Prefill the hours and place of the plan's last meeting."""
-        if latest is not None:
-            self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
-            self.place.data = latest.place
 
 
 class DutyForm(InlineConflictForm):

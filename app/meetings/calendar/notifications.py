@@ -37,9 +37,8 @@ def build_feed(
     calendar = days.new_calendar("kalender", "PUBLISH")
     calendar.add("x-wr-calname", name)
     for meeting in meetings:
-        for event in _build_sitting_events(
-            meeting, shown[meeting.id], [row for row in adjournments if row.meeting_id == meeting.id], private=private
-        ):
+        own_adjournments = [row for row in adjournments if row.meeting_id == meeting.id]
+        for event in _build_sitting_events(meeting, shown[meeting.id], own_adjournments, private=private):
             name_association(event, name)
             calendar.add_component(event)
         if charter is not None and meeting.state is not MeetingState.CANCELLED:
@@ -50,26 +49,19 @@ def build_feed(
     return bytes(calendar.to_ical())
 
 
-def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
-    is_off = meeting.state is MeetingState.CANCELLED
-    prefix = f"{describe_state(meeting.state, meeting.not_held_cause)}: " if is_off else ""
-    event = build_calendar_event(meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix))
-    if private and meeting.digital_link:
-        event.add("description", meeting.digital_link)
-    return event
-
-
 def _build_sitting_events(
     meeting: Meeting, shown: TimeAndPlace, adjournments: Sequence[Adjournment], *, private: bool
 ) -> list[Event]:
     """Build the meeting's event, and one more for each day that it is adjourned to."""
-    events = [_build_meeting_event(meeting, private=private)]
+    is_off = meeting.state is MeetingState.CANCELLED
+    prefix = f"{describe_state(meeting.state, meeting.not_held_cause)}: " if is_off else ""
+    events = [build_calendar_event(meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=is_off)]
+    if private and meeting.digital_link:
+        events[0].add("description", meeting.digital_link)
     for number, row in enumerate(adjournments, start=2):
-        _replace(
-            events[-1], "dtend", datetime.combine(row.starts_on or meeting.held_on, row.starts_at, clock.STOCKHOLM)
-        )
+        adjourned = datetime.combine(row.starts_on or meeting.held_on, row.starts_at, clock.STOCKHOLM)
         resumed = datetime.combine(row.resumes_on or meeting.held_on, row.ends_at, clock.STOCKHOLM)
-        is_off = meeting.state is MeetingState.CANCELLED
+        _replace(events[-1], "dtend", adjourned)
         events.append(build_resumed_event(meeting, number, resumed, cancelled=is_off, private=private))
     _replace(events[0], "dtstart", shown.hours.begins)
     if shown.hours.ends != meeting.hours.ends:

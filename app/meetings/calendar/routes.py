@@ -1,6 +1,6 @@
 """Routes for the year's meeting plan, the yearly duties and calendar feeds."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -182,8 +182,9 @@ def adopt(year: int) -> ViewResponse:
 def add_day(year: int) -> ViewResponse:
     """Add a day to the plan; in an adopted plan it becomes a meeting at once."""
     plan, form = _get_board_plan_or_404(db.session(), year), DayForm()
-    if not form.is_submitted():
-        form.prefill(plan.days[-1] if plan.days else None)
+    if plan.days and not form.is_submitted():
+        last = plan.days[-1]
+        form.starts_at.data, form.ends_at.data, form.place.data = last.starts_at, last.ends_at, last.place
     if form.validate_on_submit() and form.run_service(
         services.add_day, actor=require_actor(), plan=plan, facts=form.to_dataclass(services.DayFacts)
     ):
@@ -329,26 +330,19 @@ def public_feed() -> Response:
 def own_feed(token: str) -> Response:
     """Serve a personal iCalendar feed of the meetings that its owner may see today."""
     session = db.session()
-    owner = _load_feed_owner(session, token)
-    meetings = queries.list_feed_meetings(session, owner, clock.today() - _FEED_HISTORY)
+    person = accounts.get_person_entity(session, queries.get_feed_owner_id(session, token))
+    owner = seat_queries.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
+    since = clock.today() - _FEED_HISTORY
+    meetings = queries.list_feed_meetings(session, owner, since)
     charter = settings_queries.get_charter(session) if is_office(owner, None) else None
-    others = [
-        event for events in services.feed_events(session, owner, clock.today() - _FEED_HISTORY) for event in events
-    ]
+    others = [event for events in services.feed_events(session, owner, since) for event in events]
     return _make_calendar_response(meetings, charter, private=True, others=others)
 
 
-def _load_feed_owner(session: Session, token: str) -> Actor:
-    """Return the feed's owner as an Actor with today's seats, which decide its contents."""
-    person = accounts.get_person_entity(session, queries.get_feed_owner_id(session, token))
-    return seat_queries.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
-
-
 def _make_calendar_response(
-    meetings: Iterable[Meeting], charter: Charter | None, *, private: bool, others: Iterable[Event] = ()
+    meetings: Sequence[Meeting], charter: Charter | None, *, private: bool, others: Iterable[Event] = ()
 ) -> Response:
     name = organisation.get_association(db.session()).name
-    meetings = list(meetings)
     adjournments = list_day_adjournments(db.session(), [meeting.id for meeting in meetings if meeting.ends_on])
     content = notifications.build_feed(
         meetings,

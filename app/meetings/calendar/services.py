@@ -198,8 +198,7 @@ def _create_meeting_for_day(session: Session, actor: Actor | None, plan: Meeting
             day.meeting_id = other.id
             return False
     time_and_place = {"place": day.place, **day.hours.as_planned}
-    meeting = agenda_services.create_meeting(session, actor=actor, body_id=plan.body_id, **time_and_place)
-    day.meeting = meeting
+    day.meeting = agenda_services.create_meeting(session, actor=actor, body_id=plan.body_id, **time_and_place)
     session.flush()
     return True
 

@@ -92,10 +92,8 @@ class FirstPageFields:
         has_range_only = not presence and (first, last) != (1, self.facts.table.places)
         if has_range_only or any(field.errors for field in fields):
             raise DomainError("correction.no_presence", field=f"page_{index}_presence")
-        role, is_in_board = (
-            self._read_changed(form, f"page_{index}_role"),
-            self.facts.attendees[index].capacity in BOARD,
-        )
+        role = self._read_changed(form, f"page_{index}_role")
+        is_in_board = self.facts.attendees[index].capacity in BOARD
         return PersonChange(
             index,
             capacity=role if is_in_board else "",

@@ -360,11 +360,8 @@ def _render_waiting_page(
 
 
 def _list_renamed(meeting: Meeting, row: Correction | CorrectionProposal) -> list[tuple[int, str]]:
-    return (
-        services.list_renamed(db.session(), meeting.id, row.first_page)
-        if require_actor().may(domain.MANAGE_PEOPLE)
-        else []
-    )
+    may_rename = require_actor().may(domain.MANAGE_PEOPLE)
+    return services.list_renamed(db.session(), meeting.id, row.first_page) if may_rename else []
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

@@ -202,9 +202,8 @@ def prepare_correction(
         raise DomainError("correction.recused")
     request, needs = _validate_correction(session, request, paragraph, row)
     if not needs:
-        return _render(
-            session, meeting, number, request, name_roles(version, [(actor.name, get_own_role(actor, meeting))])
-        )
+        signers = name_roles(version, [(actor.name, get_own_role(actor, meeting))])
+        return _render(session, meeting, number, request, signers)
     if not set(needs) <= set(map_correctors(session, meeting, number).values()):
         raise DomainError("correction.nobody_signs")
     context = build_unsigned_context(session, meeting, number, request)

@@ -60,20 +60,14 @@ def _build_notes(session: Session, rows: Sequence[queries.CorrectionRow]) -> lis
     if not rows:
         return []
     charter = settings_queries.get_charter(session)
-    return [
-        ParagraphNote(
-            paragraph_id=row.paragraph_id,
-            number=row.number,
-            title=format_correction_title(row.number),
-            text=_describe_row(row, paragraph_label(charter, row)),
-        )
-        for row in rows
-    ]
-
-
-def _describe_row(row: queries.CorrectionRow, label_text: str) -> str:
-    correction = CorrectionRequest(row.was, row.should_be, row.reason)
-    return describe_correction(label_text, row.held_on, correction, made_by=row.made_by, made_on=row.made_on)
+    notes = []
+    for row in rows:
+        label = paragraph_label(charter, row)
+        correction = CorrectionRequest(row.was, row.should_be, row.reason)
+        text = describe_correction(label, row.held_on, correction, made_by=row.made_by, made_on=row.made_on)
+        title = format_correction_title(row.number)
+        notes.append(ParagraphNote(paragraph_id=row.paragraph_id, number=row.number, title=title, text=text))
+    return notes
 
 
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:

@@ -209,18 +209,15 @@ class Joiner:
         if isinstance(value, StreamObject):
             data = value._data  # noqa: SLF001 -- as it lies in the file, not decoded
             stream_header = {**_filter_entries(value), "/Length": len(data)}
-            return self._serialize_dictionary(stream_header, numbers) + b"\nstream\n" + data + b"\nendstream"
+            return self._serialize(stream_header, numbers) + b"\nstream\n" + data + b"\nendstream"
         if isinstance(value, dict):
             entries = _filter_entries(value) if isinstance(value, DictionaryObject) else value
-            return self._serialize_dictionary(entries, numbers)
+            lines = (self._serialize_entry(name, entry, numbers) for name, entry in entries.items())
+            return b"<< " + b"\n".join(lines) + b" >>"
         if isinstance(value, ArrayObject):
             elements = (self._serialize(element, numbers) for element in list.__iter__(value))
             return b"[" + b" ".join(elements) + b"]"
         return b"%d" % value if type(value) is int else _serialize_primitive(value)
-
-    def _serialize_dictionary(self, value: Mapping[str, Any], numbers: Mapping[Key, int]) -> bytes:
-        entries = (self._serialize_entry(name, entry, numbers) for name, entry in value.items())
-        return b"<< " + b"\n".join(entries) + b" >>"
 
     def close(self, marks: Sequence[Bookmark]) -> None:
         """Finish the file: write the page tree, metadata, bookmarks and xref table."""
@@ -229,19 +226,15 @@ class Joiner:
         kids = b" ".join(b"%d 0 R" % (_FIRST_PAGE + n) for n in range(self._total))
         self._write_object(_PAGES, b"<< /Type /Pages /Count %d /Kids [%s] >>" % (self._total, kids))
         self._write_object(_INFO, _serialize_info(self._about))
-        self._write_outline(marks)
+        first, last = self._write_bookmarks(marks, _OUTLINE)
+        outline = b"<< /Type /Outlines /First %d 0 R /Last %d 0 R /Count %d >>" % (first, last, len(marks))
+        self._write_object(_OUTLINE, outline)
         self._write_object(
             _CATALOG,
             b"<< /Type /Catalog /Pages %d 0 R /Outlines %d 0 R /PageMode /UseOutlines "
             b"/Lang (sv-SE) /ViewerPreferences << /DisplayDocTitle true >> >>" % (_PAGES, _OUTLINE),
         )
         self._write_xref_table()
-
-    def _write_outline(self, marks: Sequence[Bookmark]) -> None:
-        first, last = self._write_bookmarks(marks, _OUTLINE)
-        self._write_object(
-            _OUTLINE, b"<< /Type /Outlines /First %d 0 R /Last %d 0 R /Count %d >>" % (first, last, len(marks))
-        )
 
     def _write_bookmarks(self, marks: Sequence[Bookmark], parent: int) -> tuple[int, int]:
         """Write bookmarks of one level and those below; returns the numbers of first and last."""

@@ -148,12 +148,10 @@ def _reattach_orphan_notes(notes: Iterable[NoteRow], items: Iterable[agenda_quer
     note_rows = list(notes)
     noted_item_ids = {note.item_id for note in note_rows}
     ids_by_heading = {item.heading: item.id for item in items if item.id not in noted_item_ids}
-    return [
-        note._replace(item_id=ids_by_heading.pop(note.heading))
-        if note.item_id is None and note.heading in ids_by_heading
-        else note
-        for note in note_rows
-    ]
+    for index, note in enumerate(note_rows):
+        if note.item_id is None and note.heading in ids_by_heading:
+            note_rows[index] = note._replace(item_id=ids_by_heading.pop(note.heading))
+    return note_rows
 
 
 def _mark_first_read(meeting: Meeting, item_digests: domain.Digests) -> None:

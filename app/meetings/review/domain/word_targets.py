@@ -38,14 +38,10 @@ def list_targets(versions: SectionVersions, pairs: Sequence[LinePair]) -> list[T
 
 
 def _find_changed_target(versions: SectionVersions, pair: LinePair) -> Target | None:
-    printed, returned = pair
-    if (
-        printed is not None
-        and returned is not None
-        and versions.printed_keys[printed] == versions.returned_keys[returned]
-    ):
-        return None
-    return versions.find_field(printed).target
+    if pair.printed is None or pair.returned is None:
+        return versions.find_field(pair.printed).target
+    is_unchanged = versions.printed_keys[pair.printed] == versions.returned_keys[pair.returned]
+    return None if is_unchanged else versions.find_field(pair.printed).target
 
 
 def _list_added_targets(

@@ -78,17 +78,11 @@ def comment(day: date, version_id: int) -> ViewResponse:
         services.add_comment,
         actor=require_actor(),
         version_id=version.id,
-        paragraph_id=_get_paragraph_id(version, place),
+        paragraph_id=queries.map_paragraph_ids(db.session(), version.meeting_id)[place] if place else None,
         text=form.text.data or "",
     ):
         return _redirect_to_review(version, "Kommentaren är sparad.", place)
     return _render_review_page(_reload_version(version), comment_form=form)
-
-
-def _get_paragraph_id(version: MinutesVersion, place: int) -> int | None:
-    if place == domain.FRONT:
-        return None
-    return queries.map_paragraph_ids(db.session(), version.meeting_id)[place]
 
 
 @pages.post("/<int:version_id>/klar")
@@ -276,10 +270,8 @@ def _build_margins(
 ) -> dict[int, Beside]:
     """Build the comments, changes since last read and comment form for each place."""
     context = version.data
-    labels, ids_by_number = (
-        domain.map_labels_by_place(context),
-        queries.map_paragraph_ids(db.session(), version.meeting_id),
-    )
+    labels = domain.map_labels_by_place(context)
+    ids_by_number = queries.map_paragraph_ids(db.session(), version.meeting_id)
     by_paragraph: dict[int | None, list[ReviewComment]] = {}
     for row in queries.list_comments(db.session(), version):
         by_paragraph.setdefault(row.paragraph_id, []).append(row)
@@ -374,24 +366,16 @@ def list_review_tasks(session: Session, actor: Actor, _today: date) -> list[Task
     """
     if not actor.may(FREEZE_MINUTES):
         return []
-    return [
-        *(_build_sent_back_task(returned) for returned in queries.list_sent_back(session)),
-        *(_build_comments_task(commented) for commented in queries.list_meetings_with_open_comments(session)),
-    ]
-
-
-def _build_sent_back_task(returned: queries.SentBack) -> Task:
-    return Task(
-        f"Rätta protokollet från den {ui.long_date(returned.held_on)} och lås det igen",
-        url_for("minutes.edit", day=returned.held_on),
-        rule=f"{returned.name} skickade tillbaka det",
-    )
-
-
-def _build_comments_task(commented: queries.Commented) -> Task:
-    count_text = pluralize(commented.comments, "en kommentar", "kommentarer")
-    if commented.version_id is not None:
-        href = url_for("review.review", day=commented.held_on, version_id=commented.version_id)
-    else:
-        href = url_for("review.newest" if commented.is_locked else "review.draft", day=commented.held_on)
-    return Task(f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}", href)
+    tasks = []
+    for returned in queries.list_sent_back(session):
+        text = f"Rätta protokollet från den {ui.long_date(returned.held_on)} och lås det igen"
+        href = url_for("minutes.edit", day=returned.held_on)
+        tasks.append(Task(text, href, rule=f"{returned.name} skickade tillbaka det"))
+    for commented in queries.list_meetings_with_open_comments(session):
+        count_text = pluralize(commented.comments, "en kommentar", "kommentarer")
+        if commented.version_id is not None:
+            href = url_for("review.review", day=commented.held_on, version_id=commented.version_id)
+        else:
+            href = url_for("review.newest" if commented.is_locked else "review.draft", day=commented.held_on)
+        tasks.append(Task(f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}", href))
+    return tasks

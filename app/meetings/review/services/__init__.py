@@ -173,7 +173,9 @@ def send_back(session: Session, *, actor: Actor, version_id: int, reason: str) -
     )
     session.add(refusal)
     _unlock_version(session, actor, version, f"{actor.name} skickade tillbaka texten: {refusal.reason}")
-    _notify_office(session, version, refusal)
+    office = seat_queries.list_office_seats(session, clock.today())
+    for email, name in {row.email: row.name for row in office if row.email}.items():
+        notifications.queue_sent_back(session, version, (name, email), signer=refusal.name, reason=refusal.reason)
     return refusal
 
 
@@ -185,13 +187,6 @@ def _unlock_version(session: Session, actor: Actor, version: MinutesVersion, rea
         minutes_services.unlock_immediate(
             session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, reason=reason
         )
-
-
-def _notify_office(session: Session, version: MinutesVersion, refusal: models.ReviewRefusal) -> None:
-    """E-mail everyone in the office that a signer has sent the minutes back."""
-    office = seat_queries.list_office_seats(session, clock.today())
-    for email, name in {row.email: row.name for row in office if row.email}.items():
-        notifications.queue_sent_back(session, version, (name, email), signer=refusal.name, reason=refusal.reason)
 
 
 def record_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:

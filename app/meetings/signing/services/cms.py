@@ -4,7 +4,6 @@ Nothing is fetched from the network, and no issuer is checked (ADR 36).
 """
 
 import asyncio
-from collections.abc import Coroutine
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from io import BytesIO
@@ -55,17 +54,11 @@ def check_pdf(content: bytes, *, moment: datetime) -> list[SignatureCheck]:
         raise Unreadable(str(error)) from error
 
 
-def _run_coroutine(coroutine: Coroutine[Any, Any, Any]) -> Any:
-    """Run a coroutine in its own thread, since the caller may already have an event loop."""
-    with ThreadPoolExecutor(1) as pool:
-        return pool.submit(asyncio.run, coroutine).result()
-
-
 def _validate_pdf_signature(embedded: Any, moment: datetime) -> Any:
     context = ValidationContext(trust_roots=[], moment=moment, allow_fetching=False)
-    return _run_coroutine(
-        async_validate_pdf_signature(embedded, signer_validation_context=context, key_usage_settings=_ANY_USE)
-    )
+    validation = async_validate_pdf_signature(embedded, signer_validation_context=context, key_usage_settings=_ANY_USE)
+    with ThreadPoolExecutor(1) as pool:  # in its own thread, since the caller may already have an event loop
+        return pool.submit(asyncio.run, validation).result()
 
 
 def _to_signature_check(status: Any) -> SignatureCheck:

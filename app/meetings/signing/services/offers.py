@@ -30,10 +30,8 @@ def offer_previous_minutes(session: Session, meeting: Meeting, items: Sequence[I
     elif attested := queries.find_previous_if_attested(session, meeting):
         earlier_meeting, version, attested_file_id = attested
         original = queries.find_original(session, version)
-        day, file_ids = (
-            earlier_meeting.day.text,
-            [original.id if original else attested_file_id, version.file_version_id],
-        )
+        day = earlier_meeting.day.text
+        file_ids = [original.id if original else attested_file_id, version.file_version_id]
     else:
         return []
     grounds = secrecy.map_grounds(session, secrecy.FILES, file_ids)
