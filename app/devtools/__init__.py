@@ -12,6 +12,7 @@ from app.devtools import seed_people, style_guide
 from app.devtools.demo import people
 from app.kernel.core.settings import settings
 from app.kernel.database import db
+from app.kernel.ops.progress import show_progress
 
 
 @click.command("demo")
@@ -37,7 +38,8 @@ def run_demo(*, if_empty: bool, in_production: bool) -> None:
         password = secrets.token_urlsafe(15) if settings().production else seed_people.PASSWORD
         gc.set_threshold(100_000)  # at the default, collecting takes seconds and frees little
         with db.committing(session):
-            loading.load_at_command_line(session)
+            with show_progress() as progress:
+                loading.load(session, progress)
             if settings().production:
                 people.replace_password(session, password)
     click.echo("Demonstrationsförbundet är inläst.")

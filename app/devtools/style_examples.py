@@ -129,15 +129,12 @@ AGENDA = _rows(
 )
 
 
-def _person(name: str, note: str, state: str = "", kind: str = "") -> dict[str, str]:
-    return {"name": name, "note": note, "state": state, "kind": kind}
-
-
-PEOPLE = (
-    _person("Lars Lindqvist", "ordförande, Skellefteå kommun", "Kommer", "done"),
-    _person("Eva Marklund", "vice ordförande, Region Västerbotten", "Kommer", "done"),
-    _person("Jonas Åström", "Försäkringskassan", "Kommer inte", "rejected"),
-    _person("Birgit Hedman", "Norsjö kommun", "Inget svar", "coming"),
+PEOPLE = _rows(
+    "name note state kind",
+    ("Lars Lindqvist", "ordförande, Skellefteå kommun", "Kommer", "done"),
+    ("Eva Marklund", "vice ordförande, Region Västerbotten", "Kommer", "done"),
+    ("Jonas Åström", "Försäkringskassan", "Kommer inte", "rejected"),
+    ("Birgit Hedman", "Norsjö kommun", "Inget svar", "coming"),
 )
 PARAGRAPHS = _rows(
     "number text state word current",

@@ -79,11 +79,13 @@ class ExampleForm(Form):
 @requires(PUBLIC)
 def index() -> str:
     """Show every component."""
+    invalid_form = _build_form(style_examples.WRONG, prefix="fel-")
+    invalid_form.validate()
     return render_template(
         "devtools/stilguide.html",
         examples=style_examples,
-        filled=_build_filled_form(),
-        invalid_form=_build_invalid_form(),
+        filled=_build_form(style_examples.FILLED, prefix=""),
+        invalid_form=invalid_form,
         listed=_build_form([("body", "styrelsen")], prefix="lista-"),
         pages=_PAGES,
     )
@@ -109,7 +111,7 @@ def whole_page(page: str) -> str:
     return render_template(
         f"devtools/{_PAGES[page]}.html",
         examples=style_examples,
-        form=_build_filled_form(),
+        form=_build_form(style_examples.FILLED, prefix=""),
         strong=ReauthForm(formdata=None, prefix="stark-", meta={"csrf": False}),
         actor=SimpleNamespace(name="Karin Öberg", user_id=0),
         conflict=style_examples.CONFLICT,
@@ -123,16 +125,6 @@ def error_page(code: str) -> str:
     if code not in style_examples.ERRORS:
         abort(404)
     return render_template(f"errors/{code}.html", **style_examples.ERRORS[code])
-
-
-def _build_filled_form() -> ExampleForm:
-    return _build_form(style_examples.FILLED, prefix="")
-
-
-def _build_invalid_form() -> ExampleForm:
-    form = _build_form(style_examples.WRONG, prefix="fel-")
-    form.validate()
-    return form
 
 
 def _build_form(values: list[tuple[str, str]], *, prefix: str) -> ExampleForm:

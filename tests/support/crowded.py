@@ -13,35 +13,32 @@ from app import create_app
 from app.decisions.extracts import queries as extracts_queries
 from app.decisions.extracts import services as extracts
 from app.decisions.extracts.domain import DeliveryMethod
-from app.devtools.demo import (
-    budgeting,
-    earlier_years,
-    frozen_on,
-    group_meetings,
-    loading,
-    paying,
-    people,
-    workday_on_or_before,
-)
+from app.devtools.demo import budgeting, earlier_years, frozen_on, group_meetings, loading, paying, people
 from app.devtools.demo.afterwards import get_last_attestation_day, get_paragraph, play_post_meeting_events
-from app.devtools.demo.applications import VAGEN_VIDARE_GROUP_MET_ON
+from app.devtools.demo.applications import ApplicationPlayer
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import ITEMS, read_meetings
 from app.devtools.demo.play import Player
+from app.devtools.seed_applications import VAGEN_VIDARE
 from app.finance.books.domain.lines import INDIVIDUAL
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as budget_services
 from app.finance.budget.domain.plan import BudgetItem, apply_grants
 from app.finance.ledger import queries as ledger_queries
+from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.models import Application
+from app.funding.casework.services import intake
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import granted as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import spread_over_lines
 from app.funding.payments.services import adjusting
+from app.funding.preparation.services import rounds as round_services
 from app.funding.rulings.services import letters
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
+from app.kernel.core.days import working_day_on_or_before
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
@@ -98,10 +95,31 @@ def _play_minutes(player: Player) -> None:
     player.finish(meeting, attested_on=seed_minutes.ATTESTATION_ON)
 
 
+VAGEN_VIDARE_RECEIVED_ON, VAGEN_VIDARE_GROUP_MET_ON = date(2017, 1, 20), date(2017, 2, 10)
+
+
+def _play_vagen_vidare(desk: ApplicationPlayer) -> Application:
+    """Play the application that the group met about on 10 February 2017."""
+    application = desk.write_and_submit(VAGEN_VIDARE, VAGEN_VIDARE_RECEIVED_ON)
+    desk.made["vagen"] = application
+    with frozen_on(VAGEN_VIDARE_RECEIVED_ON + timedelta(days=3)):
+        intake.register_application(**desk.cast.about(application))
+    round_ = desk.assign_to_group(
+        application, "lsg", VAGEN_VIDARE_RECEIVED_ON + timedelta(days=6), VAGEN_VIDARE_GROUP_MET_ON
+    )
+    people = ("lena", "mikael", "cecilia", "hakan", "maj")
+    desk.send_opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_GROUP_MET_ON)
+    desk.record_group_position(application, Stance.GRANT, VAGEN_VIDARE_GROUP_MET_ON, people)
+    with frozen_on(VAGEN_VIDARE_GROUP_MET_ON):
+        round_services.close_round(**desk.cast.about(application))
+    desk.propose(application, VAGEN_VIDARE_GROUP_MET_ON, DecisionKind.GRANT)
+    return application
+
+
 def _play_summons(player: Player) -> None:
     """Play the meeting of 2017-02-24: the summons follows the facts, the decisions are invented."""
     cast = player.cast
-    application = player.desk.play_vagen_vidare()
+    application = _play_vagen_vidare(player.desk)
     with frozen_on(date(2017, 1, 9), 9):
         meeting = seed_summons.plan_meeting(
             **cast.office,
@@ -140,7 +158,7 @@ def _play_payments(cast: Cast, today: date) -> None:
         requested_on = _choose_request_day(session, initiative, ore, today)
         paying.pay_request(cast, initiative, ore, "årets första period", requested_on)
     for initiative, ore in ready[1:2] or ready:
-        with frozen_on(workday_on_or_before(today - timedelta(days=1))):
+        with frozen_on(working_day_on_or_before(today - timedelta(days=1))):
             paying.create_checked_request(session, clerk, initiative, ore // 200 * 100, "årets andra period")
 
 

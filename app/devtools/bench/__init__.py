@@ -28,7 +28,7 @@ from app.meetings.agenda.services.annexes import add_annex
 LARGE_MEETING = date(2027, 3, 12)
 DOCUMENT_BUDGET = 3.0
 STARTS = 3  # of a server, for what can be timed only once in each
-_TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
+CSRF_TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,7 +143,7 @@ def record_statements(app: Flask) -> Iterator[list[tuple[str, Any]]]:
 
 
 def read_csrf_token(client: FlaskClient, path: str) -> str:
-    token: str = _TOKEN.findall(client.get(path).text)[0]
+    token: str = CSRF_TOKEN.findall(client.get(path).text)[0]
     return token
 
 

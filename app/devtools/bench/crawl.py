@@ -111,14 +111,10 @@ def measure_all_pages(young: pages.Installation, old: pages.Installation) -> tup
         app.config["PROPAGATE_EXCEPTIONS"] = False
     young_costs = list(crawl(*young, rounds=1, first_paths=first_paths))
     old_costs = list(crawl(*old, rounds=2, first_paths=first_paths))
-    faults = [
-        *(
-            f"`{endpoint}` grows from {before} to {after} statements"
-            for endpoint, (before, after) in list_growing(young_costs, old_costs).items()
-        ),
-        *(f"`{cost.path}` answers {cost.status}" for cost in (*young_costs, *old_costs) if cost.status >= 500),
-    ]
+    faults = []
+    for endpoint, (before, after) in list_growing(young_costs, old_costs).items():
+        faults.append(f"`{endpoint}` grows from {before} to {after} statements")
+    faults += [f"`{cost.path}` answers {cost.status}" for cost in (*young_costs, *old_costs) if cost.status >= 500]
     rows = _measure_slowest_pages(old, [cost for cost in old_costs if cost.is_page and cost.status == 200])
-    return [
-        row for row in sorted(rows, key=lambda row: -row.own_ms) if row.own_ms > _LISTED_SHARE * row.budget_ms
-    ], faults
+    listed_rows = [row for row in rows if row.own_ms > _LISTED_SHARE * row.budget_ms]
+    return sorted(listed_rows, key=lambda row: -row.own_ms), faults

@@ -155,8 +155,3 @@ def _format_jinja_expression(path: str, lists: frozenset[str]) -> str:
 
 def _format_loop_variable(path: str) -> str:
     return "i_" + path.replace(".", "_")
-
-
-if __name__ == "__main__":
-    for row in measure():
-        print(row.line())

@@ -10,8 +10,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.register.services import cases as register_cases
-from app.devtools.demo import bookkeeping
-from app.devtools.outside_days import find_day_without_meeting
+from app.devtools.demo import bookkeeping, find_day_without_meeting
 from app.finance.budget import queries as budgets
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem

@@ -59,12 +59,8 @@ def seed_years(session: Session, actor: Actor, years: range, initiatives: int = 
                 _report_on_grant(session, actor, initiative)
                 if year != years[-1]:
                     version = get_account_version(session, initiative)
-                    adjusting.settle_initiative(
-                        session,
-                        adjusting.Adjustment(actor, initiative, version, "Beloppet är litet."),
-                        claim=None,
-                        waives=True,
-                    )
+                    entry = adjusting.Adjustment(actor, initiative, version, "Beloppet är litet.")
+                    adjusting.settle_initiative(session, entry, claim=None, waives=True)
         for name, direction in list(_OWN_PROJECTS.items())[:initiatives]:
             _run_own_project(session, actor, f"{name} {year}", direction, year)
         _run_survey(session, actor, year, list(granted[:_LINKS_TO_INITIATIVES]))

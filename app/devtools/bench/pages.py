@@ -11,7 +11,7 @@ from datetime import datetime
 from functools import partial
 from itertools import product
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 from flask import Flask, Response, session
 from flask.testing import FlaskClient
@@ -155,10 +155,6 @@ def _measure_growth(year_count: int, label: str, path: str, installations: Seque
     young, old = measure_page(label, path, *installations)
     if label not in dict(SEARCHES) and old.own_ms > CLOSE_SHARE * min(budgets.GROWTH * young.own_ms, budgets.PAGE):
         young, old = measure_page(label, path, *installations, rounds=CLOSE_ROUNDS)
-    return _build_growth_row(year_count, young, old)
-
-
-def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
     label, growth = f"{old.label}, {year_count} years", old.own_ms / young.own_ms
     note = f"{old.note}; {growth:.2f} of its time after one year"
     if old.label in dict(SEARCHES):  # it may grow, since it counts all that it finds
@@ -195,29 +191,19 @@ def build_after_years(folder: Path, count: int, *, with_outcomes: bool = True) -
 
 def measure_page(label: str, path: str, *installations: Installation, rounds: int = ROUNDS) -> list[Page]:
     """Measure one page in each installation, taking turns so that a busy moment meets them all."""
-    prepared_pages = [_prepare_page(app, client, path) for app, client in installations]
-    calls = [call for prepared in prepared_pages for call in (prepared.floor, prepared.request)]
+    calls: list[Call] = []
+    counts = []  # of statements and bytes
+    for app, client in installations:
+        client.get(path)
+        with bench.record_statements(app) as statements:
+            response = client.get(path)
+        if response.status_code != 200:
+            raise RuntimeError(f"{path} answered {response.status_code}")
+        floor = _build_floor_client(app, client, list(statements), response.data)
+        calls += [partial(floor.get, "/"), partial(client.get, path)]
+        counts.append((len(statements), len(response.data)))
     times = iter(measure_medians(calls, rounds))
-    return [Page(label, next(times), next(times), *prepared[2:]) for prepared in prepared_pages]
-
-
-class _PreparedPage(NamedTuple):
-    """One page of one installation, and its floor, ready to be measured."""
-
-    floor: Call
-    request: Call
-    statements: int
-    size: int
-
-
-def _prepare_page(app: Flask, client: FlaskClient, path: str) -> _PreparedPage:
-    client.get(path)
-    with bench.record_statements(app) as statements:
-        response = client.get(path)
-    if response.status_code != 200:
-        raise RuntimeError(f"{path} answered {response.status_code}")
-    floor = _build_floor_client(app, client, list(statements), response.data)
-    return _PreparedPage(partial(floor.get, "/"), partial(client.get, path), len(statements), len(response.data))
+    return [Page(label, next(times), next(times), statement_count, size) for statement_count, size in counts]
 
 
 def _build_floor_client(app: Flask, client: FlaskClient, statements: list[tuple[str, Any]], body: bytes) -> FlaskClient:

@@ -34,8 +34,7 @@ def measure() -> list[BenchRow]:
     word = documents.render_sample_minutes()
     archival_pdf = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:
-        issued_key = keys.ensure_self_issued_key(Path(folder), "Mätförbundet", _NOW, timedelta())
-    key = issued_key
+        key = keys.ensure_self_issued_key(Path(folder), "Mätförbundet", _NOW, timedelta())
     sealed = pades.seal(archival_pdf, key=key, moment=_NOW)
     return [
         _measure_conversion(word, archival_pdf),

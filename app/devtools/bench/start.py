@@ -17,6 +17,8 @@ from http import HTTPStatus
 from http.client import HTTPConnection
 from pathlib import Path
 
+from flask import Flask
+
 from app.config import ROOT
 from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, reference, saving
@@ -42,13 +44,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     saving.seed_open_meeting(app)
     session = bench.log_in_as_director(app).get_cookie("klubba")
     cookie = f"klubba={session.value if session else ''}"
-    env = {
-        "PATH": os.environ["PATH"],
-        "PYTHONPATH": str(ROOT),
-        "KLUBBA_HOME": str(folder),
-        "SECRET_KEY": app.config["SECRET_KEY"],
-        "WEB_WORKERS": "1",
-    }
+    env = build_environment(folder, app) | {"WEB_WORKERS": "1"}
     version_ms, help_ms = (_time_command(env, option) for option in ("--version", "--help"))
     yield BenchRow.relative("klubba --help", version_ms, help_ms, HELP_BUDGET, "floor: --version")
     load_ms = _time_command(env, "routes", rounds=3)
@@ -56,6 +52,11 @@ def measure(folder: Path) -> Iterator[BenchRow]:
         pass  # the first start after a change compiles the templates
     starts = [list(_measure_start(env, cookie, load_ms)) for _ in range(bench.STARTS)]
     yield from map(bench.choose_median_row, zip(*starts, strict=True))
+
+
+def build_environment(home: Path, app: Flask) -> dict[str, str]:
+    secret_key = app.config["SECRET_KEY"]
+    return {"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT), "KLUBBA_HOME": str(home), "SECRET_KEY": secret_key}
 
 
 def _measure_start(env: dict[str, str], cookie: str, load_ms: float) -> Iterator[BenchRow]:

@@ -1,7 +1,5 @@
 """How long the office waits, on the clock, for a PDF or the write lock in a new demonstration with its backlog."""
 
-import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -15,11 +13,10 @@ from urllib.parse import urlencode
 from flask import Flask
 from sqlalchemy import func, select
 
-from app.config import ROOT
 from app.devtools import bench, seed_people
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
 from app.devtools.bench.after_meeting import time_save
-from app.devtools.bench.start import KLUBBA, start_server
+from app.devtools.bench.start import KLUBBA, build_environment, start_server
 from app.documents.files import services as files
 from app.documents.pdf import to_archival_pdf
 from app.documents.sealing.models import PdfExport
@@ -33,7 +30,6 @@ _POLL_SECONDS = 0.05
 _TIMEOUT_SECONDS = 300
 _LOCK_BUDGET_MS = 500
 _LOCK_PROBES = 800
-_TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 
 
 class _Director:
@@ -46,7 +42,7 @@ class _Director:
         self.request("/logga-in", {"csrf_token": self.read_token("/logga-in"), **credentials})
 
     def read_token(self, path: str) -> str:
-        return str(_TOKEN.findall(self.request(path))[0])
+        return str(bench.CSRF_TOKEN.findall(self.request(path))[0])
 
     def request(self, path: str, form: dict[str, str] | None = None) -> str:
         cookies = "; ".join(map("=".join, self._cookies.items()))
@@ -67,12 +63,7 @@ def measure(folder: Path) -> list[BenchRow]:
     """Load the demonstration, and measure the wait in a few copies of it."""
     folder.mkdir(exist_ok=True)
     original = folder / "original"
-    env = {
-        "PATH": os.environ["PATH"],
-        "PYTHONPATH": str(ROOT),
-        "KLUBBA_HOME": str(original),
-        "SECRET_KEY": bench.create_throwaway_app(original).config["SECRET_KEY"],
-    }
+    env = build_environment(original, bench.create_throwaway_app(original))
     subprocess.run([*KLUBBA, "prepare"], env=env, check=True, stdout=subprocess.DEVNULL)
     homes = [shutil.copytree(original, folder / str(number)) for number in range(bench.STARTS)]
     pdf_rows = [_measure_wait(home, env | {"KLUBBA_HOME": str(home)}) for home in homes]
@@ -96,7 +87,9 @@ def _measure_wait(home: Path, env: dict[str, str]) -> BenchRow:
     """Start ``klubba run``, log in at once, and time the PDF to print from the click until it is stored."""
     app = bench.create_throwaway_app(home)
     with start_server(env) as (_, port):
-        page = _find_signing_page(app)
+        with app.app_context(), db.new_session(read_only=True) as session:
+            meeting = session.scalars(select(Meeting).filter_by(state=MeetingState.FROZEN)).one()
+            page = f"/sammantraden/{meeting.day.slug}/justering"
         director = _Director(port)
         form = {"csrf_token": director.read_token(page)}
         start = time.perf_counter()
@@ -109,12 +102,6 @@ def _measure_wait(home: Path, env: dict[str, str]) -> BenchRow:
     floor_ms = bench.median_ms(lambda: to_archival_pdf(word, title=title), _CONVERSIONS, time.perf_counter)
     note = f"on the clock; floor: converting the same file; {backlog} PDFs were still queued"
     return BenchRow.relative("a PDF asked for in a new demonstration", floor_ms, waited_ms, DOCUMENT_BUDGET, note)
-
-
-def _find_signing_page(app: Flask) -> str:
-    with app.app_context(), db.new_session(read_only=True) as session:
-        meeting = session.scalars(select(Meeting).filter_by(state=MeetingState.FROZEN)).one()
-        return f"/sammantraden/{meeting.day.slug}/justering"
 
 
 def _wait_for_awaited_pdf(app: Flask) -> tuple[bytes, str]:

@@ -11,9 +11,11 @@ from typing import TypedDict
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import get_board
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import list_meetings_on_day
 
 _skips_days_off = ContextVar("skips_days_off", default=False)
 _LAST_HOUR = 15  # UTC, and later than any other hour of the replay
@@ -38,9 +40,12 @@ class ApplicationArgs(ActorArgs):
     application_id: int
 
 
-def workday_on_or_before(day: date) -> date:
-    """Return the day, or the last working day before a weekend or a holiday."""
-    while days.is_day_off(day):
+def find_day_without_meeting(session: Session, day: date) -> date:
+    """Return this day, or the nearest earlier one on which the board has no meeting.
+
+    An invented decision from outside Klubba cannot be of the day of one of its own meetings.
+    """
+    while list_meetings_on_day(session, body_id=get_board(session).id, day=day):
         day -= timedelta(days=1)
     return day
 
@@ -59,7 +64,7 @@ def office_day(day: date, *, later: bool = False) -> date:
     """Return the day on which work that is planned for ``day`` is done. Today stays, whatever day it is."""
     if not _skips_days_off.get() or day == clock.today():
         return day
-    return days.working_day_on_or_after(day) if later else workday_on_or_before(day)
+    return days.working_day_on_or_after(day) if later else days.working_day_on_or_before(day)
 
 
 def frozen_on(day: date, hour: int = 11) -> AbstractContextManager[None]:

@@ -16,10 +16,11 @@ from app.decisions.public_minutes import queries as public_queries
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Kind
 from app.devtools import seed_people
-from app.devtools.demo import frozen_on, meeting_events, people, workday_on_or_before
+from app.devtools.demo import frozen_on, meeting_events, people
 from app.devtools.demo.play import Player
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
+from app.kernel.core.days import working_day_on_or_before
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
@@ -72,7 +73,7 @@ def get_last_attestation_day(player: Player, meeting: Meeting) -> date:
 
 def _frozen_after_attestation(player: Player, meeting: Meeting, after: timedelta) -> AbstractContextManager[None]:
     """Freeze the clock on a workday the given time after the last signature."""
-    return frozen_on(workday_on_or_before(get_last_attestation_day(player, meeting) + after))
+    return frozen_on(working_day_on_or_before(get_last_attestation_day(player, meeting) + after))
 
 
 def _publish_minutes(player: Player, meeting: Meeting) -> None:

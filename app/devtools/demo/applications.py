@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.register.domain import MatterPaper
-from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, office_day, workday_on_or_before
+from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, office_day
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import Plan, load_application_plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
@@ -32,7 +32,7 @@ from app.funding.rulings.domain import Cell, Ruling, get_full_amounts
 from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from app.kernel.core.days import working_day_on_or_after
+from app.kernel.core.days import working_day_on_or_after, working_day_on_or_before
 from app.kernel.database import db
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.models import Meeting
@@ -52,7 +52,6 @@ _REASONS = {
     Stance.GRANT_IN_PART: "Insatsen behövs, men lokalkostnaden bör rymmas hos sökanden.",
     Stance.REJECT: "Insatsen liknar ett arbete som redan pågår.",
 }
-VAGEN_VIDARE_RECEIVED_ON, VAGEN_VIDARE_GROUP_MET_ON = date(2017, 1, 20), date(2017, 2, 10)
 
 
 class ApplicationPlayer:
@@ -93,7 +92,7 @@ class ApplicationPlayer:
         """Play the applications not yet on an agenda: incomplete, in a group, new, a draft."""
         for key in ("trygg", "sparet", "forstudie", "kultur"):
             self.prepare(key)
-        with frozen_on(workday_on_or_before(self.today - timedelta(days=10))):
+        with frozen_on(working_day_on_or_before(self.today - timedelta(days=10))):
             self._create_shared_draft()
 
     def play_round(self) -> None:
@@ -101,7 +100,7 @@ class ApplicationPlayer:
         for key in ("kurs", "sprak", "skjuts"):
             plan = self.plans[key]
             received_on = office_day(self.today + timedelta(days=plan.submitted))
-            application = self._write_and_submit(build_answers(plan.seed), received_on, call_id=self.open_call_id)
+            application = self.write_and_submit(build_answers(plan.seed), received_on, call_id=self.open_call_id)
             with frozen_on(received_on + timedelta(days=_REGISTERED)):
                 intake.register_application(**self.cast.about(application))
             round_ = self.assign_to_group(
@@ -113,7 +112,7 @@ class ApplicationPlayer:
         """Play an application from its draft to a proposal, as far as its plan goes."""
         plan = self.plans[key]
         received_on = office_day(min(self.today + timedelta(days=plan.submitted), latest))
-        application = self._write_and_submit(build_answers(plan.seed), received_on, on_paper=plan.on_paper)
+        application = self.write_and_submit(build_answers(plan.seed), received_on, on_paper=plan.on_paper)
         self.made[key] = application
         if plan.asked:
             due_on = office_day(self.today + timedelta(days=5), later=True)
@@ -123,24 +122,7 @@ class ApplicationPlayer:
             self._play_preparation(application, plan, received_on)
         return application
 
-    def play_vagen_vidare(self) -> Application:
-        """Play the application that the group met about on 10 February 2017."""
-        application = self._write_and_submit(VAGEN_VIDARE, VAGEN_VIDARE_RECEIVED_ON)
-        self.made["vagen"] = application
-        with frozen_on(VAGEN_VIDARE_RECEIVED_ON + timedelta(days=3)):
-            intake.register_application(**self.cast.about(application))
-        round_ = self.assign_to_group(
-            application, "lsg", VAGEN_VIDARE_RECEIVED_ON + timedelta(days=6), VAGEN_VIDARE_GROUP_MET_ON
-        )
-        people = ("lena", "mikael", "cecilia", "hakan", "maj")
-        self.send_opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_GROUP_MET_ON)
-        self.record_group_position(application, Stance.GRANT, VAGEN_VIDARE_GROUP_MET_ON, people)
-        with frozen_on(VAGEN_VIDARE_GROUP_MET_ON):
-            round_services.close_round(**self.cast.about(application))
-        self.propose(application, VAGEN_VIDARE_GROUP_MET_ON, DecisionKind.GRANT)
-        return application
-
-    def _write_and_submit(
+    def write_and_submit(
         self, answers: Answers, received_on: date, *, on_paper: bool = False, call_id: int | None = None
     ) -> Application:
         """Write every page and submit; the office does it for what came on paper."""
@@ -192,7 +174,7 @@ class ApplicationPlayer:
         meets = received_on + timedelta(days=_GROUP_MEETS)
         if plan.position is None:  # still ahead, even if holidays have moved the submission back
             meets = self.today + timedelta(days=plan.submitted + _GROUP_MEETS)
-        meets = working_day_on_or_after(meets) if meets > self.today else workday_on_or_before(meets)
+        meets = working_day_on_or_after(meets) if meets > self.today else working_day_on_or_before(meets)
         round_ = self.assign_to_group(application, plan.group, received_on + timedelta(days=_ASSIGNED), meets)
         self._play_opinions(round_, plan, received_on + timedelta(days=_OPINIONS))
         if plan.position is not None:
@@ -205,7 +187,7 @@ class ApplicationPlayer:
             self.propose(application, day, plan.proposal, share=plan.share, reasons=plan.reasons)
 
     def _play_opinions(self, round_: Preparation, plan: Plan, day: date) -> None:
-        day = workday_on_or_before(day)
+        day = working_day_on_or_before(day)
         self.send_opinions(round_, plan.stances, day, plan.remarks)
         if plan.recused:
             opinion_args = self._build_opinion_args(round_, plan.recused)

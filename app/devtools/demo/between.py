@@ -6,11 +6,12 @@ from sqlalchemy import select
 
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
-from app.devtools.demo import frozen_on, office_day, workday_on_or_before
+from app.devtools.demo import frozen_on, office_day
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import OFFICE_ROOM
 from app.devtools.demo.recess import is_recess
 from app.kernel.core.actor import Role
+from app.kernel.core.days import working_day_on_or_before
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.agenda.models import Meeting
@@ -35,7 +36,7 @@ _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 
 def play_between_meetings(cast: Cast, today: date, *, fits_plans: bool) -> None:
     """Play delegated decisions, a requested item, agenda drafting and year plans."""
-    _register_delegated_decisions(cast, workday_on_or_before(today - _AGO))
+    _register_delegated_decisions(cast, working_day_on_or_before(today - _AGO))
     services.enqueue_matter(
         **cast.office,
         body_id=cast.board.id,
@@ -124,6 +125,6 @@ def _fit_plan(cast: Cast, plan: MeetingPlan, today: date) -> None:
         if day.meeting is None and is_recess(day.held_on):
             calendar.remove_day(**cast.office, plan=plan, day_id=day.id)
     for months in ((1, 2, 3), (9, 10, 11)):
-        held_on = workday_on_or_before(date(plan.year, months[-1], 12))
+        held_on = working_day_on_or_before(date(plan.year, months[-1], 12))
         if held_on > today and not any(day.held_on.month in months for day in plan.days):
             calendar.add_day(**cast.office, plan=plan, facts=calendar.DayFacts(held_on, time(9), time(15), OFFICE_ROOM))

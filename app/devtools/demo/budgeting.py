@@ -6,9 +6,8 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import earlier_years, frozen_on, office_day
+from app.devtools.demo import earlier_years, find_day_without_meeting, frozen_on, office_day
 from app.devtools.demo.people import Cast
-from app.devtools.outside_days import find_day_without_meeting
 from app.devtools.seed_files import read_seed
 from app.finance.books.domain.lines import INDIVIDUAL, STATE
 from app.finance.budget import queries, services
@@ -115,11 +114,8 @@ class BudgetPlayer:
     @property
     def contribution_args(self) -> dict[str, Any]:
         contribution_year = queries.find_contribution_year(self.session, self.year)
-        return {
-            "actor": self.actor,
-            "year": self.year,
-            "version": contribution_year.version_id if contribution_year else 0,
-        }
+        version = contribution_year.version_id if contribution_year else 0
+        return {"actor": self.actor, "year": self.year, "version": version}
 
     def draft(self, granted: Amounts, comment: str = "") -> Budget:
         """Split the members' contributions, and save a draft budget from seed and grants."""
@@ -190,16 +186,10 @@ class BudgetPlayer:
     def consult(self) -> Consultation:
         """Send the budget proposal to the members, and enter their seeded answers."""
         session = self.session
+        emails = {member.id: _invent_email(member.name) for member in queries.list_members(session, self.year)}
+        due_on = clock.today() + timedelta(days=28)
         consultation = consulting.send_proposal(
-            session,
-            actor=self.actor,
-            year=self.year,
-            due_on=clock.today() + timedelta(days=28),
-            message="",
-            emails={
-                association_member.id: _invent_email(association_member.name)
-                for association_member in queries.list_members(session, self.year)
-            },
+            session, actor=self.actor, year=self.year, due_on=due_on, message="", emails=emails
         )
         views = {view.member.name: view for view in consultation.views}
         for member, stance, answered_by, text in _SEED["consultation"]["views"]:

@@ -8,10 +8,11 @@ from app.decisions.governing.domain import KIND_LABELS, GoverningKind
 from app.decisions.governing.services import keeping
 from app.decisions.own_duties import services as own_duties
 from app.decisions.own_duties.domain import Recurrence
-from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo import frozen_on
 from app.devtools.demo.people import Cast
 from app.devtools.seed_files import one_page_pdf
 from app.kernel.core.actor import Actor
+from app.kernel.core.days import working_day_on_or_before
 from app.meetings.agenda.models import Meeting
 
 _DECISIONS = {
@@ -21,7 +22,7 @@ _DECISIONS = {
 
 
 def play_governing(session: Session, office: Actor, today: date) -> None:
-    day = workday_on_or_before(today - timedelta(days=20))
+    day = working_day_on_or_before(today - timedelta(days=20))
     with frozen_on(day):
         for kind, (reference, decided_on) in _DECISIONS.items():
             name = KIND_LABELS[kind]

@@ -6,7 +6,7 @@ from datetime import date, time, timedelta
 from sqlalchemy import select
 
 from app.devtools import seed_people
-from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo import frozen_on
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import OFFICE_ROOM
 from app.devtools.seed_files import one_page_pdf
@@ -14,6 +14,7 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.queries import summonses as summons_queries
 from app.funding.preparation.services import meetings, planning, summoning
+from app.kernel.core.days import working_day_on_or_before
 
 _OCCASION = Occasion(time(9), time(11, 30), OFFICE_ROOM, "https://mote.klubba.example/lsg")
 _AFTER_THE_BOARD = Occasion(time(15, 30), time(17), OFFICE_ROOM, "")
@@ -27,7 +28,7 @@ _NEXT_POINTS = ("Kön till samverkansteamen", "Nytt från parterna")
 def play_group_meetings(cast: Cast, today: date) -> None:
     """Hold a meeting four weeks back and send its notes, then summon the next one, which is already planned."""
     body_id = cast.groups["lsg"].id
-    held_on = workday_on_or_before(today - timedelta(days=27))
+    held_on = working_day_on_or_before(today - timedelta(days=27))
     with frozen_on(held_on - timedelta(days=7)):
         past = meetings.create_meeting(**cast.office, body_id=body_id, held_on=held_on)
         _summon(cast, past, _NOTES)
@@ -42,7 +43,7 @@ def play_group_meetings(cast: Cast, today: date) -> None:
         )
         summoning.send_notes(**cast.office, meeting_id=past.id)
     coming = select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on > today)
-    with frozen_on(workday_on_or_before(today - timedelta(days=3))):
+    with frozen_on(working_day_on_or_before(today - timedelta(days=3))):
         _summon(cast, cast.session.scalars(coming).one(), _NEXT_POINTS)
 
 

@@ -9,14 +9,15 @@ from sqlalchemy.orm import Session
 
 from app.association.inbox.services.downloading import Fetched, build_row
 from app.association.inbox.services.listing import add_message
-from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo import frozen_on
 from app.devtools.seed_files import one_page_pdf, read_seed
 from app.kernel.core import clock
+from app.kernel.core.days import working_day_on_or_before
 
 
 def receive_messages(session: Session, today: date) -> None:
     """Let the messages arrive on the last working day, so that none is overdue."""
-    day = workday_on_or_before(today - timedelta(days=1))
+    day = working_day_on_or_before(today - timedelta(days=1))
     for number, seed in enumerate(read_seed("inbox")["messages"], start=1):
         with frozen_on(day, seed["hour"]):
             message = EmailMessage(SMTP)

@@ -36,7 +36,7 @@ from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.mail.attachments import Form, get_form, with_form
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.ops.progress import Progress, ignore_progress, show_progress
+from app.kernel.ops.progress import Progress, ignore_progress
 
 Part = Callable[[], object]
 _OUTSIDE = "protokoll utanför Klubba"
@@ -98,12 +98,6 @@ def _note_pdfs_as_sent(session: Session) -> None:
             with_form(attachment, Form.PDF) if get_form(attachment) is Form.UNDECIDED else attachment
             for attachment in message.attachments
         ]
-
-
-def load_at_command_line(session: Session) -> None:
-    """Load the demonstration, and show how far it has come."""
-    with show_progress() as progress:
-        load(session, progress)
 
 
 def list_office_parts(player: Player, *, play_payments: Part, budget_parts: Iterable[Part]) -> list[Part]:

@@ -51,10 +51,8 @@ def create_checked_request(
     session: Session, clerk: Actor, initiative: Initiative, ore: int, period: str
 ) -> PaymentRequest:
     """Save, submit and check a payment request, leaving it ready for approval."""
-    amounts, payee = (
-        spread_over_lines(queries.get_account(session, initiative), ore),
-        queries.load_payee(session, initiative),
-    )
+    amounts = spread_over_lines(queries.get_account(session, initiative), ore)
+    payee = queries.load_payee(session, initiative)
     kind, _, giro = payee.giros[0].partition(" ")
     book = to_csv(("Kostnad", "Belopp"), [(str(key), Ore(line_ore)) for key, line_ore in amounts.items()])
     row = requesting.save_request(

@@ -12,14 +12,14 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.decisions.notice_board import queries as notice_board_queries
 from app.decisions.notice_board import services as notice_board
-from app.devtools.demo import between, budgeting, frozen_on, governing, meeting_events, office_day, workday_on_or_before
+from app.devtools.demo import between, budgeting, frozen_on, governing, meeting_events, office_day
 from app.devtools.demo.applications import ApplicationPlayer
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import DemoItem, DemoMeeting
 from app.devtools.seed_files import one_page_pdf
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from app.kernel.core.days import next_working_day
+from app.kernel.core.days import next_working_day, working_day_on_or_before
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import services as agenda_services
@@ -100,7 +100,7 @@ class Player:
     def next_day(self, days: int) -> date:
         """Pick and remember the next meeting's working day, ``days`` from today."""
         target_day = self.today + timedelta(days=days)
-        day = workday_on_or_before(target_day) if days else target_day
+        day = working_day_on_or_before(target_day) if days else target_day
         if self._last is not None and day <= self._last:  # long holidays lead to the same day
             day = next_working_day(target_day)
         self._last = day

@@ -8,8 +8,9 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import PROVISION_EXAMPLE
-from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo import frozen_on
 from app.kernel.core.actor import Actor
+from app.kernel.core.days import working_day_on_or_before
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
 from app.records.record_requests.services import answering
@@ -20,7 +21,7 @@ from app.records.retention.domain.kinds import Disposable
 
 def play_public_records(session: Session, office: Actor, today: date) -> None:
     """Publish the register, set a retention term, and answer a records request in part."""
-    day = workday_on_or_before(today - timedelta(days=20))
+    day = working_day_on_or_before(today - timedelta(days=20))
     with frozen_on(day):
         charter = replace(settings_queries.get_charter(session), register_on_web=True)
         change_settings(session, actor=office, charter=charter)
