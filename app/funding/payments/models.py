@@ -220,20 +220,16 @@ class PaymentList(Base):
     @property
     def gross_ore(self) -> int:
         """The öre of the payments that are not stopped, including moms."""
-        return _sum_gross([payment for payment in self.payments if payment.paid_on or not payment.struck_on])
+        return sum(payment.gross_ore for payment in self.payments if payment.paid_on or not payment.struck_on)
 
     @property
     def unpaid_gross_ore(self) -> int:
-        return _sum_gross(self.unpaid)
+        return sum(payment.gross_ore for payment in self.unpaid)
 
     @property
     def tag(self) -> tuple[str, str]:
         """The style and label of the state tag."""
         return ("current", "Att betala") if self.unpaid else ("done", "Klar")
-
-
-def _sum_gross(payments: list[Payment]) -> int:
-    return sum(payment.gross_ore for payment in payments)
 
 
 class Payment(Base):

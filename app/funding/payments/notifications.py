@@ -1,6 +1,5 @@
 """E-mails about an initiative's funds, to its owner and to the approvers."""
 
-from collections.abc import Sequence
 from datetime import date, timedelta
 from functools import partial
 from typing import TYPE_CHECKING
@@ -15,7 +14,7 @@ from app.funding.payments.models import Payment, PaymentRequest, RepaymentClaim
 from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.mail.templating import Email, render_email, render_text
+from app.kernel.mail.templating import Email, render_email
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -63,11 +62,6 @@ def queue_void_request(session: Session, payment: Payment, *, requester: str, en
     )
     people = [(person.name, person.email) for person in queries.list_void_confirmers(session, payment)]
     queue_reminder_email(session, ReminderEmail(people, email), payment.initiative)
-
-
-def format_claim(claim: RepaymentClaim, calculation: Sequence[tuple[str, int]]) -> str:
-    """Return the wording of the claim's e-mail, for the register."""
-    return render_text("funding/payments/email/_claim.txt", claim=claim, calculation=calculation)
 
 
 def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date) -> ReminderEmail:

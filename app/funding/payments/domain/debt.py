@@ -113,10 +113,6 @@ class Debt:
         return _take(ore, {line.key: line.owed for line in self.after_claims.lines})
 
 
-def _filter_year(amounts: Mapping[Key, int], year: int) -> dict[Key, int]:
-    return {key: ore for key, ore in amounts.items() if key.year == year}
-
-
 def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] = ()) -> Counter[Key]:
     """Draw an amount from lines in order, those of ``first_years`` before the others."""
     shares = Counter[Key]()
@@ -132,7 +128,8 @@ def _share_among_claims(amounts: Mapping[Key, int], claims: Sequence[OpenClaim])
     for claim in claims:  # first, each takes from the years that it names
         for year, ore in claim.years.items():
             lacking = claim.ore - shares[claim.claim_id].total()
-            shares[claim.claim_id] += _take(min(ore, lacking), _filter_year(remaining, year))
+            of_year = {key: left for key, left in remaining.items() if key.year == year}
+            shares[claim.claim_id] += _take(min(ore, lacking), of_year)
         remaining -= shares[claim.claim_id]
     for claim in claims:  # then from any year
         lacking = claim.ore - shares[claim.claim_id].total()

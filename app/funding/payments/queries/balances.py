@@ -117,20 +117,17 @@ def _build_lines(initiative: Initiative, sums: _Sums, costs: ReportedCosts) -> l
     lines = []
     for key in sorted(sums, key=lambda key: key.year):
         if any(sums[key].values()):
-            line = LineAccount(key, unknown=key.year <= last_unknown_year, **sums[key])
-            line = _apply_costs(line, costs)
+            accepted = costs.get_accepted(key)
+            line = LineAccount(
+                key,
+                disallowed=costs.disallowed.get(key, 0),
+                used=accepted if costs.is_final else None,
+                accepted_for_year=accepted if costs.covers(key.year) else None,
+                unknown=key.year <= last_unknown_year,
+                **sums[key],
+            )
             lines.append(replace(line, ceiling=_find_ceiling(initiative, line)))
     return lines
-
-
-def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
-    accepted = costs.get_accepted(line.key)
-    return replace(
-        line,
-        disallowed=costs.disallowed.get(line.key, 0),
-        used=accepted if costs.is_final else None,
-        accepted_for_year=accepted if costs.covers(line.key.year) else None,
-    )
 
 
 def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[ClaimedCost]:

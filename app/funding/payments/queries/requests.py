@@ -151,8 +151,9 @@ def check_costs_decided(session: Session, initiative: Initiative, balances: Acco
     return [DomainError("payment.undecided", amount=format_kronor(balances.undecided), number=number)]
 
 
-def list_holds(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
+def list_holds(session: Session, initiative: Initiative) -> list[DomainError]:
     """List the errors that now block checking or approving any request (rule PAY)."""
+    balances = get_account(session, initiative)
     # ``unknown`` means that the payments from before an import or an upgrade have not been entered.
     unknown = [DomainError("payment.earlier_unknown")] if balances.unknown else []
     return [
@@ -197,9 +198,8 @@ def is_owners_to_send(session: Session, request: PaymentRequest) -> bool:
 
 def list_former_payees(session: Session, payment_request: PaymentRequest) -> list[Person]:
     """List the contacts of a sent request's payee, if that is a former owner of the initiative."""
-    if payment_request.is_other_party or not payment_request.sent_on:
+    is_present_owners = payment_request.payee == payment_request.initiative.owner
+    if payment_request.is_other_party or is_present_owners or not payment_request.sent_on:
         return []
     former_owners = initiatives.list_former_owners(session, payment_request.initiative)
-    if payment_request.payee == payment_request.initiative.owner:
-        return []
     return [person for owner, person in former_owners if owner == payment_request.payee]

@@ -165,19 +165,16 @@ def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Ta
 
 
 def _build_request_task(session: Session, actor: Actor, payment_request: PaymentRequest) -> Task | None:
-    """A request whose decision is in doubt has a task only if the accounting firm may already have it."""
-    if not list_doubt_errors(session, payment_request.initiative.application_ids):
-        return _build_next_step_task(session, actor, payment_request)
-    if not (actor.may(HANDLE_MONEY) and payment_request.payment and payment_request.payment.listed):
-        return None
-    name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
-    text = f"Be ekonomibyrån vänta med {name}, eller registrera att den redan är betald"
-    return Task(text, payment_request.place, clock.today())
+    """Build the actor's next task for a sent or approved request, or None.
 
-
-def _build_next_step_task(session: Session, actor: Actor, payment_request: PaymentRequest) -> Task | None:
-    """Build the actor's next task for a sent or approved request, or None."""
+    A request whose decision is in doubt has a task only if the accounting firm may already have it.
+    """
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
+    if list_doubt_errors(session, payment_request.initiative.application_ids):
+        if not (actor.may(HANDLE_MONEY) and payment_request.payment and payment_request.payment.listed):
+            return None
+        text = f"Be ekonomibyrån vänta med {name}, eller registrera att den redan är betald"
+        return Task(text, payment_request.place, clock.today())
     if payment_request.payment is None:
         return _build_review_task(session, actor, payment_request, name)
     if needs_reconfirmation(session, payment_request) and not queries.check_request(session, payment_request):

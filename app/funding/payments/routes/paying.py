@@ -17,7 +17,7 @@ from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.services import requesting, reviewing
 from app.kernel.core import clock
-from app.kernel.core.errors import NotFound, format_error
+from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.core.panels import PanelLink
 from app.kernel.database import db, editing
 from app.kernel.http.authz import require_actor, requires
@@ -43,10 +43,8 @@ def _compute_list_version(payment_requests: Iterable[PaymentRequest]) -> int:
 def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     """Build a request's list row, noting anything that blocks it."""
     session, (kind, label) = db.session(), payment_request.tag
-    note, blockers = (
-        (f"{payment_request.amount_words} till {payment_request.payee}, {payment_request.giro.lower()}"),
-        [],
-    )
+    note = f"{payment_request.amount_words} till {payment_request.payee}, {payment_request.giro.lower()}"
+    blockers: list[DomainError] = []
     note += " (nytt konto)" if payment_request.account_confirmed_by_id else ""
     if payment_request.state in WITH_ASSOCIATION and (
         blockers := queries.check_overdue_reports(session, payment_request.initiative)
@@ -172,10 +170,9 @@ def list_paid(number: int) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         requesting.mark_list_paid, actor=require_actor(), listed=payment_list, day=form.day.data
     ):
-        is_whole = not payment_list.unpaid
-        message = "Listan är registrerad som betald" + (
-            "." if is_whole else ", utom det som väntar på grund av beslutet."
-        )
+        message = "Listan är registrerad som betald."
+        if payment_list.unpaid:
+            message = "Listan är registrerad som betald, utom det som väntar på grund av beslutet."
         return flash_and_redirect(message, ".show_list", number=number)
     return _render_list_page(payment_list, form)
 

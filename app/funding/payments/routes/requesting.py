@@ -185,7 +185,7 @@ def write(initiative_id: int) -> ViewResponse:
         balance=read_balance(session, initiative),
         debt=debt,
         conditions=withhold_conditions(session, actor, initiative, conditions),
-        holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
+        holds=_build_error_links(initiative.id, queries.list_holds(session, initiative)),
     )
 
 
@@ -254,16 +254,11 @@ def _submit_and_check(payment_request: PaymentRequest, form: forms.OfficeEntryFo
 
 def _list_new_uploads(form: forms.RequestForm, payment_request: PaymentRequest | None) -> list[tuple[str, bytes]]:
     """Return the uploads that are not already attached, as after a double submit."""
-    remaining_files = [
-        attachment
-        for attachment in (payment_request.files if payment_request else ())
-        if attachment.id not in (form.removed.data or ())
-    ]
-    attached_hashes = {attachment.file_version.sha256 for attachment in remaining_files}
+    attached = payment_request.files if payment_request else ()
+    removed_ids = form.removed.data or ()
+    attached_hashes = {attachment.file_version.sha256 for attachment in attached if attachment.id not in removed_ids}
     files = [(upload.filename, upload.read()) for upload in form.uploads]
-    return [
-        name_and_content for name_and_content in files if sha256(name_and_content[1]).hexdigest() not in attached_hashes
-    ]
+    return [(name, content) for name, content in files if sha256(content).hexdigest() not in attached_hashes]
 
 
 def _build_request_form(
@@ -350,20 +345,12 @@ def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]
 def _render_request_page(
     payment_request: PaymentRequest, submitted_forms: dict[RequestEvent, forms.StepForm] | None = None
 ) -> ViewResponse:
-    session, actor, initiative, submitted_forms = (
-        db.session(),
-        require_actor(),
-        payment_request.initiative,
-        submitted_forms or {},
-    )
+    session, actor, initiative = db.session(), require_actor(), payment_request.initiative
+    submitted_forms = submitted_forms or {}
     is_open, account = (payment_request.state in domain.OPEN, queries.get_account(session, initiative))
-    errors = (
-        queries.check_request(session, payment_request)
-        if is_open or payment_request.state is RequestState.APPROVED
-        else []
-    )
-    holds = queries.list_holds(session, initiative, account) if is_open else []
     is_unpaid = is_open or payment_request.state is RequestState.APPROVED
+    errors = queries.check_request(session, payment_request) if is_unpaid else []
+    holds = queries.list_holds(session, initiative) if is_open else []
     participants = queries.load_participants(session, payment_request, actor.person_id)
     reasons = {
         event: domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, event, participants)
@@ -571,17 +558,17 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
         for year in sorted(years & {key.year for key in payment_request.amounts}):
             yield f"En ansökan om {change.kind_words.lower()} sänker beloppen för {year}."
     for key, used in queries.map_reported_usage(session, initiative).items():
-        if (
-            key in payment_request.amounts
-            and (total_paid := account.get_line(key).taken + payment_request.amounts[key]) > used
-        ):
+        total_paid = account.get_line(key).taken + payment_request.amounts.get(key, 0)
+        if key in payment_request.amounts and total_paid > used:
             usage = "använts och godtagits" if account.get_line(key).disallowed else "använts"
             yield (
                 f"{key}: enligt senaste rapporten har {format_kronor(used)} {usage}, "
                 "men sammanlagt "
                 f"{format_kronor(total_paid)} skulle bli utbetalt."
             )
-    yield from _iter_disallowed_warnings(payment_request, account)
+    for line in map(account.get_line, payment_request.amounts):
+        if line.disallowed:
+            yield f"{line.key}: kostnader på {format_kronor(line.disallowed)} har inte godtagits och ska inte ingå."
 
 
 def _iter_closed_year_warnings(payment_request: PaymentRequest, account: Account) -> Iterator[str]:
@@ -604,7 +591,7 @@ def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, accou
 
 
 def _iter_earlier_payment_warnings(session: Session, initiative: Initiative, account: Account) -> Iterator[str]:
-    if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
+    if unclaimed := debts.get_debt_before_set_off(session, initiative).unclaimed:
         remedy = "Slutreglera först." if account.is_final else "Återkräv eller räkna av beloppet först."
         yield f"{format_kronor(unclaimed)} för mycket är redan utbetalt till insatsen. {remedy}"
     if account.parts or initiative.payments_missing is False:  # the office has answered
@@ -615,12 +602,6 @@ def _iter_earlier_payment_warnings(session: Session, initiative: Initiative, acc
         if plans.has_agreed_plan(session, initiative):
             missing = f"Planens första utbetalning var {due.day}, men ingen är registrerad."
         yield f"{missing} Kontrollera i bokföringen att beloppet inte redan har betalats."
-
-
-def _iter_disallowed_warnings(payment_request: PaymentRequest, account: Account) -> Iterator[str]:
-    for line in map(account.get_line, payment_request.amounts):
-        if line.disallowed:
-            yield f"{line.key}: kostnader på {format_kronor(line.disallowed)} har inte godtagits och ska inte ingå."
 
 
 def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -> Iterator[str]:

@@ -274,10 +274,8 @@ def _freeze_and_register(
     suffix: str = "",
 ) -> None:
     """Store the request as a Word document, and register it in the case (rule O2)."""
-    context, is_incoming = (
-        documents.build_request_context(session, payment_request, sent_text),
-        direction is RecordDirection.IN,
-    )
+    context = documents.build_request_context(session, payment_request, sent_text)
+    is_incoming = direction is RecordDirection.IN
     document = payment_request.file_version = files.render_and_store(
         session,
         REKVISITION,
@@ -317,9 +315,7 @@ def render_request_document(session: Session, payment_request: PaymentRequest) -
 
 
 def _require_no_blockers(session: Session, payment_request: PaymentRequest) -> None:
-    holds = queries.list_holds(
-        session, payment_request.initiative, queries.get_account(session, payment_request.initiative)
-    )
+    holds = queries.list_holds(session, payment_request.initiative)
     raise_first([*queries.check_request(session, payment_request), *holds])
 
 
@@ -496,10 +492,8 @@ def withdraw_request(session: Session, *, actor: Actor, row: PaymentRequest, ver
 
 
 def _lock_all(session: Session, payment_requests: list[PaymentRequest]) -> None:
-    """Lock the requests' initiatives in id order."""
-    for payment_request in sorted(
-        payment_requests, key=lambda candidate: candidate.initiative_id
-    ):  # one order, so no deadlock
+    """Lock the requests' initiatives in id order: one order, so no deadlock."""
+    for payment_request in sorted(payment_requests, key=lambda candidate: candidate.initiative_id):
         queries.lock_initiative(session, payment_request.initiative)
 
 

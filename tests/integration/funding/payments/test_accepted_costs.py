@@ -130,7 +130,7 @@ def test_an_old_claim_that_a_later_report_may_include_waits_for_the_office(cashi
     db_session.scalars(select(ClaimYear)).one().is_in_doubt = True
 
     assert read_amounts(cashier) == (4_000, 0, None)
-    holds = queries.list_holds(db_session, cashier.initiative, cashier.account)
+    holds = queries.list_holds(db_session, cashier.initiative)
     assert [error.code for error in holds] == ["payment.undecided"]
     with pytest.raises(DomainError, match="undecided"):
         cashier.adjust(adjusting.settle_initiative, claim=None)
