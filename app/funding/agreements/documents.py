@@ -142,7 +142,7 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
         "beslutet": body + drafts.cite_decision(application) + (f" ({remark})" if remark else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
-        "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),
+        "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == granted,
         "forlanger": _describe_earlier_agreement(session, application) + _describe_budget_moves(moved),
         "andring": format_comparison(comparison),
         "mal": []
@@ -235,5 +235,4 @@ def _build_budget_rows(budget: ApplicationBudget) -> list[Context]:
 
 
 def _sum_by_year(budget: ApplicationBudget) -> dict[int, int]:
-    totals = {int(year): sum(cost.amounts.get(year, 0) for cost in budget.costs) for year in budget.periods}
-    return {year: ore for year, ore in totals.items() if ore}
+    return {int(year): ore for year, ore in budget.by_period().items() if ore}

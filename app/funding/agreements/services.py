@@ -158,20 +158,15 @@ def choose_report_dates(session: Session, *, actor: Actor, dates: str) -> None:
     change_settings(session, actor=actor, charter=replace(charter, report_dates=dates))
 
 
-def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
-    """Store the first answer to how the association pays. After that it is changed among the settings."""
+def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm, is_undo: bool = False) -> None:
+    """Store the first answer to how the association pays. After that it is changed among the settings.
+
+    ``is_undo`` opens the question again, unless another way has been chosen since. What is offered stays as it is.
+    """
     charter = settings_queries.get_charter(session)
     if charter.payment_rhythm not in {"", rhythm}:
         raise DomainError("agreement.rhythm_chosen")
-    change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=rhythm.value))
-
-
-def take_back_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
-    """Open the question again, unless somebody has chosen another way since. What has been offered stays as it is."""
-    charter = settings_queries.get_charter(session)
-    if charter.payment_rhythm not in {"", rhythm}:
-        raise DomainError("agreement.rhythm_chosen")
-    change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=""))
+    change_settings(session, actor=actor, charter=replace(charter, payment_rhythm="" if is_undo else rhythm.value))
 
 
 def replace_terms(session: Session, agreement: Agreement, terms: Terms) -> None:
@@ -278,7 +273,7 @@ def recall_agreement(session: Session, *, actor: Actor | None, application_id: i
     return agreement
 
 
-def give_up_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
+def give_up_agreement(session: Session, *, actor: Actor | None, application_id: int) -> None:
     """Void an agreement that will not be signed, so that another can be begun.
 
     If it has been offered, the owner is e-mailed not to sign it.
@@ -292,7 +287,6 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
     _apply_event(session, actor, agreement, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen")
     if was_offered:
         _notify_offer_recalled(session, agreement.application, new_one_follows=False)
-    return agreement
 
 
 @contextmanager
@@ -340,9 +334,7 @@ def _notify_offer_recalled(session: Session, application: Application, *, new_on
     notifications.queue_emails(session, application, email)
 
 
-def hand_in_agreement(
-    session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes
-) -> Agreement:
+def hand_in_agreement(session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes) -> None:
     """Register the copy that the owner has signed. It takes effect only when the office confirms it (rule AGR)."""
     agreement = db.or_404(queries.find_agreement(session, application_id))
     AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
@@ -353,7 +345,6 @@ def hand_in_agreement(
     services.record_audit(
         session, actor, application, "agreement_handed_in", "lämnade in överenskommelsen undertecknad"
     )
-    return agreement
 
 
 def return_copy(session: Session, *, actor: Actor, application_id: int, reason: str) -> Agreement:

@@ -37,10 +37,6 @@ class EndForm(Form):
         super().__init__(*args, **kwargs)
         self.last_day.flags.optional = False  # it is shown only where it is needed
 
-    @property
-    def service_kwargs(self) -> dict[str, Any]:
-        return {"last_day": self.last_day.data}
-
 
 class GoalForm(wtforms.Form):
     """One goal, as the application's form has it."""

@@ -191,10 +191,8 @@ def public_initiative(initiative_id: int) -> ViewResponse:
 
 def map_public_links(session: Session, application_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map application ids to links to their initiatives' public pages, where they exist."""
-    public_initiatives, masked = (
-        name_queries.map_public_initiatives(session),
-        open_data_queries.get_masked_application_ids(session),
-    )
+    public_initiatives = name_queries.map_public_initiatives(session)
+    masked = open_data_queries.get_masked_application_ids(session)
     listed = {key: public_initiatives[key] for key in application_ids if key in public_initiatives}
     ledger = read_grants(session) if listed else None
     granted = ledger.by_initiative(Measure.GRANTED) if ledger else {}

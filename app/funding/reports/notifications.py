@@ -18,7 +18,6 @@ from app.funding.reports import queries
 from app.funding.reports.domain import Period
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries import Schedule
-from app.kernel.core import clock
 from app.kernel.mail.templating import Email, render_email
 
 if TYPE_CHECKING:
@@ -43,11 +42,6 @@ def _build_reminder(
     return ReminderEmail(map_recipients()[initiative.id], email)
 
 
-def queue_accepted(session: Session, initiative: Initiative, report: ProgressReport) -> None:
-    email = render_email("funding/reports/email/accepted.txt", initiative=initiative, period=report.period)
-    queue_to_owner(session, initiative, email)
-
-
 def queue_costs_stated(
     session: Session, initiative: Initiative, report: ProgressReport, version: ReportVersion, *, is_change: bool
 ) -> None:
@@ -58,29 +52,6 @@ def queue_costs_stated(
         period=report.period,
         refusals=[(line, refusal) for line, refusal in version.refusals.items() if refusal.ore],
         is_change=is_change,
-    )
-    queue_to_owner(session, initiative, email)
-
-
-def queue_returned(session: Session, initiative: Initiative, report: ProgressReport) -> None:
-    email = render_email(
-        "funding/reports/email/returned.txt",
-        initiative=initiative,
-        period=report.period,
-        today=clock.today(),
-        remark=report.remark,
-    )
-    queue_to_owner(session, initiative, email)
-
-
-def queue_extension(session: Session, initiative: Initiative, report: ProgressReport, reason: str) -> None:
-    """E-mail the owner the report's new deadline."""
-    email = render_email(
-        "funding/reports/email/extended.txt",
-        initiative=initiative,
-        period=report.period,
-        today=clock.today(),
-        remark=reason,
     )
     queue_to_owner(session, initiative, email)
 

@@ -187,18 +187,6 @@ class SignedAgreement:
     signed_on: date
 
 
-class ReportDay(Protocol):
-    """A report due date as stated in an agreement."""
-
-    @property
-    def due_on(self) -> date:
-        """The last day to submit the report."""
-
-    @property
-    def final(self) -> bool:
-        """Whether this is the final report."""
-
-
 class SignedAgreementLike(Protocol):
     """The fields that decide whether an agreement supersedes the initiative's earlier ones."""
 
@@ -216,12 +204,12 @@ def list_effective_agreements[A: SignedAgreementLike](agreements: Sequence[A]) -
     return agreements[max((index for index, agreement in enumerate(agreements) if agreement.restates), default=0) :]
 
 
-def merge_report_days[R: ReportDay](agreements: Sequence[tuple[SignedAgreementLike, Sequence[R]]]) -> list[R]:
+def merge_report_days(agreements: Sequence[tuple[SignedAgreementLike, Sequence[PlannedReport]]]) -> list[PlannedReport]:
     """Merge the report due dates of agreements in signing order, one report per date.
 
     A later final report replaces an earlier one that was not yet due.
     """
-    reports_by_day: dict[date, R] = {}
+    reports_by_day: dict[date, PlannedReport] = {}
     for agreement, reports in agreements:
         if any(report.final for report in reports):
             cutoff = agreement.signed_on or date.min

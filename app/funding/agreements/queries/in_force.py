@@ -121,10 +121,8 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
     agreements = grant_queries.list_signed_agreements(session, initiative)
     lines = tuple(((line.text, line.year), line.ore) for line in grant_queries.list_granted_lines(session, initiative))
     organisation_number = initiatives.get_current_owner_application(initiative).organisation_number
-    paid = _without_zeros(payments.map_committed_by_line(session, initiative))
-    moves = _without_zeros(payments.map_moved_by_line(session, initiative))
+    moves = payments.map_moved_by_line(session, initiative)
     used = _without_zeros(reports.map_used_so_far(session, initiative))
-    released = _without_zeros(payments.map_released_by_line(session, initiative))
     applications = [initiative.first_application, *(extension.application for extension in initiative.extensions)]
     agreed_ids = {agreement.application_id for agreement in agreements}
     return InForce(
@@ -133,22 +131,16 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
             budget=ApplicationBudget(
                 costs=tuple(cost for agreement in agreements for cost in read_budget(agreement.budget).costs)
             ),
-            reports=tuple(
-                domain.PlannedReport(report.due_on, report.final)
-                for report in grant_queries.list_initiative_report_days(session, initiative)
-            ),
-            payments=tuple(
-                domain.PlannedPayment(payment.due_on, payment.ore)
-                for payment in grant_queries.list_planned_payments(session, initiative)
-            ),
+            reports=tuple(grant_queries.list_initiative_report_days(session, initiative)),
+            payments=tuple(grant_queries.list_planned_payments(session, initiative)),
             terms=domain.merge_terms([agreement.terms for agreement in agreements]),
             our_signatory=agreements[-1].our_signatory,
             early_reason=next((each.early_reason for each in reversed(agreements) if each.early_reason), ""),
         ),
-        paid=paid,
+        paid=payments.map_committed_by_line(session, initiative),
         moved=moves,
         used=used,
-        released=released,
+        released=_without_zeros(payments.map_released_by_line(session, initiative)),
         carried=carrying.sum_carried_by_line(session, initiative),
         applications=applications,
         agreed_applications=[application for application in applications if application.id in agreed_ids],

@@ -158,19 +158,17 @@ def _list_mail_states(application: Application, since: datetime, until: datetime
     return states
 
 
-def _scan_letter(application: Application, context: documents.Context) -> list[SensitiveFinding]:
-    return notifications.list_letter_findings(db.session(), application, context)
-
-
 def _list_unapproved_findings(application: Application, context: documents.Context) -> list[SensitiveFinding]:
-    return screening_queries.list_unapproved_findings(db.session(), _scan_letter(application, context))
+    findings = notifications.list_letter_findings(db.session(), application, context)
+    return screening_queries.list_unapproved_findings(db.session(), findings)
 
 
 def _approve_findings(application: Application, context: documents.Context) -> None:
     """Record the posted reason why a letter's sensitive findings may go by plain e-mail."""
     form = ApproveFindingsForm()
     if form.validate_on_submit():
-        findings, reason = _scan_letter(application, context), form.release_reason.data or ""
+        findings = notifications.list_letter_findings(db.session(), application, context)
+        reason = form.release_reason.data or ""
         form.run_service(screening.approve_findings, actor=require_actor(), findings=findings, reason=reason)
     form.flash_errors()
 
@@ -274,10 +272,6 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     )
 
 
-def _read_shown_version(application: Application) -> int:
-    return editing.content_version(_get_context_or_404(application))
-
-
 def _find_obstacle(application: Application) -> DomainError | None:
     if drafts.lacks_initiative(db.session(), application):
         return DomainError("agreement.no_initiative")
@@ -366,7 +360,7 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
         return routes.redirect_to_page("applications.agreement", application.id)
     if action not in _STEPS:
         raise NotFound
-    if action == "offer" and VersionForm(version=_read_shown_version(application)).is_stale():
+    if action == "offer" and VersionForm(version=editing.content_version(_get_context_or_404(application))).is_stale():
         return routes.redirect_to_page("applications.agreement", application.id)
     return _take_step(application, action)
 
@@ -413,9 +407,8 @@ def _add_report_days(application: Application) -> str:
 
 def _answer_payment_question(rhythm: PaymentRhythm, *, is_undo: bool) -> str:
     authorize(MANAGE_ASSOCIATION, None)
-    service = services.take_back_payment_rhythm if is_undo else services.choose_payment_rhythm
     with db.transaction() as session:
-        service(session, actor=require_actor(), rhythm=rhythm)
+        services.choose_payment_rhythm(session, actor=require_actor(), rhythm=rhythm, is_undo=is_undo)
     if is_undo:
         return "Valet är ångrat. Överenskommelser som redan är skickade ändras inte."
     return f"Du har valt att förbundet betalar ut {PAYMENT_WORDS[rhythm].lower()}."
@@ -485,9 +478,9 @@ def give_up_agreement(application: Application, _: Access) -> ViewResponse:
 @routes.application_view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, GET_POST)
 def sign_agreement(application: Application, _: Access) -> ViewResponse:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
-    if _get_agreement_or_404(application).state is not AgreementState.OFFERED:
-        return routes.redirect_to_page("applications.agreement", application.id)
     offered = _get_agreement_or_404(application)
+    if offered.state is not AgreementState.OFFERED:
+        return routes.redirect_to_page("applications.agreement", application.id)
     form = SigningForm(version=offered.version_id)
     check, is_saved = _save_signing(form, _sign_and_notify_owner, offered, stored=offered.signed_file)
     if is_saved:
@@ -495,17 +488,14 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
         if application.extends_id:
             message = "Överenskommelsen är undertecknad, och ändringen gäller."
         return routes.redirect_to_page("applications.agreement", application.id, message)
-    handed_in = _get_agreement_or_404(application).signed_file
-    if handed_in:
+    if offered.signed_file:
         form.file.description = "Lämna tomt om den inlämnade filen har båda parters underskrifter."
-    recused = signatory.describe_recused_signatory(
-        db.session(), application, _get_agreement_or_404(application).our_signatory
-    )
+    recused = signatory.describe_recused_signatory(db.session(), application, offered.our_signatory)
     return form.render(
         "funding/agreements/agreement_sign.html",
         doubts=list_doubts(db.session(), [application.id]),
         application=application,
-        handed_in=handed_in,
+        handed_in=offered.signed_file,
         check=check,
         recused=recused,
     )

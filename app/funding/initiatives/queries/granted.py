@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements import domain as agreement_domain
-from app.funding.agreements.domain import GrantedLine, PlannedPayment
+from app.funding.agreements.domain import GrantedLine, PlannedPayment, PlannedReport
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.agreements.queries import carrying
 from app.funding.applications import models
@@ -48,17 +48,10 @@ def list_signed_agreements(session: Session, initiative: Initiative) -> Sequence
     return agreement_domain.list_effective_agreements(sorted(rows, key=lambda row: ids.index(row.id)))
 
 
-class ReportDayRow(NamedTuple):
-    """A due date for a report from the owner."""
-
-    due_on: date
-    final: bool
-
-
 class _AgreedReports(NamedTuple):
     restates: bool  # the agreement replaces all earlier ones
     signed_on: date | None
-    days: list[ReportDayRow]
+    days: list[PlannedReport]
 
 
 @prepared
@@ -72,7 +65,7 @@ def _select_agreed_reports(*, agreement_ids: list[int]) -> Statement:
     )
 
 
-def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[ReportDayRow]]:
+def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[PlannedReport]]:
     """Map the ids of granted initiatives to their report due dates, after all changes."""
     ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives if not initiative.is_own}
     if not ids:
@@ -83,8 +76,8 @@ def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dic
     for row in rows:
         agreement = reports_by_agreement.setdefault(row.id, _AgreedReports(row.restates, row.signed_on, []))
         if row.due_on:
-            agreement.days.append(ReportDayRow(row.due_on, row.final))
-    days: dict[int, list[ReportDayRow]] = {}
+            agreement.days.append(PlannedReport(row.due_on, row.final))
+    days: dict[int, list[PlannedReport]] = {}
     for initiative_id, own_ids in ids.items():
         agreements = [reports_by_agreement[agreement_id] for agreement_id in own_ids]
         effective = agreement_domain.list_effective_agreements(agreements)
@@ -96,7 +89,7 @@ def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dic
         if is_finished_standing and not any(day.final for day in days[initiative.id]):
             ends_on = initiative.agreed_ends_on or initiative.ends_on
             due_on = ends_on + timedelta(days=get_charter(session).final_report_days)
-            days[initiative.id][-1:] = [ReportDayRow(due_on, final=True)]
+            days[initiative.id][-1:] = [PlannedReport(due_on, final=True)]
         if initiative.agreed_ends_on:  # set only if it was ended early, on ``ends_on``
             days[initiative.id] = _bring_final_report_forward(
                 days[initiative.id], initiative.ends_on, initiative.agreed_ends_on
@@ -105,15 +98,15 @@ def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dic
 
 
 def _bring_final_report_forward(
-    days: Sequence[ReportDayRow], last_day: date, agreed_ends_on: date
-) -> list[ReportDayRow]:
+    days: Sequence[PlannedReport], last_day: date, agreed_ends_on: date
+) -> list[PlannedReport]:
     """Give the owner as long for the final report as the agreement did, and drop the reports due after it."""
     agreed_due_on = max((day.due_on for day in days if day.final), default=agreed_ends_on)
     due_on = last_day + max(agreed_due_on - agreed_ends_on, timedelta())
-    return [*(day for day in days if not day.final and day.due_on < due_on), ReportDayRow(due_on, final=True)]
+    return [*(day for day in days if not day.final and day.due_on < due_on), PlannedReport(due_on, final=True)]
 
 
-def list_initiative_report_days(session: Session, initiative: Initiative) -> list[ReportDayRow]:
+def list_initiative_report_days(session: Session, initiative: Initiative) -> list[PlannedReport]:
     return list_report_days(session, [initiative])[initiative.id]
 
 
@@ -173,8 +166,11 @@ class GrantRow:
 
     application: models.Application
     agreement: Agreement
-    granted_ore: int
     ends_on: date | None
+
+    @property
+    def granted_ore(self) -> int:
+        return self.application.granted_ore or 0
 
 
 def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
@@ -189,14 +185,9 @@ def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
     }
     original = initiative.first_application
     return [
-        GrantRow(original, agreements[initiative.grant.agreement_id], original.granted_ore or 0, original.ends_on),
+        GrantRow(original, agreements[initiative.grant.agreement_id], original.ends_on),
         *(
-            GrantRow(
-                extension.application,
-                agreements[extension.agreement_id],
-                extension.application.granted_ore or 0,
-                extension.ends_on,
-            )
+            GrantRow(extension.application, agreements[extension.agreement_id], extension.ends_on)
             for extension in initiative.extensions
         ),
     ]

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
 
-from app.funding.agreements.domain import PlannedReport, ReportDay
+from app.funding.agreements.domain import PlannedReport
 from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
 from app.kernel.core.actor import is_auditor, is_board, is_office, is_preparatory_member, permission
 from app.kernel.core.errors import DomainError
@@ -145,7 +145,7 @@ def _compute_period_end(due_on: date, starts_on: date) -> date:
 
 
 def compute_periods(
-    settled: Sequence[Period], days: Sequence[ReportDay], *, starts_on: date, ends_on: date
+    settled: Sequence[Period], days: Sequence[PlannedReport], *, starts_on: date, ends_on: date
 ) -> list[Period]:
     """List the settled reports unchanged, then those that the agreements now require.
 

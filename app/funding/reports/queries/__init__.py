@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.organisation.queries.departures import may_email
 from app.association.register.domain import READ_REGISTER
 from app.association.register.models import Record, RecordFile
-from app.funding.agreements.domain import ReportDay
+from app.funding.agreements.domain import PlannedReport
 from app.funding.agreements.models import AgreementReport
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import InitiativeDirection, WriterPart
@@ -115,7 +115,7 @@ def _select_reports(with_versions: bool, /, *, initiative_ids: list[int]) -> Sta
     return reports.options(versions) if with_versions else reports
 
 
-def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDay]) -> Schedule:
+def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[PlannedReport]) -> Schedule:
     if not initiative.is_described:
         return Schedule(initiative, [], rows)
     starts_on = initiative.starts_on
@@ -297,6 +297,10 @@ def load_writer_access(session: Session, initiative: Initiative) -> InitiativeAc
     return InitiativeAccess(frozenset(row.person_id for row in _list_writers(session, [initiative])[initiative.id]))
 
 
+def can_write(session: Session, actor: Actor, initiative: Initiative) -> bool:
+    return actor.may(domain.WRITE_REPORT, load_writer_access(session, initiative))
+
+
 def list_initiative_recipients(session: Session, initiative: Initiative) -> list[tuple[str, str]]:
     """List (name, e-mail) of the report writers, or else of the application's contacts."""
     return list_recipients(session, [initiative])[initiative.id]
@@ -355,7 +359,7 @@ def list_readable_versions(session: Session, actor: Actor, schedule: Schedule, n
     initiative = schedule.initiative
     versions = schedule.rows[number].versions if number in schedule.rows else []
     is_secret = not actor.may(READ_REGISTER) and is_confidential(session, initiative, versions)
-    if is_secret and not actor.may(domain.WRITE_REPORT, load_writer_access(session, initiative)):
+    if is_secret and not can_write(session, actor, initiative):
         return []
     if len(versions) > 1 and not actor.may(domain.READ_EARLIER_VERSIONS, initiatives.load_access(session, initiative)):
         return versions[-1:]
@@ -419,6 +423,10 @@ def get_reporting_years(report_schedule: Schedule) -> range:
     return range(own_periods[0].starts_on.year, own_periods[-1].ends_on.year + 1) if own_periods else range(0)
 
 
+def list_sent_batch_ids(schedules: Sequence[Schedule]) -> list[int]:
+    return [version.batch_id for schedule in schedules for version in schedule.sent.values()]
+
+
 def load_situation(
     session: Session, all_schedules: Sequence[Schedule], *, year: int, today: date, least: int
 ) -> Situation:
@@ -428,9 +436,7 @@ def load_situation(
         for report_schedule in all_schedules
         if {year - 1, year} & set(get_reporting_years(report_schedule))
     ]
-    batch_ids = [
-        version.batch_id for report_schedule in relevant_schedules for version in report_schedule.sent.values()
-    ]
+    batch_ids = list_sent_batch_ids(relevant_schedules)
     counts, goals = (figures.map_counts_by_batch(session, batch_ids), figures.map_goals_by_batch(session, batch_ids))
     choices = figures.list_breakdown_choices(session)
 
@@ -444,10 +450,6 @@ def load_situation(
 
     def build_initiative_year(report_schedule: Schedule) -> InitiativeYear:
         sent = _list_sent_for_year(report_schedule, year)
-        reports = [
-            [count for count in counts[version.batch_id] if count.ends_on.year == year]
-            for version in report_schedule.sent.values()
-        ]
         reported_goals = goals[report_schedule.sent[sent[-1].number].batch_id] if sent else ()
         counts_so_far = [
             count
@@ -461,7 +463,7 @@ def load_situation(
             reporting=" ".join(_iter_reporting_notes(report_schedule, year, today)),
             settled_to=_get_settled_until(report_schedule, sent),
             goals=[recompute_goal(goal, counts_so_far, choices) for goal in reported_goals],
-            attended=sum(sum_figures(report_counts, Measure.ATTENDED) for report_counts in reports),
+            attended=sum_figures((count for count in counts_so_far if count.ends_on.year == year), Measure.ATTENDED),
         )
 
     year_results = compute_year_results(year)
@@ -496,9 +498,7 @@ def map_reported_figures(
     relevant_schedules = [
         report_schedule for report_schedule in all_schedules if _list_sent_for_year(report_schedule, year)
     ]
-    batch_ids = [
-        version.batch_id for report_schedule in relevant_schedules for version in report_schedule.sent.values()
-    ]
+    batch_ids = list_sent_batch_ids(relevant_schedules)
     return _group_figures_by_initiative(relevant_schedules, figures.map_counts_by_batch(session, batch_ids), year)
 
 
@@ -675,15 +675,10 @@ def compute_public_results(session: Session, report_schedule: Schedule, *, least
     ):
         return None
     whole = {**full_results.results.whole}
-    for year in (
-        candidate_year
-        for candidate_year in get_reporting_years(report_schedule)
-        if _list_sent_for_year(report_schedule, candidate_year)
-    ):
-        table = _compute_year_table(session, year, least)
-        whole |= {
-            key: value for key, value in table.lines.get(report_schedule.initiative.id, {}).items() if value is None
-        }
+    for year in get_reporting_years(report_schedule):
+        if _list_sent_for_year(report_schedule, year):
+            line = _compute_year_table(session, year, least).lines.get(report_schedule.initiative.id, {})
+            whole |= {key: value for key, value in line.items() if value is None}
     lines = {report_schedule.initiative.id: whole}
     public_results = replace(full_results.results, whole=whole, lines=lines, reasons=(), referrers=())
     return replace(full_results, results=public_results)

@@ -56,10 +56,6 @@ def _get_schedule_or_404(initiative_id: int, *, to_write: bool = False) -> Sched
     return queries.get_schedule(session, initiative)
 
 
-def _can_write(schedule: Schedule) -> bool:
-    return require_actor().may(WRITE_REPORT, queries.load_writer_access(db.session(), schedule.initiative))
-
-
 def _get_write_blocker(schedule: Schedule, number: int) -> str:
     return get_write_blocker(schedule.period(number), schedule.periods, clock.today())
 
@@ -80,7 +76,11 @@ def report(initiative_id: int, number: int) -> ViewResponse:
     """Show a report; an owner who owes it is redirected to the form."""
     schedule = _get_schedule_or_404(initiative_id)
     is_awaited = schedule.period(number).owed and not _get_write_blocker(schedule, number)
-    if is_awaited and _can_write(schedule) and not require_actor().may(HANDLE_REPORTS):
+    if (
+        is_awaited
+        and queries.can_write(db.session(), require_actor(), schedule.initiative)
+        and not require_actor().may(HANDLE_REPORTS)
+    ):
         return redirect_to("reports.write", initiative_id=initiative_id, number=number)
     return _render_report_page(schedule, number, ReportActionForm())
 
@@ -100,7 +100,7 @@ def _render_report_page(
 ) -> ViewResponse:
     session, period, row = db.session(), schedule.period(number), schedule.rows.get(number)
     versions = queries.list_readable_versions(session, require_actor(), schedule, number)
-    can_write = _can_write(schedule)
+    can_write = queries.can_write(session, require_actor(), schedule.initiative)
     form.version.data = _get_row_version(schedule, number)
     form.require_reason("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
     review = _find_review(schedule, number)

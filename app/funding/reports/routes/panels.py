@@ -50,19 +50,13 @@ def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             for row, name in queries.list_reports_to_review(session)
         ]
     own_initiatives = initiatives.list_initiatives(session, actor, everything=False) if actor.may(WRITE_REPORT) else ()
-    return (
-        _list_owner_tasks(session, actor, queries.load_schedules(session, own_initiatives), today)
-        if own_initiatives
-        else []
-    )
-
-
-def _can_write(session: Session, actor: Actor, initiative: Initiative) -> bool:
-    return actor.may(WRITE_REPORT, queries.load_writer_access(session, initiative))
+    if not own_initiatives:
+        return []
+    return _list_owner_tasks(session, actor, queries.load_schedules(session, own_initiatives), today)
 
 
 def _list_owner_tasks(session: Session, actor: Actor, schedules: Iterable[Schedule], today: date) -> list[Task]:
-    own_schedules = [schedule for schedule in schedules if _can_write(session, actor, schedule.initiative)]
+    own_schedules = [schedule for schedule in schedules if queries.can_write(session, actor, schedule.initiative)]
     corrections = [
         Task(
             f"Slutför rättelsen av {period.title.lower()} om {schedule.initiative.name}",
@@ -93,7 +87,7 @@ def list_initiative_tasks(session: Session, initiative: Initiative, actor: Actor
 def build_results_panel(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any] | None:
     """Build the panel of results since the start; small groups are hidden if secret."""
     schedule = queries.get_schedule(session, initiative)
-    can_read_secret = actor.may(READ_REGISTER) or _can_write(session, actor, initiative)
+    can_read_secret = actor.may(READ_REGISTER) or queries.can_write(session, actor, initiative)
     is_secret = not can_read_secret and queries.is_confidential(session, initiative, list(schedule.sent.values()))
     least = settings_queries.get_charter(session).smallest_group if is_secret else 0
     return _build_panel(compute_initiative_results(session, schedule, schedule.sent, least=least))

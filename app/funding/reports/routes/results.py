@@ -144,12 +144,8 @@ def _download_workbook(title: str, table: Iterable[Row], *, ends_with_sum: bool 
 def excel() -> ViewResponse:
     """Download the year's overview in Excel, a row per initiative."""
     _, year = _load_years()
-    overview = _load_situation(year)
-    return _download_workbook(
-        f"Insatsuppföljning {overview.year}",
-        documents.iter_situation_rows(overview, read_year(db.session(), overview.year)),
-        ends_with_sum=True,
-    )
+    rows = documents.iter_situation_rows(_load_situation(year), read_year(db.session(), year))
+    return _download_workbook(f"Insatsuppföljning {year}", rows, ends_with_sum=True)
 
 
 @pages.get("/diagram.xlsx")
@@ -167,9 +163,7 @@ def every_figure() -> ViewResponse:
     """Download every figure of all years in Excel, with nothing hidden; for the office."""
     session = db.session()
     schedules = queries.list_schedules(session)
-    counts = figures.map_counts_by_batch(
-        session, [version.batch_id for schedule in schedules for version in schedule.sent.values()]
-    )
+    counts = figures.map_counts_by_batch(session, queries.list_sent_batch_ids(schedules))
     return _download_workbook(
         "Alla siffror", documents.iter_figure_rows(schedules, counts, figures.list_breakdown_choices(session))
     )

@@ -33,6 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db, editing
+from app.kernel.mail.templating import render_email
 from app.kernel.text.sensitive import truncated_personal_numbers
 from app.kernel.text.stored_text import pack_texts, spell_out_links
 from app.meetings.agenda.services.reporting import replace_unsent_report
@@ -222,7 +223,8 @@ def accept_report(
     if any(refusal.ore for refusal in row.versions[-1].refusals.values()):
         notifications.queue_costs_stated(session, initiative, row, row.versions[-1], is_change=False)
     else:
-        notifications.queue_accepted(session, initiative, row)
+        email = render_email("funding/reports/email/accepted.txt", initiative=initiative, period=row.period)
+        notifications.queue_to_owner(session, initiative, email)
 
 
 def restate_costs(
@@ -258,7 +260,14 @@ def return_report(
     check_typed_text(session, initiative, reason=reason)
     _transition(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
     row.remark, row.returned_on = reason, clock.today()
-    notifications.queue_returned(session, initiative, row)
+    email = render_email(
+        "funding/reports/email/returned.txt",
+        initiative=initiative,
+        period=row.period,
+        today=clock.today(),
+        remark=reason,
+    )
+    notifications.queue_to_owner(session, initiative, email)
 
 
 def begin_correction(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
@@ -333,7 +342,14 @@ def extend_deadline(
     row.extended_to = day
     session.flush()
     _record_audit(session, actor, row, "extended", f"flyttade sista dagen till {day}: {reason}")
-    notifications.queue_extension(session, initiative, row, reason)
+    email = render_email(
+        "funding/reports/email/extended.txt",
+        initiative=initiative,
+        period=row.period,
+        today=clock.today(),
+        remark=reason,
+    )
+    notifications.queue_to_owner(session, initiative, email)
 
 
 def request_waived_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
