@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
+from itertools import batched
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -56,10 +57,7 @@ def format_amount(ore: int) -> str:
 
 def _build_category_tables(budget: ApplicationBudget) -> list[Context]:
     """Build tables of costs by category and period, split when the periods do not fit."""
-    chunks = [
-        budget.periods[start : start + _PERIODS_PER_TABLE]
-        for start in range(0, len(budget.periods), _PERIODS_PER_TABLE)
-    ] or [()]
+    chunks = list(batched(budget.periods, _PERIODS_PER_TABLE, strict=False)) or [()]
     return [
         _build_category_table(budget, chunk, is_first=number == 0, is_last=number == len(chunks) - 1)
         for number, chunk in enumerate(chunks)

@@ -14,6 +14,7 @@ from typing import Any
 
 from app.funding.applications.domain import ApplicationKind, budget, tailoring
 from app.funding.applications.domain.answers import TRUNCATION_MARK
+from app.funding.applications.domain.calls import compute_last_day
 from app.funding.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, FieldType, Section
 from app.funding.applications.domain.refusals import KIND_CODE, FormProblem, build_error, build_warning
 from app.funding.applications.domain.tailoring import Requirement, TailoredForm, find_section
@@ -342,9 +343,8 @@ def hash_submission(content: Mapping[str, Any]) -> str:
 
 def is_late(received_on: date, *, closes_on: date | None, reopened_until: date | None) -> bool:
     """Return whether a date is after both the closing date and any extension."""
-    if closes_on is None or received_on <= closes_on:
-        return False
-    return reopened_until is None or received_on > reopened_until
+    last_day = compute_last_day(closes_on, reopened_until)
+    return last_day is not None and received_on > last_day
 
 
 def compute_earliest_board_day(received_on: date) -> date:

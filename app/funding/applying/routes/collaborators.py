@@ -1,7 +1,5 @@
 """Pages for an application's collaborators and their comments to each other."""
 
-from typing import Any
-
 from flask import flash, request
 
 from app.association.bounces.services import RESEND_OFFER, has_mail_to_resend
@@ -21,7 +19,7 @@ from app.funding.applying.services.collaborators import get_comments_place, repl
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 
 _PEOPLE = f"{application_routes.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
@@ -51,16 +49,6 @@ def withdraw_invitation(application: Application, _: Access, invitation_id: int)
         )
     message = "Inbjudan gäller inte längre."
     return application_routes.redirect_to_page("applications.collaborators", application.id, message)
-
-
-def _build_invitation_kwargs(application_id: int) -> dict[str, Any]:
-    """Build the service arguments for inviting a person and e-mailing them the links."""
-    application_url = application_routes.build_application_url(application_id)
-    return {
-        "application_id": application_id,
-        "build_link": application_routes.build_invitation_url,
-        "page": application_url,
-    }
 
 
 def _render_collaborators_page(application: Application, access: Access, form: ColleagueForm) -> ViewResponse:
@@ -109,8 +97,7 @@ def collaborator_remove(application: Application, _: Access, person_id: int) -> 
     form = Form()
     if form.run_on_submit(services.remove_collaborator, application_id=application.id, person_id=person_id):
         if is_self:
-            flash("Du har lämnat ansökan.", "success")
-            return redirect_to("applications.index")
+            return flash_and_redirect("Du har lämnat ansökan.", "applications.index")
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
         return application_routes.redirect_to_page("applications.collaborators", application.id)
     template = "funding/applying/collaborator_remove.html"
@@ -139,8 +126,14 @@ def change_contact(application_id: int) -> ViewResponse:
         initial |= {"given_name": given_name, "family_name": family_name, "email": named.email}
     form = ContactForm.with_choices(names, **({} if request.method == "POST" else initial))
     without_login = application.names_successor or (application.on_paper and form.without_login.data)
-    kwargs = _build_invitation_kwargs(application.id)
-    if form.run_on_submit(replace_contact, leaving_id=form.leaving.data or None, without_login=without_login, **kwargs):
+    if form.run_on_submit(
+        replace_contact,
+        application_id=application.id,
+        leaving_id=form.leaving.data or None,
+        without_login=without_login,
+        build_link=application_routes.build_invitation_url,
+        page=application_routes.build_application_url(application.id),
+    ):
         message = "Kontakten är ändrad." if without_login else form.mailed
         if has_mail_to_resend(db.session(), form.email.data or ""):
             return flash_and_redirect(f"{message} {RESEND_OFFER}", "letters.index")

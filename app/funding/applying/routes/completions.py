@@ -109,12 +109,8 @@ def _suggest_points(session: Session, application: Application) -> dict[str, str
 def completion(application: Application, access: Access, number: int) -> ViewResponse:
     """Show a request for completion, with the reply form for the applicant."""
     completion_request = queries.get_completion_request(db.session(), application.id, number)
-    return _render_completion_page(
-        application,
-        access,
-        completion_request,
-        CompletionReplyForm(version=queries.compute_draft_version(db.session(), application.id)),
-    )
+    form = CompletionReplyForm(version=queries.compute_draft_version(db.session(), application.id))
+    return _render_completion_page(application, access, completion_request, form)
 
 
 def _render_completion_page(

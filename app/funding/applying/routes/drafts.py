@@ -45,6 +45,7 @@ from app.kernel.database import db
 from app.kernel.database.wordings import Owner
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, autosave_failed, autosave_ok, wants_json
+from app.kernel.text.swedish import pluralize
 
 Rows = Mapping[str, ApplicationSection]
 
@@ -102,7 +103,7 @@ class FormNavigation:
     def _build_menu_item(self, key: str, *, current: bool) -> dict[str, Any]:
         kind, label = self._get_status(key)
         if comment_count := self.waiting.get(key, 0):
-            label = f"{label}, {comment_count} {'kommentar' if comment_count == 1 else 'kommentarer'}"
+            label = f"{label}, {pluralize(comment_count, '1 kommentar', 'kommentarer')}"
         url = application_routes.build_section_url(self.application.id, key)
         text = self.titles[key]
         return {"href": url, "text": text, "state": kind, "word": label, "current": current}
@@ -114,7 +115,7 @@ class FormNavigation:
         if key == FILES and self.list_problems(FILES):
             return "missing", "något saknas"
         if key == FILES:
-            label = "en bilaga" if self.files == 1 else f"{self.files} bilagor"
+            label = pluralize(self.files, "en bilaga", "bilagor")
             return ("done", label) if self.files else ("coming", "valfritt")
         return str(self.states[key]), _STATE_LABELS[self.states[key]]
 
@@ -185,11 +186,9 @@ def save_section(application_id: int, key: str) -> ViewResponse:
         if wants_json():
             return _build_autosave_response(form, row)
         flash(f"Delen {page.title} är sparad.", "success")
-        return (
-            _redirect_to_next_page(application, access, key)
-            if action == "next"
-            else routes.redirect_to_section(application.id, key)
-        )
+        if action == "next":
+            return _redirect_to_next_page(application, access, key)
+        return routes.redirect_to_section(application.id, key)
     if wants_json():
         return autosave_failed(form)
     return _render_section_page(page, _load_navigation(application, access, rows), form)

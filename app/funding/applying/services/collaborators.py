@@ -66,15 +66,13 @@ def change_part(session: Session, *, actor: Actor, application_id: int, person_i
         NotFound: the person does not work with the application.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    collaborator = _get_collaborator_to_change(
-        session, application_id, person_id, loses_submit=part is not WriterPart.SUBMIT
-    )
+    collaborator = get_collaborator(session, application_id, person_id)
     if collaborator.part is part:
         return
+    _require_other_submitter(session, application_id, collaborator)
     collaborator.part = part
     log_text = f"ändrade uppgiften för {collaborator.person.name}: {PART_WORDS[part].lower()}"
-    details = {"person_id": person_id, "part": part}
-    record_audit(session, actor, application, "change_part", log_text, **details)
+    record_audit(session, actor, application, "change_part", log_text, person_id=person_id, part=part)
 
 
 def remove_collaborator(session: Session, *, actor: Actor, application_id: int, person_id: int) -> None:
@@ -85,7 +83,8 @@ def remove_collaborator(session: Session, *, actor: Actor, application_id: int, 
         NotFound: the person does not work with the application.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    collaborator = _get_collaborator_to_change(session, application_id, person_id, loses_submit=True)
+    collaborator = get_collaborator(session, application_id, person_id)
+    _require_other_submitter(session, application_id, collaborator)
     is_self = person_id == actor.person_id
     log_text = "lämnade ansökan" if is_self else f"tog bort {collaborator.person.name} från ansökan"
     session.delete(collaborator)
@@ -93,15 +92,10 @@ def remove_collaborator(session: Session, *, actor: Actor, application_id: int, 
     record_audit(session, actor, application, "remove_collaborator", log_text, person_id=person_id)
 
 
-def _get_collaborator_to_change(
-    session: Session, application_id: int, person_id: int, *, loses_submit: bool
-) -> Collaborator:
-    """Return a collaborator; refuse if the change would leave nobody who can submit."""
-    collaborator = get_collaborator(session, application_id, person_id)
-    collaborators = application_queries.list_collaborators(session, application_id)
-    if loses_submit and find_only_submitter(collaborators) is collaborator:
+def _require_other_submitter(session: Session, application_id: int, collaborator: Collaborator) -> None:
+    """Refuse a change to a collaborator that would leave nobody who can submit."""
+    if find_only_submitter(application_queries.list_collaborators(session, application_id)) is collaborator:
         raise DomainError("application.last_to_submit")
-    return collaborator
 
 
 def find_only_submitter(collaborators: Iterable[Collaborator]) -> Collaborator | None:

@@ -116,7 +116,13 @@ def answer_question(
     record_audit(session, actor, application, "answered", "svarade på en fråga från den sökande")
     if application.case_id is not None:
         _register_answer(session, actor, question)
-    _email_answer(session, application, question)
+    email = render_email(
+        "funding/applying/email/question_answered.txt",
+        application=application,
+        question=question,
+        link=build_application_url(application, "/fragor"),
+    )
+    notifications.queue_emails(session, application, email)
     return question
 
 
@@ -129,13 +135,3 @@ def _extend_deadline(session: Session, actor: Actor, application: Application, u
         application.reopened_until = until
     log_text = f"gav den sökande tid till och med {until}"
     record_audit(session, actor, application, "more_time", log_text, until=until.isoformat())
-
-
-def _email_answer(session: Session, application: Application, question: Question) -> None:
-    email = render_email(
-        "funding/applying/email/question_answered.txt",
-        application=application,
-        question=question,
-        link=build_application_url(application, "/fragor"),
-    )
-    notifications.queue_emails(session, application, email)

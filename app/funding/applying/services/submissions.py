@@ -420,7 +420,7 @@ def email_receipt(session: Session, application: Application, submission: Submis
 
 def extend_submission_deadline(
     session: Session, *, actor: Actor, application_id: int, until: date, reason: str, link: str = ""
-) -> Application:
+) -> None:
     """Allow a draft to be submitted up to and including ``until``; notify its writers.
 
     Raises:
@@ -441,7 +441,6 @@ def extend_submission_deadline(
     record_audit(session, actor, application, "reopen", log_text, until=day, reason=reason)
     email = render_email("funding/applying/email/reopened.txt", application=application, last_day=until, link=link)
     notifications.queue_emails(session, application, email)
-    return application
 
 
 @dataclass(frozen=True, slots=True)

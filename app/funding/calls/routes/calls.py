@@ -252,26 +252,15 @@ def apply(call_id: int) -> ViewResponse:
     """
     target_call = queries.get_public_call(db.session(), call_id)
     form = NamedForm()
-    if form.validate_on_submit():
-        try:
-            _request_sign_up_link(call_id, form)
-        except DomainError as error:
-            form.add_domain_error(error)
-        else:
-            return redirect_to("funding.asked", call_id=call_id)
+    if form.validate_on_submit() and form.run_service(
+        sign_ups.request_sign_up_link,
+        call_id=call_id,
+        asker=SignUpRequester(*form.who, address=client_network()),
+        build_link=lambda token: build_absolute_url("funding.begin", token=token),
+        login_page=build_absolute_url("applications.start", utlysning=call_id),
+    ):
+        return redirect_to("funding.asked", call_id=call_id)
     return form.render("funding/calls/apply.html", **_build_public_call_row(target_call))
-
-
-def _request_sign_up_link(call_id: int, form: NamedForm) -> None:
-    """Record the sign-up and queue its e-mail."""
-    with db.transaction() as session:
-        sign_ups.request_sign_up_link(
-            session,
-            call_id=call_id,
-            asker=SignUpRequester(*form.who, address=client_network()),
-            build_link=lambda token: build_absolute_url("funding.begin", token=token),
-            login_page=build_absolute_url("applications.start", utlysning=call_id),
-        )
 
 
 @funding.get("/<int:call_id>/brevet")

@@ -52,17 +52,14 @@ def call_questions(call_id: int) -> ViewResponse:
 
 def _save_on_submit(form: SectionForm, call: Call, part: Section | None) -> bool:
     """On a valid submit, save the call's form editor; return whether it was saved."""
-    return bool(
-        form.validate_on_submit()
-        and form.run_service(
-            services.change_form,
-            actor=require_actor(),
-            call_id=call.id,
-            part=part,
-            version=form.version.data or 0,
-            content=form.content(),
-            base_fingerprints=form.seen_answers,
-        )
+    return form.validate_on_submit() and form.run_service(
+        services.change_form,
+        actor=require_actor(),
+        call_id=call.id,
+        part=part,
+        version=form.version.data or 0,
+        content=form.content(),
+        base_fingerprints=form.seen_answers,
     )
 
 

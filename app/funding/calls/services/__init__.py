@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.funding.applications import services
 from app.funding.applications.domain.calls import CriteriaStatus, compare_criteria
 from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, serialize_form
-from app.funding.applications.models import Application, Call
+from app.funding.applications.models import Call
 from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying.services import collaborators, drafts
@@ -111,13 +111,12 @@ def create_and_publish_call(session: Session, *, actor: Actor, facts: CallFacts,
     return publish_call(session, actor=actor, call_id=call.id)
 
 
-def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
+def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> None:
     """Unpublish a call; applications already begun can still be finished."""
     call = get_call(session, call_id)
     if call.published_at is not None:
         call.published_at = None
         record_audit(session, actor, call, "unpublish_call", f"avpublicerade utlysningen {call.title}")
-    return call
 
 
 def invite_to_call(
@@ -128,7 +127,7 @@ def invite_to_call(
     colleague: Colleague,
     build_link: Callable[[str], str],
     page_of: Callable[[int], str],
-) -> Application:
+) -> None:
     """Create a draft with a named person as its submitter, and e-mail them.
 
     ``build_link`` builds a new login's one-time link from its token, and ``page_of`` an
@@ -146,4 +145,3 @@ def invite_to_call(
     person = services.ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     draft = drafts.create_draft(session, actor=actor, call_id=call.id, collaborator_id=person.id)
     collaborators.notify_added_collaborator(session, draft, person, colleague, page_of(draft.id), actor=actor)
-    return draft

@@ -126,15 +126,17 @@ def settle_notices(session: Session, *, actor: Actor, call_id: int, tell: bool) 
     if not tell:
         record_audit(session, actor, call, "notice_waived", "angav att ingen e-post behövs om ändringen")
         return 0
-    count = 0
-    for application, changes in unnotified.items():
-        email = _render_notice(session, call, application, changes, to_reviewer=False)
-        count += notifications.queue_emails(session, application, email)
-        email = _render_notice(session, call, application, changes, to_reviewer=True)
-        count += reviewers.tell_answered(session, application, email)
+    count = sum(_queue_notices(session, call, application, changes) for application, changes in unnotified.items())
     log_text = f"meddelade ändringen: {pluralize(count, 'ett e-postmeddelande', 'e-postmeddelanden')}"
     record_audit(session, actor, call, "notice_sent", log_text)
     return count
+
+
+def _queue_notices(session: Session, call: Call, application: Application, changes: CallChanges) -> int:
+    to_applicant = _render_notice(session, call, application, changes, to_reviewer=False)
+    to_reviewers = _render_notice(session, call, application, changes, to_reviewer=True)
+    count = notifications.queue_emails(session, application, to_applicant)
+    return count + reviewers.tell_answered(session, application, to_reviewers)
 
 
 def _render_notice(
@@ -154,7 +156,7 @@ def _render_notice(
     )
 
 
-def move_application(session: Session, *, actor: Actor, call_id: int, application_id: int) -> Application:
+def move_application(session: Session, *, actor: Actor, call_id: int, application_id: int) -> None:
     """Move an application to the call that it was meant for, and notify its contacts and reviewers.
 
     It keeps its questions, and the criteria that it was sent under.
@@ -177,8 +179,4 @@ def move_application(session: Session, *, actor: Actor, call_id: int, applicatio
     if application.state is ApplicationState.DRAFT and application.last_day:
         sentences.append(f"Sista ansökningsdag är den {format_day(application.last_day)}.")
     changes = CallChanges(tuple(sentences), has_new_purpose=True, has_new_criteria=True)
-    notifications.queue_emails(
-        session, application, _render_notice(session, call, application, changes, to_reviewer=False)
-    )
-    reviewers.tell_answered(session, application, _render_notice(session, call, application, changes, to_reviewer=True))
-    return application
+    _queue_notices(session, call, application, changes)

@@ -17,12 +17,11 @@ from app.kernel.database import editing
 from app.kernel.text.sensitive import scan_data
 
 
-def reset_form_to_preset(session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset) -> Call:
+def reset_form_to_preset(session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset) -> None:
     """Replace a call's form with a preset; the audit log keeps the old one."""
     call = get_call(session, call_id)
     log_text = f"bytte frågorna i utlysningen {call.title} till {START_WORDS[start].lower()}"
     _store_form(session, actor, call, tailoring.build_preset_form(start), log_text)
-    return call
 
 
 def change_form(
@@ -34,7 +33,7 @@ def change_form(
     version: int,
     content: Answers,
     base_fingerprints: Mapping[str, str] | None,
-) -> Call:
+) -> None:
     """Save a call's form editor, for one page or the overview; begun drafts are unchanged.
 
     ``content`` answers the editor page from ``domain.questions``; ``base_fingerprints`` is as for
@@ -69,7 +68,6 @@ def change_form(
         raise DomainError("payment.personal_number", number=finding.text)
     part_text = f"delen {part.title}" if part else "delar och villkor"
     _store_form(session, actor, call, new_form, f"ändrade {part_text} i utlysningen {call.title}")
-    return call
 
 
 def _store_form(session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, log_text: str) -> None:

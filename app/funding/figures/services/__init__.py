@@ -65,7 +65,7 @@ def save_batch(
     return batch
 
 
-def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownChoice) -> domain.BreakdownChoice:
+def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownChoice) -> None:
     """Change a breakdown, or add one that has no key yet.
 
     Raises:
@@ -91,7 +91,6 @@ def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownCh
     session.add(row)
     log_text = f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar"
     _record_audit(session, actor, row, "saved", log_text, before=asdict(before) if before else {})
-    return choice
 
 
 def render_workbook(title: str, tables: Iterable[Table]) -> bytes:
