@@ -129,7 +129,8 @@ def dissent_lines(facts: MinutesFacts, place: int, dissents: Sequence[DissentFac
     is_aside = attendee_ids[0] in facts.at(place).deliberation.not_taking_part
     today = " att avgöra ärendet i dag" if is_aside and attendee_ids[0] in list_beaten_postponers(facts, place) else ""
     sentence = f"{motions.format_names(facts, attendee_ids)} reserverar sig mot beslutet{today}{favour}."
-    return [sentence, *_format_motivation(dissents[0])]
+    first, *rest = split_nonblank_lines(dissents[0].motivation) or [""]
+    return [sentence, f"Motivering till reservationen: {first}", *rest] if first else [sentence]
 
 
 def _can_share_sentence(dissent: DissentFacts, other: DissentFacts) -> bool:
@@ -155,11 +156,6 @@ def _describe_favoured_motion(
         possessive = "sitt eget" if len(attendee_ids) == 1 else "sitt gemensamma"
         return f" till förmån för {possessive} yrkande"
     return f" till förmån för {motions.to_genitive(motions.format_names(facts, motion.movers))} yrkande"
-
-
-def _format_motivation(dissent: DissentFacts) -> list[str]:
-    first, *rest = split_nonblank_lines(dissent.motivation) or [""]
-    return [f"Motivering till reservationen: {first}", *rest] if first else []
 
 
 def reservation_sentences(facts: MinutesFacts, place: int) -> list[str]:

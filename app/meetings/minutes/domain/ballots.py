@@ -80,7 +80,10 @@ def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFact
     winner = winning_side.means if passed is not None else ""
     sentences = [f"Resultat: {format_tally(yes, no, abstains)}."]
     sentences += _describe_qualified_majority(facts, place, ballot, required_yes, reached=bool(passed))
-    sentences += _describe_casting_vote(ballot) if tie else []
+    if tie:
+        sentences.append("Vid lika röstetal avgör ordförandens utslagsröst.")
+    if tie and ballot.casting:
+        sentences.append(f"Ordföranden röstar {CHOICE_WORDS[ballot.casting].lower()}.")
     if winner:
         sentences.append(f"{strip_abbreviation(facts.body_name)} har därmed beslutat {winning_side.decided}.")
     return BallotResult(yes, no, abstains, passed, tie, winner, " ".join(sentences))
@@ -122,11 +125,6 @@ def _describe_qualified_majority(
     }[ballot.majority]
     verdict = "Kravet är uppfyllt." if reached else "Kravet är inte uppfyllt."
     return [f"För bifall krävs {share}, det vill säga {votes}. {verdict}"]
-
-
-def _describe_casting_vote(ballot: BallotFacts) -> list[str]:
-    sentences = ["Vid lika röstetal avgör ordförandens utslagsröst."]
-    return sentences + ([f"Ordföranden röstar {CHOICE_WORDS[ballot.casting].lower()}."] if ballot.casting else [])
 
 
 def _compute_election_result(ballot: BallotFacts) -> BallotResult:

@@ -94,34 +94,24 @@ class Unfinished:
 
 def check_earlier_meetings(earlier: Iterable[Unfinished]) -> list[Problem]:
     """Warn of earlier meetings that were not held or whose minutes are not frozen (rule NUM)."""
-    return [
-        _not_frozen_warning(meeting.day) if meeting.was_held else _not_held_warning(meeting.day) for meeting in earlier
-    ]
-
-
-def _not_frozen_warning(day: date) -> Problem:
-    return Problem(
-        "freeze.earlier_not_frozen",
-        1,
-        f"Protokollet från den {format_day(day)} är inte låst. Lås det först, annars får "
-        "det sammanträdet högre paragrafnummer än det här.",
-        FixLocation.PARAGRAPH,
-        Severity.WARNING,
-        held_on=day,
-    )
-
-
-def _not_held_warning(day: date) -> Problem:
-    return Problem(
-        "freeze.earlier_not_held",
-        None,
-        f"Sammanträdet den {format_day(day)} har inte hållits. "
-        "Ställ in det, eller registrera att det inte kunde hållas, så "
-        "att paragrafen om föregående protokoll nämner rätt sammanträde.",
-        FixLocation.MEETING,
-        Severity.WARNING,
-        held_on=day,
-    )
+    problems = []
+    position: int | None
+    for meeting in earlier:
+        if meeting.was_held:
+            code, position, place = "freeze.earlier_not_frozen", 1, FixLocation.PARAGRAPH
+            sentence = (
+                f"Protokollet från den {format_day(meeting.day)} är inte låst. Lås det först, annars får "
+                "det sammanträdet högre paragrafnummer än det här."
+            )
+        else:
+            code, position, place = "freeze.earlier_not_held", None, FixLocation.MEETING
+            sentence = (
+                f"Sammanträdet den {format_day(meeting.day)} har inte hållits. "
+                "Ställ in det, eller registrera att det inte kunde hållas, så "
+                "att paragrafen om föregående protokoll nämner rätt sammanträde."
+            )
+        problems.append(Problem(code, position, sentence, place, Severity.WARNING, held_on=meeting.day))
+    return problems
 
 
 def filter_blocking(problems: Iterable[Problem]) -> list[Problem]:
@@ -271,14 +261,11 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
         yield paragraph.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
     # A § that is attested cannot be changed. If it lacked a quorum, the audit of decisions says so.
     is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
-    assumed = (
-        " Antalet platser är ett antagande, som bekräftas under Förbundet."
-        if facts.seats_are_proposed and facts.table.vacant
-        else ""
-    )
-    for question in (
-        facts.table.questions_at(paragraph.place) if needs_quorum(facts, paragraph) and not is_attested else ()
-    ):
+    assumed = ""
+    if facts.seats_are_proposed and facts.table.vacant:
+        assumed = " Antalet platser är ett antagande, som bekräftas under Förbundet."
+    checks_quorum = needs_quorum(facts, paragraph) and not is_attested
+    for question in facts.table.questions_at(paragraph.place) if checks_quorum else ():
         quorum = facts.table.quorum(paragraph.place, question)
         if not quorum.reached:
             yield paragraph.problem(
@@ -309,12 +296,11 @@ def _list_eligible_attesters(facts: MinutesFacts, place: int) -> list[Attendee]:
 
 def _check_attester_presence(facts: MinutesFacts) -> Iterator[Problem]:
     """Warn of §§ that no attester attended, as when one of them left early (ATT)."""
-    places = [
-        paragraph.place
-        for paragraph in facts.paragraphs
-        if (eligible := [p for p in _list_eligible_attesters(facts, paragraph.place) if facts.table.ever_present(p)])
-        and not any(person in eligible for person in facts.table.present(paragraph.place))
-    ]
+    places = []
+    for place in facts.table.every:
+        eligible = [person for person in _list_eligible_attesters(facts, place) if facts.table.ever_present(person)]
+        if eligible and not any(person in eligible for person in facts.table.present(place)):
+            places.append(place)
     if places:
         yield Problem(
             "freeze.attester_gone",
@@ -469,14 +455,12 @@ def find_number_gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[Unlis
         listed_by_body.setdefault(body_id, set()).add(number)
     reasons_by_body: dict[int, dict[int, str]] = {}
     for unlisted_number in unlisted:
-        reasons_by_body.setdefault(unlisted_number.body_id, {})[unlisted_number.number] = _describe_unlisted(
-            unlisted_number
-        )
-    return [
-        gap
-        for body_id in sorted({*listed_by_body, *reasons_by_body})
-        for gap in _find_body_gaps(body_id, listed_by_body.get(body_id, set()), reasons_by_body.get(body_id, {}))
-    ]
+        reasons = reasons_by_body.setdefault(unlisted_number.body_id, {})
+        reasons[unlisted_number.number] = _describe_unlisted(unlisted_number)
+    gaps = []
+    for body_id in sorted({*listed_by_body, *reasons_by_body}):
+        gaps += _find_body_gaps(body_id, listed_by_body.get(body_id, set()), reasons_by_body.get(body_id, {}))
+    return gaps
 
 
 def _describe_unlisted(unlisted: UnlistedNumber) -> str:

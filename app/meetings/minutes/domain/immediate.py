@@ -18,7 +18,6 @@ from app.meetings.minutes.domain.freezing import (
     with_stand_ins,
 )
 from app.meetings.minutes.domain.outcomes import ATTESTED_AT_ONCE
-from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
 from app.meetings.minutes.domain.sittings import build_days_of_paragraphs, format_moment
@@ -63,16 +62,13 @@ def list_appointed_paragraph_signers(facts: MinutesFacts, place: int) -> list[Si
     An attester who was recused from the § does not sign it. A person with two roles signs once.
     """
     table = facts.table
-    candidates: list[tuple[Attendee | None, SignerRole]] = [
-        *((table.chair(place, question), SignerRole.CHAIR) for question in table.questions_at(place)),
-        *((table.secretary(place, question), SignerRole.SECRETARY) for question in table.questions_at(place)),
-        *((person, SignerRole.ATTESTER) for person in facts.attesters_at(place)),
-    ]
+    candidates = [(table.chair(place, question), SignerRole.CHAIR) for question in table.questions_at(place)]
+    candidates += [(table.secretary(place, question), SignerRole.SECRETARY) for question in table.questions_at(place)]
+    candidates += [(person, SignerRole.ATTESTER) for person in facts.attesters_at(place)]
     signers_by_id: dict[int, SignerFacts] = {}
     for person, role in candidates:
         if person is not None:
-            signer = SignerFacts(person.person_id, person.name, role)
-            signers_by_id.setdefault(person.person_id, signer)
+            signers_by_id.setdefault(person.person_id, SignerFacts(person.person_id, person.name, role))
     return list(signers_by_id.values())
 
 
@@ -131,11 +127,10 @@ def check_immediate_paragraphs(facts: MinutesFacts, differing: Mapping[int, Sequ
 
     ``differing`` has, by the id of a § that is frozen alone, the parts that have changed since.
     """
-    return [
-        problem
-        for paragraph in facts.paragraphs
-        for problem in _check_immediate_paragraph(paragraph, differing.get(paragraph.id, ()))
-    ]
+    problems: list[Problem] = []
+    for paragraph in facts.paragraphs:
+        problems += _check_immediate_paragraph(paragraph, differing.get(paragraph.id, ()))
+    return problems
 
 
 def _check_immediate_paragraph(paragraph: ParagraphFacts, differing: Sequence[str]) -> Iterator[Problem]:

@@ -117,12 +117,9 @@ def motion_sentence(facts: MinutesFacts, place: int, motion: MotionFacts) -> str
 def withdrawn_sentence(facts: MinutesFacts, motion: MotionFacts) -> str:
     """Return what the editor shows for a motion that was withdrawn; the minutes never do (K3)."""
     possessive = "sitt yrkande" if len(motion.movers) == 1 else "sitt gemensamma yrkande"
-    subject = f"{_motion_noun(motion.kind)}: {motion.text}" if motion.text else ""
-    return f"{format_names(facts, motion.movers)} återtar {possessive} om {subject or _motion_noun(motion.kind)}."
-
-
-def _motion_noun(kind: MotionKind) -> str:
-    return MOTION_WORDS[kind].lower()
+    noun = MOTION_WORDS[motion.kind].lower()
+    subject = f"{noun}: {motion.text}" if motion.text else noun
+    return f"{format_names(facts, motion.movers)} återtar {possessive} om {subject}."
 
 
 def _format_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts) -> str:

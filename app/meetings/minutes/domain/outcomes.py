@@ -171,10 +171,8 @@ def format_sitting_hours(facts: MinutesFacts) -> str:
     ends = [*(adjournment.starts_at for adjournment in nights), hours.ends_at]
     days = [hours.held_on + timedelta(days=day) for day in range(len(starts))]
     return join_words(
-        [
-            f"den {format_day(day, 'd MMMM')} kl. {format_time(start)}–{format_time(end)}"
-            for day, start, end in zip(days, starts, ends, strict=True)
-        ]
+        f"den {format_day(day, 'd MMMM')} kl. {format_time(start)}–{format_time(end)}"
+        for day, start, end in zip(days, starts, ends, strict=True)
     )
 
 

@@ -341,17 +341,10 @@ def compute_presence(person: Attendee, place: int, question: str = "") -> Presen
         return Presence.AWAY
     presence = _presence_after_arrivals(person, place, question)
     for change in person.changes:
-        if change.covers(place, question):
-            presence = _apply_exception(presence, change)
-    return presence
-
-
-def _apply_exception(presence: Presence, change: Change) -> Presence:
-    """Raise or lower a presence by a PRESENT or ABSENT exception; others change nothing."""
-    if change.kind is ChangeKind.PRESENT:
-        return max(presence, Presence.PARTLY if change.partly else Presence.WHOLE)
-    if change.kind is ChangeKind.ABSENT:
-        return min(presence, Presence.PARTLY if change.partly else Presence.AWAY)
+        if change.kind is ChangeKind.PRESENT and change.covers(place, question):
+            presence = max(presence, Presence.PARTLY if change.partly else Presence.WHOLE)
+        elif change.kind is ChangeKind.ABSENT and change.covers(place, question):
+            presence = min(presence, Presence.PARTLY if change.partly else Presence.AWAY)
     return presence
 
 
@@ -445,12 +438,12 @@ def list_available_substitutes(
 
 def list_returned_to_service(table: PresenceTable) -> list[Attendee]:
     """Return the people who left, not for recusal, and later served again (rule SUB warns)."""
-    return [person for person in table.attendees if _served_after_leaving(table, person)]
-
-
-def _served_after_leaving(table: PresenceTable, person: Attendee) -> bool:
-    served = [place for place, _ in table.places_served(person)]
-    return bool(served) and left_after_serving(table, person, served[-1])
+    returned = []
+    for person in table.attendees:
+        served = [place for place, _ in table.places_served(person)]
+        if served and left_after_serving(table, person, served[-1]):
+            returned.append(person)
+    return returned
 
 
 def left_after_serving(table: PresenceTable, person: Attendee, place: int) -> bool:

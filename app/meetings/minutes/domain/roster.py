@@ -79,25 +79,19 @@ def build_roster_at(facts: MinutesFacts, place: int) -> Roster:
     serving = [services[0].person for services in services_by_person.values()]
     not_deciding = [person for person in facts.table.present(place) if person.id not in services_by_person]
     partial_span = f"del av {facts.spans([place])}"
-    return Roster(
-        tuple(
-            RosterLine(
-                p,
-                _format_role_with_duties(facts, p, _format_role(p, serving=True), place),
-                partial_span if facts.table.serves_partly(p, place) else "",
-                tuple(dict.fromkeys((s.replaces.name, "") for s in services_by_person[p.id] if s.replaces)),
-            )
-            for p in sorted(serving, key=lambda p: (_RANK[p.capacity], p.position))
-        ),
-        tuple(
-            RosterLine(p, _format_role(p), _format_partial_span(facts, p, place)) for p in not_deciding if p.substitute
-        ),
-        tuple(
-            RosterLine(p, _format_role_with_duties(facts, p, p.role, place), _format_partial_span(facts, p, place))
-            for p in not_deciding
-            if not p.substitute
-        ),
-    )
+    deciding, not_serving, others = [], [], []
+    for person in sorted(serving, key=lambda p: (_RANK[p.capacity], p.position)):
+        role = _format_role_with_duties(facts, person, _format_role(person, serving=True), place)
+        spans = partial_span if facts.table.serves_partly(person, place) else ""
+        replaces = dict.fromkeys((s.replaces.name, "") for s in services_by_person[person.id] if s.replaces)
+        deciding.append(RosterLine(person, role, spans, tuple(replaces)))
+    for person in not_deciding:
+        spans = partial_span if facts.table.overall_presence(person, place) is Presence.PARTLY else ""
+        if person.substitute:
+            not_serving.append(RosterLine(person, _format_role(person), spans))
+        else:
+            others.append(RosterLine(person, _format_role_with_duties(facts, person, person.role, place), spans))
+    return Roster(tuple(deciding), tuple(not_serving), tuple(others))
 
 
 def list_quorum_runs(facts: MinutesFacts) -> list[tuple[str, Quorum, tuple[Service, ...]]]:
@@ -112,16 +106,11 @@ def list_quorum_runs(facts: MinutesFacts) -> list[tuple[str, Quorum, tuple[Servi
             place_runs[-1][0].append(place)
         else:
             place_runs.append(([place], serving))
-    return [
-        (facts.span_of(places[0], places[-1]), facts.table.quorum(places[0]), serving) for places, serving in place_runs
-    ] + [
-        (
-            f"{facts.span_of(place, place)}{format_question_suffix(question)}",
-            facts.table.quorum(place, question),
-            question_presence.services,
-        )
-        for (place, question), question_presence in facts.table.questions.items()
-    ]
+    runs = [(facts.spans(places), facts.table.quorum(places[0]), serving) for places, serving in place_runs]
+    for (place, question), question_presence in facts.table.questions.items():
+        label = f"{facts.spans([place])}{format_question_suffix(question)}"
+        runs.append((label, facts.table.quorum(place, question), question_presence.services))
+    return runs
 
 
 def describe_quorum(table: PresenceTable, place: int) -> str:
@@ -161,11 +150,6 @@ def _format_spans(facts: MinutesFacts, whole_places: Sequence[int], partial_plac
         return ""
     parts = [facts.spans(whole_places)] if whole_places else []
     return ", ".join(parts + [f"del av {facts.span_of(*run)}" for run in terms.group_into_runs(partial_places)])
-
-
-def _format_partial_span(facts: MinutesFacts, person: Attendee, place: int) -> str:
-    partly = facts.table.overall_presence(person, place) is Presence.PARTLY
-    return f"del av {facts.spans([place])}" if partly else ""
 
 
 def _build_deciding_line(facts: MinutesFacts, person: Attendee) -> RosterLine:

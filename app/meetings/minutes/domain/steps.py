@@ -43,12 +43,14 @@ def build_steps(facts: StepFacts) -> dict[str, Step]:
     """Build the steps by key. Each ``_describe`` function gives a step's note, and a date to show after it, if any."""
     states = dict(zip(STEP_LABELS, _list_states(facts), strict=True))
     signing_note = {"done": "klar", "current": "pågår"}.get(states["signing"], "")
+    agenda_note = "" if facts.item_count is None else pluralize(facts.item_count, "1 ärende", "ärenden")
+    after_notes = {MeetingState.POSTED: "anslaget", MeetingState.FINAL: "klart", MeetingState.CANCELLED: ""}
     notes = {
-        "agenda": _describe_agenda(facts),
+        "agenda": (agenda_note, None),
         "summons": _describe_summons(facts),
         "minutes": _describe_minutes(facts),
         "signing": (signing_note, None),
-        "after": _describe_after(facts.state),
+        "after": (after_notes.get(facts.state, "anslag och brev"), None),
     }
     return {key: Step(STEP_LABELS[key], states[key], day, note) for key, (note, day) in notes.items()}
 
@@ -65,12 +67,6 @@ def _list_states(facts: StepFacts) -> list[str]:
     if facts.state in OPENED and facts.summoned_on is None:
         states[1] = "skipped"  # the summons step: the meeting was opened without one
     return states
-
-
-def _describe_agenda(facts: StepFacts) -> tuple[str, None]:
-    if facts.item_count is None:
-        return "", None
-    return pluralize(facts.item_count, "1 ärende", "ärenden"), None
 
 
 def _describe_summons(facts: StepFacts) -> tuple[str, date | None]:
@@ -94,8 +90,3 @@ def _describe_minutes(facts: StepFacts) -> tuple[str, date | None]:
             return "inget möte", None
         case _:
             return "låst", None
-
-
-def _describe_after(state: MeetingState) -> tuple[str, None]:
-    notes = {MeetingState.POSTED: "anslaget", MeetingState.FINAL: "klart", MeetingState.CANCELLED: ""}
-    return notes.get(state, "anslag och brev"), None

@@ -308,16 +308,14 @@ def listed_states(*, attested_only: bool) -> list[MeetingState]:
 
 def map_decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
     """Map each year with §§, newest first, to whether some are from before Klubba."""
-    rows = db.fetch_rows(session, _select_decision_years(states=listed_states(attested_only=attested_only)))
-    year_sources = {(int(row.year), bool(row.earlier)) for row in rows}
-    return {year: (year, True) in year_sources for year, _ in sorted(year_sources, reverse=True)}
-
-
-def _select_decision_years(*, states: Sequence[MeetingState]) -> Statement:
+    states = listed_states(attested_only=attested_only)
     numbered = select(Paragraph.id).where(Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None))
     klubba_years = select(extract("year", Meeting.held_on).label("year"), false().label("earlier"))
     imported_years = select(extract("year", EarlierMinutes.held_on), true())
-    return klubba_years.where(Meeting.state.in_(states), numbered.exists()).union(imported_years)
+    statement = klubba_years.where(Meeting.state.in_(states), numbered.exists()).union(imported_years)
+    rows = db.fetch_rows(session, statement)
+    year_sources = {(int(row.year), bool(row.earlier)) for row in rows}
+    return {year: (year, True) in year_sources for year, _ in sorted(year_sources, reverse=True)}
 
 
 def list_decisions(session: Session, *, year: int, attested_only: bool) -> list[DecisionRow]:

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from itertools import count
 from operator import attrgetter
 from typing import Any
 
@@ -63,7 +64,8 @@ def load_deliberations(session: Session, meeting_id: int) -> dict[int, facts.Del
     kinds = execute(session, _select_kinds(meeting_id=meeting_id)).scalars().all()
     acts_by_paragraph: dict[int, dict[str, tuple[Any, ...]]] = {}
     for kind in kinds:
-        for paragraph_id, acts in _load_acts_of_kind(session, meeting_id, kind).items():
+        rows = execute(session, _select_of_kind(kind, meeting_id=meeting_id)).scalars()
+        for paragraph_id, acts in _group_pairs((row.paragraph_id, _CONVERTERS[kind](row)) for row in rows).items():
             acts_by_paragraph.setdefault(paragraph_id, {})[kind] = tuple(acts)
     return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in acts_by_paragraph.items()}
 
@@ -84,11 +86,6 @@ def _select_of_kind(kind: str, *, meeting_id: int) -> Statement:
         .order_by(*order)
         .options(*map(selectinload, _EAGER_LOADS.get(kind, ())))
     )
-
-
-def _load_acts_of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
-    rows = execute(session, _select_of_kind(kind, meeting_id=meeting_id)).scalars()
-    return _group_pairs((row.paragraph_id, _CONVERTERS[kind](row)) for row in rows)
 
 
 def _to_ballot_facts(row: models.Ballot) -> facts.BallotFacts:
@@ -306,7 +303,11 @@ def _select_attendees(*, meeting_id: int) -> Statement:
 
 
 def _load_attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
-    changes = _load_changes(session, meeting_id, places)
+    changes_by_attendee: dict[int, list[Change]] = {}
+    for row in list_attendance_changes(session, meeting_id):
+        first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
+        change = db.from_row(Change, row, first=first, last=last)
+        changes_by_attendee.setdefault(row.attendance_id, []).append(change)
     rows = execute(session, _select_attendees(meeting_id=meeting_id))
     return tuple(
         db.from_row(
@@ -314,19 +315,10 @@ def _load_attendees(session: Session, meeting_id: int, places: dict[int, int]) -
             row.Attendance,
             name=row.person_name,
             member_organisation=row.member_organisation or "",
-            changes=tuple(changes.get(row.Attendance.id, ())),
+            changes=tuple(changes_by_attendee.get(row.Attendance.id, ())),
         )
         for row in rows
     )
-
-
-def _load_changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[int, list[Change]]:
-    changes_by_attendee: dict[int, list[Change]] = {}
-    for row in list_attendance_changes(session, meeting_id):
-        first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
-        change = db.from_row(Change, row, first=first, last=last)
-        changes_by_attendee.setdefault(row.attendance_id, []).append(change)
-    return changes_by_attendee
 
 
 @prepared
@@ -450,17 +442,11 @@ def with_saved_paragraph(minutes: facts.MinutesFacts, row: models.Paragraph) -> 
     return replace(minutes, paragraphs=tuple(paragraphs))
 
 
-def _fill_preliminary_numbers(session: Session, series: str, stored_numbers: Iterable[int | None]) -> list[int]:
+def _fill_preliminary_numbers(session: Session, series: str, numbers: Sequence[int | None]) -> list[int]:
     """Return the § numbers, filling missing ones with preliminary numbers from the series."""
-    numbers = list(stored_numbers)
-    has_missing = any(number is None for number in numbers)
-    last_number = counters.get_last(session, counter_name(series)) if has_missing else 0
-    filled = []
-    for number in numbers:
-        if number is None:
-            last_number += 1
-        filled.append(last_number if number is None else number)
-    return filled
+    last_number = counters.get_last(session, counter_name(series)) if None in numbers else 0
+    preliminary = count(last_number + 1)
+    return [next(preliminary) if number is None else number for number in numbers]
 
 
 def _map_agenda_labels(session: Session, meeting_id: int, positions: Iterable[int | None]) -> dict[int | None, str]:
@@ -517,14 +503,11 @@ def _build_annex_key(item_id: int | None, paragraph_id: int | None) -> tuple[str
 
 def _load_annexes(session: Session, meeting_id: int) -> dict[tuple[str, int | None], list[facts.AnnexFacts]]:
     """Group the annexes by their agenda item, or by their § if that has none."""
-    rows = execute(session, _select_annexes(meeting_id=meeting_id))
-    return _group_pairs(
-        (
-            _build_annex_key(row.agenda_item_id, row.paragraph_id),
-            db.from_row(facts.AnnexFacts, row, filename=filename, is_withdrawn=withdrawn),
-        )
-        for row, filename, withdrawn in rows
-    )
+    annexes: dict[tuple[str, int | None], list[facts.AnnexFacts]] = {}
+    for row, filename, withdrawn in execute(session, _select_annexes(meeting_id=meeting_id)):
+        annex = db.from_row(facts.AnnexFacts, row, filename=filename, is_withdrawn=withdrawn)
+        annexes.setdefault(_build_annex_key(row.agenda_item_id, row.paragraph_id), []).append(annex)
+    return annexes
 
 
 def _group_pairs(pairs: Iterable[Any]) -> dict[Any, list[Any]]:

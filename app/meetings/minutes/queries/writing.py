@@ -228,24 +228,22 @@ def get_wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
     Every action writes an audit entry, except moving to another § and repeated saves in one editing
     session. Of those, only the § and its heading appear on the screen.
     """
-    return (
-        session.execute(
-            select(
-                Meeting.state,
-                models.Minutes.version_id,
-                models.Room.paragraph_id,
-                models.Room.since,
-                models.Paragraph.heading,
-                models.Paragraph.behind_closed_doors,
-                select(func.max(AuditEntry.id)).scalar_subquery().label("logged"),
-            )
-            .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
-            .outerjoin(models.Room, models.Room.meeting_id == Meeting.id)
-            .outerjoin(models.Paragraph, models.Paragraph.id == models.Room.paragraph_id)
-            .where(Meeting.id == meeting_id)
-        ).first()
-        or ()
+    statement = (
+        select(
+            Meeting.state,
+            models.Minutes.version_id,
+            models.Room.paragraph_id,
+            models.Room.since,
+            models.Paragraph.heading,
+            models.Paragraph.behind_closed_doors,
+            select(func.max(AuditEntry.id)).scalar_subquery().label("logged"),
+        )
+        .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
+        .outerjoin(models.Room, models.Room.meeting_id == Meeting.id)
+        .outerjoin(models.Paragraph, models.Paragraph.id == models.Room.paragraph_id)
+        .where(Meeting.id == meeting_id)
     )
+    return session.execute(statement).first() or ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -318,20 +316,12 @@ def list_unfinished_before(session: Session, body_id: int, day: date, starts_at:
 
 def list_unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> list[UnlistedNumber]:
     """Return the numbers given in a year to §§ that its list of decisions does not show."""
-    first, last = date(year, 1, 1), date(year, 12, 31)
-    shown_states = listed_states(attested_only=attested_only)
-    return db.fetch_all(
-        session, UnlistedNumber, _select_unlisted_numbers(shown_states=shown_states, first=first, last=last)
-    )
-
-
-def _select_unlisted_numbers(*, shown_states: Sequence[MeetingState], first: date, last: date) -> Statement:
     unlocked = exists().where(
         models.MinutesVersion.meeting_id == Meeting.id,
         models.MinutesVersion.paragraph_id.is_(None),
         models.MinutesVersion.voided_at.is_not(None),
     )
-    return (
+    statement = (
         select(
             Meeting.body_id,
             models.Paragraph.number,
@@ -341,12 +331,13 @@ def _select_unlisted_numbers(*, shown_states: Sequence[MeetingState], first: dat
         )
         .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
         .where(
-            Meeting.state.not_in(shown_states),
-            Meeting.held_on.between(first, last),
+            Meeting.state.not_in(listed_states(attested_only=attested_only)),
+            Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31)),
             models.Paragraph.number.is_not(None),
         )
         .order_by(Meeting.body_id, models.Paragraph.number)
     )
+    return db.fetch_all(session, UnlistedNumber, statement)
 
 
 def list_added_files(session: Session, paragraph_id: int) -> Sequence[Annex]:

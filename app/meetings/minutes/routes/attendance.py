@@ -394,7 +394,24 @@ def call(day: date, attendance_id: int) -> ViewResponse:
     index = db.or_404(next((n for n, person in enumerate(people) if person.id == attendance_id), None))
     if request.method == "POST":
         return _save_roll_call_answer(meeting, facts, people, index)
-    return _render_roll_call_page(meeting, facts, people, index)
+    person, table = people[index], facts.table
+    substitute = next((p for p in people if p.replaces_id == person.id and p.present), None)
+    return render_template(
+        "meetings/minutes/roll_call.html",
+        meeting=meeting,
+        person=person,
+        role=CAPACITY_WORDS[person.capacity],
+        number=index + 1,
+        total=len(people),
+        marked=_describe_current_presence(facts, person),
+        changes=[describe_change(facts, change) for change in person.changes],
+        serving=substitute,
+        offers=_build_substitute_choices(facts, person) if person.seated and not person.present else [],
+        previous=_build_roll_call_url(facts, people, index - 1),
+        following=_build_roll_call_url(facts, people, index + 1),
+        vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
+        quorum=table.quorum(1) if table.places else None,
+    )
 
 
 def _save_roll_call_answer(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int) -> ViewResponse:
@@ -428,27 +445,6 @@ def _list_callable_substitutes(facts: MinutesFacts, absent: Attendee) -> list[At
     return list_available_substitutes(facts.table, 1, absent, called=True)
 
 
-def _render_roll_call_page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int) -> ViewResponse:
-    person, table = people[index], facts.table
-    substitute = next((p for p in people if p.replaces_id == person.id and p.present), None)
-    return render_template(
-        "meetings/minutes/roll_call.html",
-        meeting=meeting,
-        person=person,
-        role=CAPACITY_WORDS[person.capacity],
-        number=index + 1,
-        total=len(people),
-        marked=_describe_current_presence(facts, person),
-        changes=[describe_change(facts, change) for change in person.changes],
-        serving=substitute,
-        offers=_build_substitute_choices(facts, person) if person.seated and not person.present else [],
-        previous=_build_roll_call_url(facts, people, index - 1),
-        following=_build_roll_call_url(facts, people, index + 1),
-        vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
-        quorum=table.quorum(1) if table.places else None,
-    )
-
-
 def _describe_current_presence(facts: MinutesFacts, person: Attendee) -> str:
     """Describe a person's recorded presence: absent, present or remote, and for whom."""
     regular = facts.attendee(person.replaces_id)
@@ -459,19 +455,12 @@ def _describe_current_presence(facts: MinutesFacts, person: Attendee) -> str:
 
 
 def _build_substitute_choices(facts: MinutesFacts, absent: Attendee) -> list[dict[str, Any]]:
-    return [
-        {
-            "id": substitute.id,
-            "words": ", ".join(
-                [
-                    describe_substitute(facts.table, substitute, 1, first=index == 0),
-                    *(describe_change(facts, change) for change in substitute.changes),
-                ]
-            ),
-            "first": index == 0,
-        }
-        for index, substitute in enumerate(_list_callable_substitutes(facts, absent))
-    ]
+    choices = []
+    for index, substitute in enumerate(_list_callable_substitutes(facts, absent)):
+        words = [describe_substitute(facts.table, substitute, 1, first=index == 0)]
+        words += [describe_change(facts, change) for change in substitute.changes]
+        choices.append({"id": substitute.id, "words": ", ".join(words), "first": index == 0})
+    return choices
 
 
 def _build_roll_call_url(facts: MinutesFacts, people: list[Attendee], index: int) -> str:

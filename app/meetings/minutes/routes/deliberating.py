@@ -115,7 +115,7 @@ def load_paragraph_context(day: date, place: int) -> Here:
     if meeting.state not in WRITING_STATES:
         raise DomainError("minutes.not_open")
     facts = queries.load_minutes(db.session(), meeting.id)
-    return Here(meeting, facts, routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place))
+    return Here(meeting, facts, routes.get_target_paragraph(facts, place))
 
 
 def render_act_page(context: Here, part: ActKind, act: Any, form: Form, **extra_context: Any) -> ViewResponse:
@@ -269,11 +269,10 @@ def build_deliberation_section(facts: MinutesFacts, paragraph: ParagraphFacts) -
 
 def _build_act_row(paragraph: ParagraphFacts, act: Act, url_values: dict[str, Any]) -> dict[str, Any]:
     if act.part is None:
-        href = (
-            url_for("minutes.exceptions", day=url_values["day"], attendance_id=act.id)
-            if act.id
-            else url_for("minutes.not_taking_part", **url_values)
-        )
+        if act.id:
+            href = url_for("minutes.exceptions", day=url_values["day"], attendance_id=act.id)
+        else:
+            href = url_for("minutes.not_taking_part", **url_values)
         return {"word": act.word, "lines": [act.text], "href": href, "move": ""}
     shares_order = act.part in {ActKind.PROPOSITION, ActKind.BALLOT}  # one order for both
     siblings = paragraph.deliberation.in_turn if shares_order else getattr(paragraph.deliberation, act.part)
@@ -312,10 +311,9 @@ def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> Ballot
     The URL also says which question of the § it is about, when one has other participants.
     """
     method = request.args.get("slag", "")
-    requested_question = request.args.get("fraga", stored.question if stored else "")
-    question = (
-        requested_question if requested_question in context.facts.table.questions_at(context.paragraph.place) else ""
-    )
+    question = request.args.get("fraga", stored.question if stored else "")
+    if question not in context.facts.table.questions_at(context.paragraph.place):
+        question = ""
     if stored is None:
         yes, no = _likely_question(context).sides
         ballot = forms.new_ballot(method or forms.OPEN, BallotFacts(0, yes=yes, no=no))
@@ -328,12 +326,14 @@ def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> Ballot
 
 def _likely_question(context: Here) -> options.Question:
     """Return the question to preselect: the URL's, the one just put, or the next."""
-    linked = [q for q in options.list_questions(context.paragraph) if q.token == request.args.get("om")]
-    last_proposition = [act for act in context.paragraph.deliberation.in_turn[-1:] if isinstance(act, PropositionFacts)]
-    just_put = filter(None, (questions.question_of(context.paragraph, act) for act in last_proposition))
-    return next(
-        iter([*linked, *just_put, *questions.list_pending(context.facts, context.paragraph)]), options.MAIN_QUESTION
-    )
+    paragraph = context.paragraph
+    for question in options.list_questions(paragraph):
+        if question.token == request.args.get("om"):
+            return question
+    acts = paragraph.deliberation.in_turn
+    if acts and isinstance(acts[-1], PropositionFacts) and (just_put := questions.question_of(paragraph, acts[-1])):
+        return just_put
+    return next(iter(questions.list_pending(context.facts, paragraph)), options.MAIN_QUESTION)
 
 
 def _redirect_after_ballot(context: Here, row_id: int) -> ViewResponse:
@@ -351,13 +351,12 @@ def _redirect_after_ballot(context: Here, row_id: int) -> ViewResponse:
 def _render_ballot_page(
     context: Here, stored: BallotFacts | None, form: forms.BallotForm, current_ballot: BallotFacts
 ) -> ViewResponse:
-    voters = list_ballot_voters(context.facts, context.paragraph.place, current_ballot)
-    outcome = compute_result(context.facts, context.paragraph.place, current_ballot)
+    facts, place = context.facts, context.paragraph.place
+    voters = list_ballot_voters(facts, place, current_ballot)
+    outcome = compute_result(facts, place, current_ballot)
     form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in outcome.tied}
-    serving = [
-        service.person for service in context.facts.table.serving(context.paragraph.place, current_ballot.question)
-    ]
-    chair = context.facts.table.chair(context.paragraph.place, current_ballot.question)
+    serving = [service.person for service in facts.table.serving(place, current_ballot.question)]
+    chair = facts.table.chair(place, current_ballot.question)
     if outcome.undecided and chair and not form.is_submitted():
         form.suggest_casting(dict(current_ballot.votes).get(chair.id))
     return render_act_page(
@@ -382,7 +381,7 @@ def _render_ballot_page(
         about=_format_question_label(current_ballot.question),
         questions=[
             (_format_question_label(other), _build_ballot_url(context, stored, form.way, other))
-            for other in context.facts.table.questions_at(context.paragraph.place)
+            for other in facts.table.questions_at(place)
             if other != current_ballot.question
         ],
     )
@@ -390,14 +389,12 @@ def _render_ballot_page(
 
 def _build_ballot_url(context: Here, stored: BallotFacts | None, method: str, question: str) -> str:
     """Return the URL of the ballot form for another method or question of the §."""
-    url_values: dict[str, Any] = {
-        "day": context.meeting.day,
-        "place": context.paragraph.place,
-        **routes.get_origin_args(),
-    }
-    url_values |= {"row_id": stored.id} if stored else {"om": request.args.get("om")}
-    url_values |= {"fraga": question} if len(context.facts.table.questions_at(context.paragraph.place)) > 1 else {}
-    return url_for("minutes.ballot", slag=method, **url_values)
+    place = context.paragraph.place
+    url_values: dict[str, Any] = {"row_id": stored.id} if stored else {"om": request.args.get("om")}
+    if len(context.facts.table.questions_at(place)) > 1:
+        url_values["fraga"] = question
+    origin_args = routes.get_origin_args()
+    return url_for("minutes.ballot", day=context.meeting.day, place=place, slag=method, **origin_args, **url_values)
 
 
 def _format_question_label(question: str) -> str:

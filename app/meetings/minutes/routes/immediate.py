@@ -82,19 +82,12 @@ def build_immediate_panel(session: Session, meeting: Meeting, paragraph: Paragra
 
 def build_signer_rows(version: MinutesVersion) -> list[dict[str, str]]:
     """Build a display row for each signer of a version, with the date if signed."""
-    return [
-        {
-            "name": signer.name,
-            "note": signer.title,
-            "state": f"{_name_act(signer.role)} {long_date(attestation.attested_on)}" if attestation else "Väntar",
-            "kind": "done" if attestation else "coming",
-        }
-        for signer, attestation in zip(version.signers, version.signatures, strict=True)
-    ]
-
-
-def _name_act(role: SignerRole) -> str:
-    return "Undertecknat" if role is SignerRole.SECRETARY else "Justerat"
+    rows = []
+    for signer, attestation in zip(version.signers, version.signatures, strict=True):
+        verb = "Undertecknat" if signer.role is SignerRole.SECRETARY else "Justerat"
+        state, kind = (f"{verb} {long_date(attestation.attested_on)}", "done") if attestation else ("Väntar", "coming")
+        rows.append({"name": signer.name, "note": signer.title, "state": state, "kind": kind})
+    return rows
 
 
 def list_immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:
@@ -116,21 +109,14 @@ def build_immediate_links_panel(session: Session, meeting: Meeting, actor: Actor
     if meeting.state not in WRITING_STATES:
         return Panel()
     versions = queries.list_immediate_versions(session, meeting.id)
-    links = tuple(
-        _build_version_link(meeting, version) for version in versions if actor.may(policies.READ_IMMEDIATE, version)
-    )
-    return Panel(heading="Omedelbar justering" if links else "", links=links)
-
-
-def _build_version_link(meeting: Meeting, version: MinutesVersion) -> PanelLink:
-    frozen = version.data["paragrafer"][0]
-    done = not version.waiting
-    return PanelLink(
-        f"{frozen['nummer']} {frozen['rubrik']}",
-        url_for("minutes.immediate", day=meeting.day, number=frozen["tal"]),
-        state="Justerad" if done else "Låst",
-        kind="done" if done else "locked",
-    )
+    links = []
+    for version in versions:
+        if actor.may(policies.READ_IMMEDIATE, version):
+            frozen = version.data["paragrafer"][0]
+            href = url_for("minutes.immediate", day=meeting.day, number=frozen["tal"])
+            state, kind = ("Låst", "locked") if version.waiting else ("Justerad", "done")
+            links.append(PanelLink(f"{frozen['nummer']} {frozen['rubrik']}", href, state=state, kind=kind))
+    return Panel(heading="Omedelbar justering" if links else "", links=tuple(links))
 
 
 def _load_immediate_paragraph(

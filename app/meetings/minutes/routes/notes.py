@@ -203,16 +203,8 @@ def _list_court_notes(facts: MinutesFacts) -> list[Note]:
         return []
     text = "Anslaget skickas när protokollet är justerat, och ska ange vart ett överklagande skickas."
     answer = Answer("Ange förvaltningsrätten", url)
-    return [
-        Note(
-            "appeal_court",
-            NoteKind.WARNING,
-            "Förvaltningsrätt saknas",
-            text,
-            answers=(answer,),
-            is_named_at_button=True,
-        )
-    ]
+    title = "Förvaltningsrätt saknas"
+    return [Note("appeal_court", NoteKind.WARNING, title, text, answers=(answer,), is_named_at_button=True)]
 
 
 def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:

@@ -60,17 +60,12 @@ def build_course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[s
     }
 
 
-def _get_target_paragraph(facts: MinutesFacts, place: int) -> ParagraphFacts:
-    """Return the § that the form names, or else the one at the URL's place."""
-    return routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
-
-
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/utfall", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def outcome(day: date, place: int) -> ViewResponse:
     """Show and save a §'s outcome; its att-sats is written into the decision."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    paragraph = _get_target_paragraph(facts, place)
+    paragraph = routes.get_target_paragraph(facts, place)
     quorum = facts.table.quorum(paragraph.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
     form = OutcomeForm.of(facts, paragraph, _list_coming_meeting_days(meeting), quorum=quorum.reached, chosen=chosen)
@@ -100,7 +95,7 @@ def _list_coming_meeting_days(meeting: Meeting) -> Sequence[date]:
 def adjourn(day: date, place: int) -> ViewResponse:
     """Record an adjournment of the meeting at a §."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    paragraph = _get_target_paragraph(facts, place)
+    paragraph = routes.get_target_paragraph(facts, place)
     form = AdjournmentForm(paragraph=paragraph.id)
     if form.run_on_submit(adjournments.adjourn, meeting=meeting, paragraph_id=paragraph.id):
         return routes.redirect_to_paragraph("Ajourneringen är antecknad.", day, paragraph.place)
@@ -113,7 +108,8 @@ def remove_adjournment(day: date, place: int, adjournment_id: int) -> ViewRespon
     """Take an adjournment out of the minutes."""
     meeting, facts = routes.load_for_writer(day)
     routes.run_in_transaction(adjournments.remove_adjournment, meeting, adjournment_id=adjournment_id)
-    return routes.redirect_to_paragraph("Ajourneringen är borttagen.", day, _get_target_paragraph(facts, place).place)
+    paragraph = routes.get_target_paragraph(facts, place)
+    return routes.redirect_to_paragraph("Ajourneringen är borttagen.", day, paragraph.place)
 
 
 @routes.pages.post(f"{routes.PARAGRAPH_PATH}/dorrar")
@@ -121,7 +117,7 @@ def remove_adjournment(day: date, place: int, adjournment_id: int) -> ViewRespon
 def closed_doors(day: date, place: int) -> ViewResponse:
     """Mark a § as dealt with behind closed doors, or remove the mark."""
     meeting, facts = routes.load_for_writer(day)
-    paragraph = _get_target_paragraph(facts, place)
+    paragraph = routes.get_target_paragraph(facts, place)
     closed = request.form.get("do") == "close"
     routes.run_in_transaction(outcomes.set_closed_doors, meeting, paragraph_id=paragraph.id, closed=closed)
     return routes.redirect_to_paragraph(
@@ -137,7 +133,7 @@ def declare_immediate(day: date, place: int) -> ViewResponse:
     Declaring it numbers the § and those before it.
     """
     meeting, facts = routes.load_writable_or_redirect(day)
-    paragraph = _get_target_paragraph(facts, place)
+    paragraph = routes.get_target_paragraph(facts, place)
     if request.method == "POST":
         should_declare = request.form.get("immediate", "" if paragraph.at_once else "y") == "y"
         if should_declare != paragraph.at_once:  # or somebody else pressed first
@@ -167,7 +163,7 @@ def declare_immediate(day: date, place: int) -> ViewResponse:
 def election(day: date, place: int) -> ViewResponse:
     """Compose the att-sats of an election and add it to the decision."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    paragraph = _get_target_paragraph(facts, place)
+    paragraph = routes.get_target_paragraph(facts, place)
     item = queries.get_paragraph(db.session(), paragraph.id).agenda_item
     prefill = {"office": item.election_of, "term": item.election_term} if item else {}
     eligible = {person.id: person.with_where for person in elections.list_eligible(meeting, facts)}
@@ -207,9 +203,10 @@ def recusal(day: date) -> ViewResponse:
     A link chooses the person, the § and, as ``andra``, the recusal to change.
     """
     meeting, facts = routes.load_writable_or_redirect(day)
-    person, paragraph = _get_linked_person_and_paragraph(facts)
-    if paragraph is None:
+    if not facts.paragraphs:
         return redirect_to("minutes.edit", day=meeting.day)
+    person = facts.attendee(request.args.get("person", type=int))
+    paragraph = facts.paragraph(request.args.get("paragraf", 0, type=int)) or facts.paragraphs[0]
     hints = list_recusal_hints(db.session(), paragraph.case_id) if paragraph.case_id else ()
     offered = _build_substitute_choices(facts.table, paragraph, person, hints)
     recusals = [change for other, change in list_recusals_at(facts, paragraph.place) if other == person]
@@ -239,13 +236,6 @@ def _save_recusal(
     return changes.recuse(session, actor=require_actor(), meeting=meeting, **form.service_kwargs)
 
 
-def _get_linked_person_and_paragraph(facts: MinutesFacts) -> tuple[Attendee | None, ParagraphFacts | None]:
-    """Return the person and the § that the link asks for."""
-    person = facts.attendee(request.args.get("person", type=int))
-    paragraph = facts.paragraph(request.args.get("paragraf", type=int) or 0)
-    return person, paragraph or (facts.paragraphs[0] if facts.paragraphs else None)
-
-
 def _build_substitute_choices(
     table: PresenceTable, paragraph: ParagraphFacts, person: Attendee | None, hints: Iterable[RecusalHint]
 ) -> list[tuple[int, str]]:
@@ -253,14 +243,13 @@ def _build_substitute_choices(
     regular = person or table.attendees[0]
     available = [p for p in list_available_substitutes(table, paragraph.place, regular) if p != person]
     hinted_ids = {hint.person_id for hint in hints}
-    return [
-        (
-            substitute.id,
-            describe_substitute(table, substitute, paragraph.place, first=substitute is available[0])
-            + (", kan också vara jävig" if substitute.person_id in hinted_ids else ""),
-        )
-        for substitute in available
-    ]
+    choices = []
+    for substitute in available:
+        label = describe_substitute(table, substitute, paragraph.place, first=substitute is available[0])
+        if substitute.person_id in hinted_ids:
+            label += ", kan också vara jävig"
+        choices.append((substitute.id, label))
+    return choices
 
 
 def describe_substitute(table: PresenceTable, person: Attendee, place: int, *, first: bool) -> str:

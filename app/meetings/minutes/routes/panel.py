@@ -18,7 +18,7 @@ from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.agenda.domain.not_held import NOT_HELD_WORD, describe_comers
 from app.meetings.agenda.policies import READ_AGENDA
 from app.meetings.minutes import policies, queries
-from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
+from app.meetings.minutes.domain.freezing import attestation_dates
 from app.meetings.minutes.domain.sittings import format_moment
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.queries import writing
@@ -144,9 +144,11 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
     is_office = actor.may(policies.FREEZE_MINUTES)
     unfinished_days = writing.map_unfinished_minutes(session, None if is_office else actor.person_id)
     charter = settings_queries.get_charter(session) if rows or unfinished_days else Charter()
-    tasks = [
-        _build_writing_task(day, attestation_dates(ended_on, charter)) for day, ended_on in unfinished_days.items()
-    ]
+    tasks = []
+    for day, ended_on in unfinished_days.items():
+        dates = attestation_dates(ended_on, charter)
+        text = f"Skriv klart protokollet från den {ui.long_date(day)}"
+        tasks.append(Task(text, url_for("minutes.edit", day=day), dates.last_day, f"ska vara justerat {dates.rule}"))
     if is_office and unfinished_days:
         tasks += [_build_resumption_task(*row, today) for row in writing.list_unannounced_resumptions(session, today)]
     for row in rows:
@@ -177,15 +179,6 @@ def _build_resumption_task(day: date, row: Adjournment, today: date) -> Task:
     if row.is_called_off:
         return Task(text, url_for("minutes.call_off_resumption", day=day), today)
     return Task(text, url_for("minutes.adjourn_to_day", day=day, andra=row.id), today)
-
-
-def _build_writing_task(held_on: date, dates: AttestationDates) -> Task:
-    return Task(
-        f"Skriv klart protokollet från den {ui.long_date(held_on)}",
-        url_for("minutes.edit", day=held_on),
-        dates.last_day,
-        f"ska vara justerat {dates.rule}",
-    )
 
 
 _NUMBERED = ATTESTED | {MeetingState.FROZEN}

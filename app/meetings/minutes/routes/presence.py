@@ -77,7 +77,7 @@ def _list_marks(facts: MinutesFacts, changed_ids: set[int], present_ids: set[int
 def movement(day: date, place: int) -> ViewResponse:
     """Record that somebody arrived or left at this §, and seat any free substitute."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
+    paragraph = routes.get_target_paragraph(facts, place)
     form = MovementForm.of(facts, paragraph, request.args.get("person", type=int))
     if form.validate_on_submit():
         change = form.to_change(facts, paragraph)

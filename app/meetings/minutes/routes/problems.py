@@ -70,12 +70,9 @@ def list_problem_links(
     While the meeting is ``in_session``, a § that is not written yet is no cause for a warning.
     """
     kind = "missing" if weight is Severity.ERROR else "warning"
-    return [
-        {
-            "text": problem.sentence,
-            "href": build_fix_url(day, problem),
-            "kind": "coming" if in_session and problem.code in _UNWRITTEN else kind,
-        }
-        for problem in problems
-        if problem.weight is weight
-    ]
+    links = []
+    for problem in problems:
+        if problem.weight is weight:
+            mark = "coming" if in_session and problem.code in _UNWRITTEN else kind
+            links.append({"text": problem.sentence, "href": build_fix_url(day, problem), "kind": mark})
+    return links

@@ -128,11 +128,10 @@ def make_extract(day: date) -> ViewResponse:
 def extract_file(day: date, extract_id: int) -> ViewResponse:
     """Download an extract that has been made earlier."""
     meeting = _get_extractable_meeting_or_404(day)
-    files_by_id = {
-        stored_extract.id: stored_extract.file_version
-        for stored_extract in frozen.list_extracts(db.session(), meeting.id)
-    }
-    return download_stored(db.or_404(files_by_id.get(extract_id)))
+    for stored_extract in frozen.list_extracts(db.session(), meeting.id):
+        if stored_extract.id == extract_id:
+            return download_stored(stored_extract.file_version)
+    raise NotFound
 
 
 def _get_extractable_meeting_or_404(day: date) -> Meeting:

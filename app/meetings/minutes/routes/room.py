@@ -23,7 +23,7 @@ from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.leading import SIDES, build_chair_prompt, may_undo
 from app.meetings.minutes.domain.terms import Outcome, Severity
-from app.meetings.minutes.domain.wall import Wall, build_wall, compute_progress_mark, list_recused_names, list_undecided
+from app.meetings.minutes.domain.wall import build_wall, compute_progress_mark, list_recused_names, list_undecided
 from app.meetings.minutes.forms import ParagraphForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries import whole
@@ -282,11 +282,7 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
         "paragraph": paragraph,
         "planned": view.planned.get(paragraph.id),
         "meeting_has_begun": view.at is not None,
-        "undecided": [
-            undecided_paragraph
-            for undecided_paragraph in list_undecided(facts)
-            if undecided_paragraph.place < paragraph.place
-        ],
+        "undecided": [other for other in list_undecided(facts) if other.place < paragraph.place],
         "problem_links": list_problem_links(meeting.day, problems, Severity.ERROR),
         "frame_warnings": [problem.sentence for problem in warn_of_frame(db.session(), facts, paragraph)],
         "between_warnings": [each.sentence for each in warn_of_decisions_between(db.session(), facts, paragraph)],
@@ -398,7 +394,10 @@ def _build_wall_context(meeting: Meeting) -> dict[str, Any]:
         return {"meeting": meeting, "wall": None, "message": "Sammanträdet har inte öppnats"}
     if meeting.state is not MeetingState.IN_SESSION:
         return {"meeting": meeting, "wall": None, "message": _describe_ended_meeting(meeting)}
-    current_wall = _build_current_wall(meeting)
+    room = find_room(db.session(), meeting.id)
+    facts = queries.load_minutes(db.session(), meeting.id)
+    paragraph = facts.paragraph(room.paragraph_id) if room else None
+    current_wall = build_wall(facts, paragraph.place, require_actor().person_id) if paragraph else None
     waiting_message = "Sammanträdet är öppnat. Ingen paragraf har tagits upp ännu."
     return {"meeting": meeting, "wall": current_wall, "message": waiting_message, "updated_at": _format_current_time()}
 
@@ -409,12 +408,3 @@ def _describe_ended_meeting(meeting: Meeting) -> str:
     minutes = whole.find_minutes(db.session(), meeting.id)
     closed_at = minutes.closed_at if minutes else None
     return f"Sammanträdet avslutades kl. {format_time(closed_at)}" if closed_at else "Sammanträdet är avslutat"
-
-
-def _build_current_wall(meeting: Meeting) -> Wall | None:
-    """Build the big screen for the current § and this user; None before the first §."""
-    room = find_room(db.session(), meeting.id)
-    facts = queries.load_minutes(db.session(), meeting.id)
-    paragraph = facts.paragraph(room.paragraph_id) if room else None
-    reader_id = require_actor().person_id
-    return build_wall(facts, paragraph.place, reader_id) if paragraph else None

@@ -128,11 +128,10 @@ def _build_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: boo
     clause = sentences.attesters_clause([person.name for person in facts.attesters] or ["…"])
     default_clauses = {clause} if facts.attesters else set(paragraph.proposal)
     naming_indexes = (index for index, text in enumerate(paragraph.clauses) if text in default_clauses)
+    mark = ProgressMark("missing", "beslutet behöver rättas") if is_faulty else compute_progress_mark(facts, paragraph)
     return Row(
         paragraph=paragraph,
-        mark=ProgressMark("missing", "beslutet behöver rättas")
-        if is_faulty
-        else compute_progress_mark(facts, paragraph),
+        mark=mark,
         shortcut=None if is_faulty else shortcuts.find_shortcut(facts, paragraph),
         is_as_proposed=shortcuts.is_decided_as_proposed(paragraph),
         may_take_back=shortcuts.can_undo_shortcut(paragraph),

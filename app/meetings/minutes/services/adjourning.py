@@ -177,11 +177,8 @@ def _announce(session: Session, actor: Actor | None, meeting: Meeting, adjournme
     """Announce a resumption, or that it is called off, unless its day has passed. ``tell`` asks for e-mail."""
     if adjournment.resumes_on is None or adjournment.resumes_on < clock.today():
         return
-    item_ids = frozenset(
-        paragraph.agenda_item_id
-        for paragraph in _list_paragraphs_after(session, adjournment)
-        if paragraph.agenda_item_id
-    )
+    remaining = _list_paragraphs_after(session, adjournment)
+    item_ids = frozenset(paragraph.agenda_item_id for paragraph in remaining if paragraph.agenda_item_id)
     days = [other.resumes_on for other in writing.list_day_adjournments(session, [meeting.id])]
     earlier_days = [day for day in days if day and day < adjournment.resumes_on]
     news = Resumption(

@@ -227,16 +227,15 @@ def add_person(
     session.add(attendance)
     session.flush()
     if from_paragraph_id is not None:
-        attendance.changes.append(
-            build_change(
-                session,
-                meeting,
-                kind=ChangeKind.PRESENT,
-                from_paragraph_id=from_paragraph_id,
-                to_paragraph_id=to_paragraph_id or from_paragraph_id,
-                partly=partly,
-            )
+        change = build_change(
+            session,
+            meeting,
+            kind=ChangeKind.PRESENT,
+            from_paragraph_id=from_paragraph_id,
+            to_paragraph_id=to_paragraph_id or from_paragraph_id,
+            partly=partly,
         )
+        attendance.changes.append(change)
     audit_roster_change(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
     return attendance
 
@@ -313,14 +312,10 @@ def prefill_from_replies(attendances: Sequence[Attendance], replies: Sequence[Re
         if reply.answer is ReplyAnswer.DISTANCE:
             row.mode = Mode.VIDEO
         if row.capacity is Capacity.SUBSTITUTE:
-            _mark_substitute_present(row, rows.get(reply.serves_for_id or 0))
-
-
-def _mark_substitute_present(row: Attendance, regular: Attendance | None) -> None:
-    """Mark a substitute present, and seat them for the regular, if one is given."""
-    row.present = True
-    if regular is not None and regular.capacity in SEATED:
-        row.replaces = regular
+            row.present = True
+            regular = rows.get(reply.serves_for_id or 0)
+            if regular is not None and regular.capacity in SEATED:
+                row.replaces = regular
 
 
 def record_roll_call(

@@ -131,9 +131,9 @@ def _attestation_log_details(attestation: Attestation) -> dict[str, Any]:
 
 def audit_imported_signatures(session: Session, actor: Actor | None, meeting: Meeting) -> None:
     """Write an audit entry for each imported signature, so that it can be verified later."""
-    for version in (
-        frozen_version for frozen_version in list_all_versions(session) if frozen_version.meeting_id == meeting.id
-    ):
+    for version in list_all_versions(session):
+        if version.meeting_id != meeting.id:
+            continue
         for signer, attestation in zip(version.signers, version.signatures, strict=True):
             if attestation is not None:
                 sentence = f"läste in underskriften av {signer.name} från en fil"
@@ -338,8 +338,13 @@ def prepare_extract(
     """
     meeting_row = agenda_queries.get_meeting(session, meeting.id)
     version = _choose_extract_version(session, meeting_row, numbers)
-    frozen = _frozen_context_with_minutes_heading(version)
-    _check_numbers(numbers, [row["tal"] for row in frozen["paragrafer"]])
+    # A § that was frozen alone gets the heading of the minutes that it is part of.
+    frozen = {**version.data, "rubrik": version.data.get("protokollets_rubrik", version.data["rubrik"])}
+    if not numbers:
+        raise DomainError("extract.no_paragraphs", field="numbers")
+    for number in numbers:
+        if number not in [row["tal"] for row in frozen["paragrafer"]]:
+            raise DomainError("extract.unknown", field="numbers", number=number)
     signature_days = [attestation.attested_on for attestation in version.signatures if attestation]
     town = organisation.get_association(session).town
     context = build_extract_context(
@@ -383,12 +388,6 @@ def _choose_extract_version(session: Session, meeting: Meeting, numbers: Sequenc
         raise DomainError("extract.one_immediate", field="numbers")
     versions_by_number = {version.paragraph_number: version for version in versions}
     return versions_by_number.get(numbers[0], versions[0])
-
-
-def _frozen_context_with_minutes_heading(version: MinutesVersion) -> Mapping[str, Any]:
-    """Return the frozen data; that of a § alone with the heading of the minutes it is part of."""
-    frozen = version.data
-    return {**frozen, "rubrik": frozen.get("protokollets_rubrik", frozen["rubrik"])}
 
 
 def make_extract(
@@ -454,15 +453,6 @@ def extract_filename(day: date, numbers: Sequence[int]) -> str:
     return f"protokollsutdrag-{days.date_slug(day)}-p{chosen[0]}{last}.docx"
 
 
-def _check_numbers(numbers: Sequence[int], valid_numbers: Sequence[int]) -> None:
-    """Refuse an extract with no §, or with a § that the version does not have."""
-    if not numbers:
-        raise DomainError("extract.no_paragraphs", field="numbers")
-    for number in numbers:
-        if number not in valid_numbers:
-            raise DomainError("extract.unknown", field="numbers", number=number)
-
-
 def _get_certifier(actor: Actor | None) -> tuple[str, str]:
     """Return the name and first role of the user who certifies; empty without a user."""
     if actor is None:
@@ -518,13 +508,11 @@ def _check_attested_have_version(versions: Sequence[MinutesVersion]) -> Iterator
     """Report meetings whose minutes are attested although every version is void (rule UNL)."""
     full_versions = [version for version in versions if not version.paragraph_id]
     valid_meeting_ids = {version.meeting_id for version in full_versions if version.voided_at is None}
-    attested_meetings = {
-        version.meeting_id: version.meeting for version in full_versions if version.meeting.state in ATTESTED
-    }
-    for meeting_id in sorted(attested_meetings.keys() - valid_meeting_ids):
-        day = attested_meetings[meeting_id].day.isoformat()
-        sentence = f"Protokollet från {day} är justerat, men dess version är upphävd."
-        yield Finding(f"meeting {meeting_id}", sentence)
+    meetings = {version.meeting_id: version.meeting for version in full_versions}
+    for meeting_id, meeting in sorted(meetings.items()):
+        if meeting.state in ATTESTED and meeting_id not in valid_meeting_ids:
+            sentence = f"Protokollet från {meeting.day.isoformat()} är justerat, men dess version är upphävd."
+            yield Finding(f"meeting {meeting_id}", sentence)
 
 
 def _check_signatures(

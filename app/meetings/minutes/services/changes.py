@@ -106,13 +106,9 @@ def _check_duty(session: Session, meeting: Meeting, row: Attendance, new_row: At
         span = facts.spans(away_places)
         raise DomainError("attendance.duty_while_away", field="kind", name=person.name, does=verb, span=span)
     for other in facts.attendees:
-        same_duties = [
-            other_change
-            for other_change in other.changes
-            if (other_change.kind, other_change.question) == (new_row.kind, new_row.question)
-        ]
-        for other_change in same_duties:
-            if span := _format_overlap(facts, change, [other_change]):
+        for other_change in other.changes:
+            is_same_duty = (other_change.kind, other_change.question) == (new_row.kind, new_row.question)
+            if is_same_duty and (span := _format_overlap(facts, change, [other_change])):
                 raise DomainError("attendance.duty_taken", field="kind", other=other.name, does=verb, span=span)
 
 
@@ -241,19 +237,15 @@ def recuse(
     )
     facts = queries.load_minutes(session, meeting.id)
     person, change = or_404(facts.attendee(row.id)), to_change_fact(facts, recusal)
-    _require_no_earlier_recusal(facts, person, change)
+    # Refuse a second matter of recusal about the same person at the same §.
+    earlier = [other for other in person.changes if other.kind is ChangeKind.RECUSED]
+    if span := _format_overlap(facts, change, earlier):
+        raise DomainError("attendance.already_recused", field="person", name=person.name, span=span)
     if substitute_id is not None:
         _assign_recusal_substitute(session, meeting, facts, person, change, substitute_id, recusal)
     row.changes.append(recusal)
     _audit_change(session, actor, meeting, row, "change_added")
     return recusal
-
-
-def _require_no_earlier_recusal(facts: MinutesFacts, person: Attendee, recusal: Change) -> None:
-    """Refuse a second matter of recusal about the same person at the same §."""
-    earlier = [change for change in person.changes if change.kind is ChangeKind.RECUSED]
-    if span := _format_overlap(facts, recusal, earlier):
-        raise DomainError("attendance.already_recused", field="person", name=person.name, span=span)
 
 
 def _assign_recusal_substitute(
@@ -268,39 +260,34 @@ def _assign_recusal_substitute(
     """Let a present and free substitute serve in the recused person's seat (SUB)."""
     substitute = access.get_meeting_attendance(session, meeting, substitute_id)
     regular_id = _get_freed_seat_id(facts, person, change)
-    table = facts.table
     for place in facts.table.places_covered_by(change):
-        available_ids = [
-            candidate.id for candidate in list_available_substitutes(table, place, person, change.question)
-        ]
-        if substitute.id == person.id or substitute.id not in available_ids:
+        available = list_available_substitutes(facts.table, place, person, change.question)
+        if substitute.id == person.id or substitute.id not in {candidate.id for candidate in available}:
             raise DomainError(
                 "attendance.substitute_busy",
                 field="substitute",
                 name=substitute.person.name,
                 span=facts.span_of(place, place),
             )
-    substitute.changes.append(
-        build_change(
-            session,
-            meeting,
-            kind=ChangeKind.SERVING,
-            from_paragraph_id=recusal.from_paragraph_id,
-            to_paragraph_id=recusal.to_paragraph_id,
-            replaces_id=regular_id,
-            question=recusal.question,
-        )
+    service = build_change(
+        session,
+        meeting,
+        kind=ChangeKind.SERVING,
+        from_paragraph_id=recusal.from_paragraph_id,
+        to_paragraph_id=recusal.to_paragraph_id,
+        replaces_id=regular_id,
+        question=recusal.question,
     )
+    substitute.changes.append(service)
 
 
 def _get_freed_seat_id(facts: MinutesFacts, person: Attendee, change: Change) -> int | None:
     """Return the regular whose seat a recusal frees (None if vacant); raise if none is."""
-    if change.takes_out and person.seated:
+    if not change.takes_out:
+        raise DomainError("attendance.keeps_seat", field="substitute", name=person.name)
+    if person.seated:
         return person.id
-    services = facts.table.serving(change.first, change.question)
-    serving = services if change.takes_out else ()
-    service = next((candidate for candidate in serving if candidate.person.id == person.id), None)
-    if service is None:
-        code = "attendance.nobody_to_replace" if change.takes_out else "attendance.keeps_seat"
-        raise DomainError(code, field="substitute", name=person.name)
-    return service.replaces.id if service.replaces else None
+    for service in facts.table.serving(change.first, change.question):
+        if service.person.id == person.id:
+            return service.replaces.id if service.replaces else None
+    raise DomainError("attendance.nobody_to_replace", field="substitute", name=person.name)

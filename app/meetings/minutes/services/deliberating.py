@@ -232,17 +232,12 @@ def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Loc
     paragraph = get_editable_paragraph(session, meeting, paragraph_id)
     session.flush()
     session.refresh(paragraph, with_for_update={"of": models.Paragraph})
-    _expire_act_rows(session)
-    facts = queries.load_minutes(session, meeting.id)
-    return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)
-
-
-def _expire_act_rows(session: Session) -> None:
-    """Expire the act rows loaded before the lock, so that they are read again."""
-    session.flush()
+    # Expire the act rows loaded before the lock, so that they are read again.
     for row in list(session.identity_map.values()):
         if isinstance(row, tuple(_MODELS.values())):
             session.expire(row)
+    facts = queries.load_minutes(session, meeting.id)
+    return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)
 
 
 _UNKNOWN_PERSON = "Någon utanför närvaron"
@@ -259,7 +254,9 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
     ineligible_names = [person.name for person in ballots.list_ineligible_voters(facts, place, cleaned)]
     if ineligible_names:
         raise DomainError("ballot.not_serving", name=join_words(ineligible_names))
-    _require_voters_on_roster(facts, cleaned)
+    # Refuse votes by people of another meeting.
+    if not {attendee_id for attendee_id, _ in cleaned.votes} <= {person.id for person in facts.attendees}:
+        raise DomainError("ballot.not_serving", name=_UNKNOWN_PERSON)
     if cleaned.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
     if ballots.has_too_many_votes(facts, place, cleaned):
@@ -267,12 +264,6 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
     if ballots.chair_abstains_at_tie(facts, place, cleaned):
         raise DomainError("ballot.chair_abstains")  # rule K1
     return _clean_tie_breakers(facts, place, cleaned)
-
-
-def _require_voters_on_roster(facts: MinutesFacts, ballot: BallotFacts) -> None:
-    """Refuse votes by people of another meeting."""
-    if not {attendee_id for attendee_id, _ in ballot.votes} <= {person.id for person in facts.attendees}:
-        raise DomainError("ballot.not_serving", name=_UNKNOWN_PERSON)
 
 
 def _clean_question_ballot(paragraph: ParagraphFacts, ballot: BallotFacts) -> BallotFacts:
@@ -523,9 +514,8 @@ def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
             vote.choice = choices_by_id.pop(vote.attendance_id)
         else:
             row.votes.remove(vote)
-    row.votes += [
-        models.Vote(attendance_id=attendance_id, choice=choice) for attendance_id, choice in choices_by_id.items()
-    ]
+    for attendance_id, choice in choices_by_id.items():
+        row.votes.append(models.Vote(attendance_id=attendance_id, choice=choice))
 
 
 def _write_candidates(session: Session, row: models.Ballot, ballot: BallotFacts) -> None:
@@ -565,10 +555,8 @@ def set_not_taking_part(
     _refuse_if_any("deliberating.has_dissented", locked.facts, marked_ids & dissenter_ids)
     session.execute(delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id))
     session.expire_all()
-    session.add_all(
-        models.NonParticipation(paragraph_id=paragraph_id, attendance_id=attendee_id)
-        for attendee_id in sorted(marked_ids)
-    )
+    for attendee_id in sorted(marked_ids):
+        session.add(models.NonParticipation(paragraph_id=paragraph_id, attendance_id=attendee_id))
     locked.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
 
 
@@ -611,10 +599,7 @@ def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
     facts, deliberation = locked.facts, locked.happened
     possible_dissenters = acts.list_possible_dissenters(facts, locked.place)
     _require_eligible("dissent.not_taking_part", "person", facts, [dissent.attendee_id], possible_dissenters)
-    other_dissenter_ids = [
-        other_dissent.attendee_id for other_dissent in deliberation.dissents if other_dissent.id != dissent.id
-    ]
-    if dissent.attendee_id in other_dissenter_ids:
+    if any(other.attendee_id == dissent.attendee_id and other.id != dissent.id for other in deliberation.dissents):
         raise DomainError("dissent.twice", field="person")
     if dissent.motion_id not in {None, *(motion.id for motion in deliberation.motions)}:
         raise DomainError("dissent.motion_gone", field="motion")

@@ -184,9 +184,8 @@ def freeze_minutes(
     facts = queries.load_minutes(session, locked_meeting.id)
     context = access.build_current_context(session, facts)
     _require_complete_and_unchanged("freeze", list_freezing_problems(session, facts), version, context)
-    unsaved_authors = {
-        unsaved_text.written_by for unsaved_text in queries.list_unsaved_texts(session, locked_meeting.id)
-    }
+    unsaved_texts = queries.list_unsaved_texts(session, locked_meeting.id)
+    unsaved_authors = {unsaved_text.written_by for unsaved_text in unsaved_texts}
     if unsaved_authors and not without_unsaved:
         raise DomainError("freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(unsaved_authors)))
     if not without_left_out and list_texts_missing_from_word(session, facts, context):

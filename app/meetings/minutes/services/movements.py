@@ -51,11 +51,10 @@ def set_presence_from(
     for change in changed.changes:
         if change not in person.changes:
             first_id = facts.at(change.first).id
-            row.changes.append(
-                changes.build_change(
-                    session, meeting, kind=change.kind, from_paragraph_id=first_id, to_paragraph_id=None
-                )
+            stored = changes.build_change(
+                session, meeting, kind=change.kind, from_paragraph_id=first_id, to_paragraph_id=None
             )
+            row.changes.append(stored)
     # A substitute goes on replacing the same member only if present at some § both before and after the change.
     keeps_seat = changed.present and facts.table.ever_present(person)
     attendance.apply_mark(row, attendance.RosterMark(row.id, changed.present, row.replaces_id if keeps_seat else None))

@@ -48,7 +48,9 @@ def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]
     office_seats = seat_queries.list_office_seats(session, meeting.held_on)
     # The office's seats begin at set-up, which may be after a meeting that is recorded afterwards.
     for seat in office_seats or seat_queries.list_office_seats(session, clock.today()):
-        rows_by_person.setdefault(seat.person_id, _build_official_attendance(seat))
+        official = Attendance(person_id=seat.person_id, capacity=Capacity.OFFICIAL, present=seat.role is Role.DIRECTOR)
+        official.title = seat.title or seat.role_word
+        rows_by_person.setdefault(seat.person_id, official)
     for person in writing.list_invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
         guest.title, guest.organisation = person.title, person.organisation
@@ -164,14 +166,14 @@ def _apply_changes(session: Session, meeting: Meeting, changes: Sequence[seating
     """Store the changes. A person who has gained a seat starts as absent; one who has lost it stays as a guest."""
     require_writable(session, meeting)
     rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
-    substitutions = [(row.id, row.replaces_id) for row in rows.values()]
-    substitutions += [
-        (each.attendance_id, each.replaces_id) for each in writing.list_attendance_changes(session, meeting.id)
-    ]
     # The rows on either side of a substitution, which must stay a substitute and a ledamot.
-    substitution_ids = {
-        attendance_id for substitute, regular in substitutions if regular for attendance_id in (substitute, regular)
-    }
+    substitution_ids: set[int] = set()
+    for row in rows.values():
+        if row.replaces_id:
+            substitution_ids |= {row.id, row.replaces_id}
+    for change in writing.list_attendance_changes(session, meeting.id):
+        if change.replaces_id:
+            substitution_ids |= {change.attendance_id, change.replaces_id}
     next_position = max((row.position for row in rows.values()), default=0) + 1
     for position, (before, after) in enumerate(changes, start=next_position):
         if before is None:
@@ -194,26 +196,17 @@ def _audit_changes(
     audit_roster_change(session, actor, meeting, "attendance", sentence)
 
 
-def _build_official_attendance(seat: seat_queries.SeatRow) -> Attendance:
-    return Attendance(
-        person_id=seat.person_id,
-        capacity=Capacity.OFFICIAL,
-        title=seat.title or seat.role_word,
-        present=seat.role is Role.DIRECTOR,
-    )
-
-
 def _assign_default_duties(people: Sequence[Attendance]) -> None:
     """Make the chair, or else the vice chair, lead, and the director take the minutes.
 
     One who has declined leads only when the other one has declined too.
     """
     chairs = [person for person in people if person.capacity in _CHAIRING_CAPACITIES]
-    for person in sorted(chairs, key=_chairing_priority)[:1]:  # the first, if there is any
-        person.chairs = True
+    if chairs:
+        min(chairs, key=_chairing_priority).chairs = True
     present_officials = [person for person in people if person.capacity is Capacity.OFFICIAL and person.present]
-    for person in present_officials[:1]:
-        person.takes_minutes = True
+    if present_officials:
+        present_officials[0].takes_minutes = True
 
 
 def _chairing_priority(person: Attendance) -> tuple[bool, int]:

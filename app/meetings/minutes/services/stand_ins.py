@@ -90,23 +90,19 @@ def _change_signer(
         return True
     versions = list_versions_to_relock(session, facts, person_id)
     for version in versions:
-        _unlock(session, actor, meeting, version, f"{event}.")
+        if version.paragraph_id is None:
+            freezing.unlock_minutes(session, actor=actor, meeting=meeting, reason=f"{event}.")
+        else:
+            freezing.unlock_immediate(
+                session, actor=actor, meeting=meeting, paragraph_id=version.paragraph_id, reason=f"{event}."
+            )
+        session.flush()
     access.require_writable(session, meeting)
     row.signing_stand_in_id, row.unsigned_because = choice
     access.record_audit(session, actor, meeting, "stand_in", f"angav att {event}", person_id=person_id)
     session.flush()
     relocked = [_relock(session, actor, meeting, version) for version in versions]  # try all, even if one fails
     return all(relocked)
-
-
-def _unlock(session: Session, actor: Actor | None, meeting: Meeting, version: MinutesVersion, reason: str) -> None:
-    if version.paragraph_id is None:
-        freezing.unlock_minutes(session, actor=actor, meeting=meeting, reason=reason)
-    else:
-        freezing.unlock_immediate(
-            session, actor=actor, meeting=meeting, paragraph_id=version.paragraph_id, reason=reason
-        )
-    session.flush()
 
 
 def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: MinutesVersion) -> bool:

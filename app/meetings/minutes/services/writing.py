@@ -395,14 +395,7 @@ def dismiss_unsaved_text(session: Session, *, actor: Actor, meeting: Meeting, un
         if unsaved_text.id == unsaved_id:
             session.delete(unsaved_text)
             sentence = f"tog bort osparad text av {unsaved_text.written_by}"
-            record_audit(
-                session,
-                actor,
-                session.get_one(Paragraph, unsaved_text.paragraph_id),
-                "unsaved_dismissed",
-                sentence,
-                text=unsaved_text.text,
-            )
+            record_audit(session, actor, unsaved_text.paragraph, "unsaved_dismissed", sentence, text=unsaved_text.text)
 
 
 def on_previous_meeting_changed(session: Session, meeting_id: int, update_clause: Callable[[str], str]) -> None:
